@@ -94,6 +94,9 @@ public final class GuardedRouter implements Router {
 
   /** Like {@link #refuse(Step)}, for all steps of one command. */
   public Optional<Refusal> refuse(List<Step> steps) {
+    if (rights().areUnlimited()) {
+      return Optional.empty();
+    }
     for (Step step : steps) {
       Optional<Refusal> refusal = refuse(step);
       if (refusal.isPresent()) {

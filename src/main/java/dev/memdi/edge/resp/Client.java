@@ -37,6 +37,7 @@ public final class Client {
   private final Set<Bytes> channels = namesInOrder();
   private final Set<Bytes> patterns = namesInOrder();
   private final Set<Bytes> shardChannels = namesInOrder();
+  private volatile int subscribed; // names of all kinds; counted, since each command checks it
   private volatile String name = "";
   private volatile int version = 2;
   private volatile GuardedNode node;
@@ -231,14 +232,20 @@ public final class Client {
   public void hear(ChannelKind kind, Bytes name, Subscriptions subscriptions) {
     node.checkSubscribe(kind, name);
     if (heard(kind).add(name)) {
+      countSubscriptions();
       subscriptions.add(kind, name, this);
     }
   }
 
   public void hearNoMore(ChannelKind kind, Bytes name, Subscriptions subscriptions) {
     if (heard(kind).remove(name)) {
+      countSubscriptions();
       subscriptions.remove(kind, name, this);
     }
+  }
+
+  private void countSubscriptions() {
+    subscribed = channels.size() + patterns.size() + shardChannels.size();
   }
 
   void hearNothing(Subscriptions subscriptions) {
@@ -263,7 +270,7 @@ public final class Client {
 
   /** Whether the client has any subscription. */
   public boolean isSubscribed() {
-    return subscribedLike(ChannelKind.CHANNEL) + subscribed(ChannelKind.SHARD) > 0;
+    return subscribed > 0;
   }
 
   /** The number of subscriptions of the given kind. */

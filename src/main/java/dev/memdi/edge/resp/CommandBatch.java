@@ -13,14 +13,13 @@ import dev.memdi.api.Step;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,13 +40,56 @@ public final class CommandBatch {
   }
 
   /** The steps that one operation contains, by their numbers. */
-  private record Share(int shard, boolean reads, List<Integer> steps) {}
+  private final class Share implements Consumer<Outcome> {
+    final int shard;
+    final boolean reads;
+    int[] numbers = new int[USUAL_SHARE];
+    int size;
+
+    Share(int shard, boolean reads) {
+      this.shard = shard;
+      this.reads = reads;
+    }
+
+    void add(int number) {
+      if (size == numbers.length) {
+        numbers = Arrays.copyOf(numbers, 2 * size);
+      }
+      numbers[size++] = number;
+    }
+
+    Share part(int from, int to) {
+      Share part = new Share(shard, reads);
+      part.numbers = Arrays.copyOfRange(numbers, from, to);
+      part.size = to - from;
+      return part;
+    }
+
+    List<Step> steps() {
+      Step[] chosen = new Step[size];
+      for (int i = 0; i < size; i++) {
+        chosen[i] = steps.get(numbers[i]);
+      }
+      return List.of(chosen);
+    }
+
+    @Override
+    public void accept(Outcome outcome) {
+      arrived(this, outcome);
+    }
+  }
+
+  private static final int USUAL_SHARE = 6;
+  private static final int USUAL_COMMANDS = 16;
+  private static final Outcome[] NO_OUTCOMES = {};
 
   private final Router router;
   private final Wish wish;
-  private final List<Step> steps = new ArrayList<>();
-  private final List<Integer> begins = new ArrayList<>(); // first step of each command
-  private AtomicReferenceArray<Outcome> outcomes = new AtomicReferenceArray<>(0); // by step
+  private final ArrayList<Step> steps = new ArrayList<>(USUAL_COMMANDS);
+  private int[] begins = new int[USUAL_COMMANDS]; // first step of each command
+  private int commands;
+  private int looks; // steps that only read
+  private Outcome[] outcomes = NO_OUTCOMES; // by step; the last change of waiting publishes them
   private final AtomicInteger waiting = new AtomicInteger(1);
   private Runnable whenDone = () -> {};
 
@@ -58,23 +100,22 @@ public final class CommandBatch {
 
   /** Adds the steps of one command; returns the number for {@link #answers}. */
   public int add(List<Step> ofCommand) {
-    begins.add(steps.size());
-    steps.addAll(ofCommand);
-    return begins.size() - 1;
+    if (commands == begins.length) {
+      begins = Arrays.copyOf(begins, 2 * commands);
+    }
+    begins[commands] = steps.size();
+    for (int i = 0; i < ofCommand.size(); i++) {
+      Step step = ofCommand.get(i);
+      steps.add(step);
+      looks += isLook(step) ? 1 : 0;
+    }
+    return commands++;
   }
 
   /** The outcomes of a command's steps; valid when the batch is done. */
   public StepAnswers answers(int command) {
-    int begin = begins.get(command);
-    int end = command + 1 < begins.size() ? begins.get(command + 1) : steps.size();
-    if (end == begin + 1) {
-      return new StepAnswers(List.of(outcomes.get(begin)));
-    }
-    List<Outcome> list = new ArrayList<>(end - begin);
-    for (int i = begin; i < end; i++) {
-      list.add(outcomes.get(i));
-    }
-    return new StepAnswers(list);
+    int end = command + 1 < commands ? begins[command + 1] : steps.size();
+    return new StepAnswers(outcomes, begins[command], end);
   }
 
   /**
@@ -82,36 +123,47 @@ public final class CommandBatch {
    */
   public void begin(Runnable whenDone) {
     this.whenDone = whenDone;
-    outcomes = new AtomicReferenceArray<>(steps.size());
-    Set<Key> changed = changedBesideLooks();
-    TreeMap<Integer, Share> writes = new TreeMap<>();
-    TreeMap<Integer, Share> reads = new TreeMap<>();
+    outcomes = new Outcome[steps.size()];
+    Set<Key> changed = looks == 0 || looks == steps.size() ? Set.of() : changedKeys();
+    int shards = router.shards();
+    @Nullable Share[] shares = new Share[2 * shards]; // the writes, then the reads
     for (int i = 0; i < steps.size(); i++) {
       Step step = steps.get(i);
-      Key key = step.keys().getFirst();
-      boolean read = isLook(step) && !changed.contains(key);
-      (read ? reads : writes)
-          .computeIfAbsent(router.shardOf(key), shard -> new Share(shard, read, new ArrayList<>()))
-          .steps()
-          .add(i);
+      Key key = firstKey(step);
+      boolean read = looks > 0 && isLook(step) && !changed.contains(key);
+      int shard = router.shardOf(key);
+      int place = read ? shards + shard : shard;
+      Share share = shares[place];
+      if (share == null) {
+        share = new Share(shard, read);
+        shares[place] = share;
+      }
+      share.add(i);
     }
-    waiting.addAndGet(writes.size() + reads.size());
-    writes.values().forEach(this::submit);
-    reads.values().forEach(this::submit);
+    for (Share share : shares) {
+      if (share != null) {
+        submit(share);
+      }
+    }
     oneLess();
   }
 
-  /** The keys that the batch changes; left empty if it reads none. */
-  private Set<Key> changedBesideLooks() {
+  private Set<Key> changedKeys() {
     Set<Key> changed = new HashSet<>();
-    if (steps.stream().anyMatch(CommandBatch::isLook)) {
-      for (Step step : steps) {
-        if (!isLook(step)) {
-          changed.addAll(step.keys());
-        }
+    for (Step step : steps) {
+      if (!isLook(step)) {
+        changed.addAll(step.keys());
       }
     }
     return changed;
+  }
+
+  /** The key that decides the shard of a step. The most frequent steps need no list for it. */
+  static Key firstKey(Step step) {
+    if (step instanceof Step.Make make) {
+      return make.change().key();
+    }
+    return step instanceof Step.Look look ? look.key() : step.keys().getFirst();
   }
 
   private static boolean isLook(Step step) {
@@ -129,26 +181,28 @@ public final class CommandBatch {
   }
 
   private void submit(Share share) {
-    List<Step> ofShare = new ArrayList<>(share.steps().size());
-    for (int number : share.steps()) {
-      ofShare.add(steps.get(number));
-    }
-    Operation operation = share.reads() ? read(ofShare) : write(ofShare);
+    Operation operation = share.reads ? read(share.steps()) : write(share.steps());
+    waiting.incrementAndGet();
     router.submit(
-        share.shard(),
-        new Request(operation, wish.ack(), wish.consistencyOf(share.shard()), wish.timeout()),
-        outcome -> arrived(share, outcome));
+        share.shard,
+        new Request(operation, wish.ack(), wish.consistencyOf(share.shard), wish.timeout()),
+        share);
   }
 
-  private Operation read(List<Step> looks) {
-    if (looks.size() == 1) {
-      return Objects.requireNonNull(readOf(looks.getFirst()));
+  private Operation read(List<Step> reads) {
+    if (reads.size() == 1) {
+      return Objects.requireNonNull(readOf(reads.getFirst()));
     }
-    boolean values = looks.stream().allMatch(Step.Look.class::isInstance);
+    List<Key> keys = new ArrayList<>(reads.size());
+    boolean values = true;
+    for (Step step : reads) {
+      keys.add(firstKey(step));
+      values &= step instanceof Step.Look;
+    }
     return values || !router.allowsCollections()
-        ? new Operation.GetMany(looks.stream().map(step -> step.keys().getFirst()).toList())
+        ? new Operation.GetMany(keys)
         : new Operation.ReadEach(
-            looks.stream().map(CommandBatch::readOf).map(Objects::requireNonNull).toList());
+            reads.stream().map(CommandBatch::readOf).map(Objects::requireNonNull).toList());
   }
 
   private static Operation write(List<Step> steps) {
@@ -158,32 +212,30 @@ public final class CommandBatch {
   }
 
   private void arrived(Share share, Outcome outcome) {
-    List<Integer> numbers = share.steps();
     boolean tooLarge = outcome instanceof Outcome.Refused(Refusal.TooLarge _);
-    int middle = share.reads() && tooLarge ? middle(numbers) : 0;
+    int middle = share.reads && tooLarge ? middle(share) : 0;
     if (middle > 0) {
       // the result is too large, but belongs to several commands: read it in halves
-      waiting.incrementAndGet();
-      submit(new Share(share.shard(), true, numbers.subList(0, middle)));
-      submit(new Share(share.shard(), true, numbers.subList(middle, numbers.size())));
-      return;
-    }
-    if (outcome instanceof Outcome.Done(Result.Many(List<Result> parts), Assurance assurance)) {
+      submit(share.part(0, middle));
+      submit(share.part(middle, share.size));
+    } else if (outcome instanceof Outcome.Done(Result.Many(var parts), Assurance assurance)) {
       for (int i = 0; i < parts.size(); i++) {
-        outcomes.set(numbers.get(i), each(parts.get(i), assurance));
+        outcomes[share.numbers[i]] = each(parts.get(i), assurance);
       }
     } else {
-      numbers.forEach(number -> outcomes.set(number, outcome));
+      for (int i = 0; i < share.size; i++) {
+        outcomes[share.numbers[i]] = outcome;
+      }
     }
     oneLess();
   }
 
   /** The start of a command near the middle, to split at; 0 if there is only one command. */
-  private int middle(List<Integer> numbers) {
+  private int middle(Share share) {
     int best = 0;
-    for (int i = 1; i < numbers.size(); i++) {
-      boolean begins = commandOf(numbers.get(i)) != commandOf(numbers.get(i - 1));
-      if (begins && (best == 0 || 2 * i <= numbers.size())) {
+    for (int i = 1; i < share.size; i++) {
+      boolean begins = commandOf(share.numbers[i]) != commandOf(share.numbers[i - 1]);
+      if (begins && (best == 0 || 2 * i <= share.size)) {
         best = i;
       }
     }
@@ -191,7 +243,7 @@ public final class CommandBatch {
   }
 
   private int commandOf(int step) {
-    int found = Collections.binarySearch(begins, step);
+    int found = Arrays.binarySearch(begins, 0, commands, step);
     return found >= 0 ? found : -found - 2; // the last command that starts before this step
   }
 

@@ -116,7 +116,7 @@ final class CommandPipeline {
         case Plan.Keyed keyed -> {
           Outcome outcome = waiting.isEmpty() ? glance(keyed.steps(), wish, glances) : null;
           if (outcome != null) {
-            answer(() -> keyed.reply().apply(new StepAnswers(List.of(outcome))), out);
+            answer(ReplyBuilder.of(keyed, new StepAnswers(outcome)), out);
             break;
           }
           Optional<Refusal> refusal = client.router().refuse(keyed.steps());
@@ -152,11 +152,11 @@ final class CommandPipeline {
     }
     if (out.length() > 0) { // before any message that is pushed to the client in the meantime
       var _ = context.write(out.toBuffer(context.alloc()), context.voidPromise());
+      out.clear();
       flushSoon();
     }
     unanswered = waiting.size();
-    ReplyWriter rest = new ReplyWriter(client.version(), usualBytes);
-    batch.begin(() -> onThread(() -> done(rest, waiting, count)));
+    batch.begin(() -> onThread(() -> done(out, waiting, count)));
   }
 
   private void awaitOne(Optional<Command> command) {
@@ -182,7 +182,7 @@ final class CommandPipeline {
     if (read == null) {
       return null;
     }
-    int shard = client.router().shardOf(steps.getFirst().keys().getFirst());
+    int shard = client.router().shardOf(CommandBatch.firstKey(steps.getFirst()));
     Router.Glance glance = glances[shard];
     if (glance == null) {
       glance = client.router().glance(shard, wish.consistencyOf(shard));
@@ -237,7 +237,10 @@ final class CommandPipeline {
   }
 
   private void answer(Supplier<Reply> making, ReplyWriter out) {
-    Reply reply = ReplyBuilder.of(making);
+    answer(ReplyBuilder.of(making), out);
+  }
+
+  private void answer(Reply reply, ReplyWriter out) {
     out.speak(client.version());
     if (client.takesReply()) {
       reply.write(out);

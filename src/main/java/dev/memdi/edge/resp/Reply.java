@@ -6,7 +6,7 @@ import java.util.Map;
 
 /** A reply that can be written in either version of the protocol. */
 public interface Reply {
-  Reply OK = simple("OK");
+  Reply OK = ReplyWriter::ok;
   Reply QUEUED = simple("QUEUED");
   Reply NULL = ReplyWriter::nothing;
   Reply NULL_ARRAY = ReplyWriter::noArray;

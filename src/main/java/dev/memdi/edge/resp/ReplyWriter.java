@@ -10,6 +10,7 @@ import java.util.Arrays;
 public final class ReplyWriter {
   private static final int SMALL = 256;
   private static final int LONGEST_NUMBER = 20;
+  private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
   private static final byte[] TEXT = {'t', 'x', 't', ':'};
 
   /** The longest array that every JVM supports. */
@@ -45,9 +46,18 @@ public final class ReplyWriter {
     return alloc.buffer(length).writeBytes(array, 0, length);
   }
 
+  /** Drops what was written. */
+  void clear() {
+    length = 0;
+  }
+
   /** Changes the protocol version for all later replies. */
   void speak(int other) {
     version = other;
+  }
+
+  void ok() {
+    put(OK);
   }
 
   void simple(String line) {

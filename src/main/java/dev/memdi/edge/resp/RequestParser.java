@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import dev.memdi.api.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -20,6 +21,7 @@ final class RequestParser {
   private static final int LONGEST_LINE = 64 * 1024;
   private static final int MOST_WORDS = 1024 * 1024;
   private static final int USUAL_WORDS = 8;
+  private static final int USUAL_DIGITS = 5;
   private static final int NONE = -1;
 
   /** The most words of a request, and the longest one, before the client has signed in. */
@@ -53,6 +55,62 @@ final class RequestParser {
 
   /** Removes the next request from {@code in}; null if it is incomplete. */
   @Nullable WireRequest next(InputBuffer in) throws ProtocolException {
+    WireRequest whole = missing == 0 && looked == 0 ? takeWhole(in) : null;
+    return whole != null ? whole : takePiecewise(in);
+  }
+
+  /**
+   * Takes a request in one pass if it is all there, has few and short words, and is valid even for
+   * a stranger. Otherwise it takes nothing and returns null.
+   */
+  private @Nullable WireRequest takeWhole(InputBuffer in) {
+    byte[] array = in.array;
+    int at = in.from;
+    int end = in.to;
+    if (end - at < 4 || array[at] != '*' || !isLineEnd(array, at + 2)) {
+      return null;
+    }
+    int count = array[at + 1] - '0';
+    if (count < 1 || count > USUAL_WORDS) {
+      return null;
+    }
+    at += 4;
+    int longest = Math.min(longestBulk.getAsInt(), STRANGERS_BULK);
+    Bytes[] taken = new Bytes[count];
+    long bytes = 0;
+    for (int i = 0; i < count; i++) {
+      if (at == end || array[at++] != '$') {
+        return null;
+      }
+      int digits = at;
+      int length = 0;
+      while (at < end && at - digits < USUAL_DIGITS && array[at] >= '0' && array[at] <= '9') {
+        length = length * 10 + array[at++] - '0';
+      }
+      if (at == digits
+          || length > longest
+          || end - at < length + 4
+          || !isLineEnd(array, at)
+          || !isLineEnd(array, at + 2 + length)) {
+        return null;
+      }
+      taken[i] = Bytes.wrap(Arrays.copyOfRange(array, at + 2, at + 2 + length));
+      at += length + 4;
+      bytes += length;
+    }
+    if (bytes > longestRequest) {
+      return null;
+    }
+    in.from = at;
+    return WireRequest.of(Arrays.asList(taken), bytes);
+  }
+
+  private static boolean isLineEnd(byte[] array, int at) {
+    return array[at] == '\r' && array[at + 1] == '\n';
+  }
+
+  /** Takes a request of any form piece by piece, as its bytes arrive. */
+  private @Nullable WireRequest takePiecewise(InputBuffer in) throws ProtocolException {
     while (true) {
       if (missing == 0) {
         if (!begin(in)) {

@@ -6,23 +6,43 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The outcomes of a command's steps. Reading the result of a failed step throws its error. */
 public final class StepAnswers {
-  private final List<Outcome> outcomes;
+  private final Outcome[] outcomes;
+  private final int from;
+  private final int to;
 
   StepAnswers(List<Outcome> outcomes) {
+    this(outcomes.toArray(Outcome[]::new), 0, outcomes.size());
+  }
+
+  /** The outcome of a command with a single step. */
+  StepAnswers(Outcome outcome) {
+    this(new Outcome[] {outcome}, 0, 1);
+  }
+
+  /** A part of an array, which is shared. */
+  StepAnswers(Outcome[] outcomes, int from, int to) {
     this.outcomes = outcomes;
+    this.from = from;
+    this.to = to;
   }
 
   public int size() {
-    return outcomes.size();
+    return to - from;
+  }
+
+  private Outcome outcome(int step) {
+    return outcomes[from + Objects.checkIndex(step, size())];
   }
 
   public Result result(int step) {
-    return switch (outcomes.get(step)) {
+    return switch (outcome(step)) {
       case Outcome.Done done -> done.result();
       case Outcome.Refused(Refusal refusal) -> throw Errors.of(refusal);
       case Outcome.Unknown unknown -> throw Errors.of(unknown);
@@ -31,7 +51,7 @@ public final class StepAnswers {
 
   /** Whether the step's condition held; other failures throw. */
   public boolean held(int step) {
-    if (outcomes.get(step) instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
+    if (outcome(step) instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
       return false;
     }
     var _ = result(step);
@@ -40,7 +60,7 @@ public final class StepAnswers {
 
   /** The refusal of a step, if it was refused. */
   public Optional<Refusal> refusal(int step) {
-    return outcomes.get(step) instanceof Outcome.Refused(Refusal refusal)
+    return outcome(step) instanceof Outcome.Refused(Refusal refusal)
         ? Optional.of(refusal)
         : Optional.empty();
   }
@@ -59,9 +79,9 @@ public final class StepAnswers {
    * error is {@code UNKNOWN}, since the command was executed in part.
    */
   public void all() {
-    boolean changed = outcomes.stream().anyMatch(StepAnswers::changes);
-    for (int i = 0; i < outcomes.size(); i++) {
-      if (changed && outcomes.get(i) instanceof Outcome.Refused(Refusal refusal)) {
+    boolean changed = Arrays.stream(outcomes, from, to).anyMatch(StepAnswers::changes);
+    for (int i = 0; i < size(); i++) {
+      if (changed && outcome(i) instanceof Outcome.Refused(Refusal refusal)) {
         throw new CommandException("UNKNOWN executed in part: " + Errors.line(refusal));
       }
       var _ = result(i);

@@ -15,7 +15,12 @@ public record WireRequest(List<Bytes> words, long weight) {
   private static final int OVERHEAD = 64;
 
   WireRequest(List<Bytes> words) {
-    this(words, weight(words));
+    this(words, weight(words, bytes(words)));
+  }
+
+  /** A request whose words have that many bytes together. */
+  static WireRequest of(List<Bytes> words, long bytes) {
+    return new WireRequest(words, weight(words, bytes));
   }
 
   /** The name in lower case. */
@@ -23,10 +28,14 @@ public record WireRequest(List<Bytes> words, long weight) {
     return lower(words.getFirst());
   }
 
-  private static long weight(List<Bytes> words) {
-    long bytes = OVERHEAD;
+  private static long weight(List<Bytes> words, long bytes) {
+    return OVERHEAD * (words.size() + 1L) + bytes;
+  }
+
+  private static long bytes(List<Bytes> words) {
+    long bytes = 0;
     for (Bytes word : words) {
-      bytes += OVERHEAD + word.length();
+      bytes += word.length();
     }
     return bytes;
   }

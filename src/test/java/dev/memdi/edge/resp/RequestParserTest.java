@@ -152,6 +152,50 @@ class RequestParserTest {
     }
   }
 
+  /** A request that is all there takes a shorter way through the parser than one in pieces. */
+  @Property(tries = 3000)
+  void damagedRequestsMeanTheSameAtOnceAndByteByByte(@ForAll long seed, @ForAll boolean stranger) {
+    Random random = new Random(seed);
+    StringBuilder text = new StringBuilder();
+    for (int request = 0; request < 2; request++) {
+      int words = 1 + random.nextInt(12);
+      text.append("*" + words + "\r\n");
+      for (int i = 0; i < words; i++) {
+        int length = random.nextInt(4) == 0 ? random.nextInt(LONGEST_BULK + 50) : random.nextInt(3);
+        text.append("$" + length + "\r\n" + "1".repeat(length) + "\r\n");
+      }
+    }
+    String harmful = "*$\r\n019-x";
+    for (int damage = random.nextInt(3); damage > 0; damage--) {
+      int at = random.nextInt(Math.min(40, text.length()));
+      int other = random.nextInt(harmful.length());
+      text.replace(at, at + random.nextInt(2), harmful.substring(other, other + random.nextInt(2)));
+    }
+
+    assertThat(meaning(text.toString(), text.length(), stranger))
+        .isEqualTo(meaning(text.toString(), 1, stranger));
+  }
+
+  /** The requests in the text, and the error at its end, if it arrives in pieces of that size. */
+  private static List<Object> meaning(String text, int piece, boolean stranger) {
+    ByteBuf whole = Unpooled.buffer();
+    write(whole, text);
+    RequestParser parser = new RequestParser(() -> LONGEST_BULK, 2 * LONGEST_BULK, () -> stranger);
+    InputBuffer there = new InputBuffer();
+    List<Object> found = new ArrayList<>();
+    try {
+      while (whole.isReadable()) {
+        there.append(whole.readSlice(piece));
+        for (WireRequest next = parser.next(there); next != null; next = parser.next(there)) {
+          found.add(next);
+        }
+      }
+    } catch (ProtocolException refused) {
+      found.add(String.valueOf(refused.getMessage()));
+    }
+    return found;
+  }
+
   private static List<List<String>> parse(String text) throws ProtocolException {
     ByteBuf in = Unpooled.buffer();
     write(in, text);
