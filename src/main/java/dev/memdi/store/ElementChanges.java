@@ -96,8 +96,9 @@ final class ElementChanges {
   /** Removes the elements of collections that no key has any more. */
   void publish() {
     changes.clear();
-    lost.forEach(elements::removeAll);
-    lost.clear();
+    while (!lost.isEmpty()) {
+      elements.removeAll(lost.removeFirst());
+    }
   }
 
   private static long weight(@Nullable StoredValue stored) {

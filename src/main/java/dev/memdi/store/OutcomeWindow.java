@@ -8,13 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Outcomes ordered by sequence number. Numbers arrive almost in order and are removed at the front.
- * So two arrays with a moving start suffice, and adding and trimming are cheap.
+ * So arrays with a moving start suffice, and adding and trimming are cheap.
  */
 final class OutcomeWindow {
   private static final int SMALL = 128;
 
   private long[] sequences = new long[4];
   private @Nullable Outcome[] outcomes = new @Nullable Outcome[4];
+  private long[] sizes = new long[4]; // so that trimming need not read the outcomes
   private long bytes;
   private int head;
   private int end;
@@ -44,6 +45,7 @@ final class OutcomeWindow {
   /** Keeps only that the commands were applied. */
   void replaceAll(Outcome.Unknown by) {
     Arrays.fill(outcomes, head, end, by);
+    Arrays.fill(sizes, head, end, 0);
     bytes = 0;
   }
 
@@ -72,11 +74,13 @@ final class OutcomeWindow {
   }
 
   void put(long sequence, Outcome outcome) {
+    long size = bytes(outcome);
     int place = end;
     if (head < end && sequence <= sequences[end - 1]) {
       int found = Arrays.binarySearch(sequences, head, end, sequence);
       if (found >= 0) {
-        bytes += bytes(outcome) - bytes(outcomeAt(found - head));
+        bytes += size - sizes[found];
+        sizes[found] = size;
         outcomes[found] = outcome;
         return;
       }
@@ -89,16 +93,18 @@ final class OutcomeWindow {
     }
     System.arraycopy(sequences, place, sequences, place + 1, end - place);
     System.arraycopy(outcomes, place, outcomes, place + 1, end - place);
+    System.arraycopy(sizes, place, sizes, place + 1, end - place);
     sequences[place] = sequence;
+    sizes[place] = size;
     outcomes[place] = outcome;
-    bytes += bytes(outcome);
+    bytes += size;
     end++;
   }
 
   /** Drops the outcomes with sequence numbers below {@code floor}. */
   void trim(long floor) {
     while (head < end && sequences[head] < floor) {
-      bytes -= bytes(outcomeAt(0));
+      bytes -= sizes[head];
       outcomes[head++] = null;
     }
     if (head == end) {
@@ -113,6 +119,7 @@ final class OutcomeWindow {
     int capacity = Math.max(16, size * 2);
     sequences = Arrays.copyOf(Arrays.copyOfRange(sequences, head, end), capacity);
     outcomes = Arrays.copyOf(Arrays.copyOfRange(outcomes, head, end), capacity);
+    sizes = Arrays.copyOf(Arrays.copyOfRange(sizes, head, end), capacity);
     head = 0;
     end = size;
   }

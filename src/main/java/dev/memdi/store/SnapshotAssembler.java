@@ -21,8 +21,8 @@ public final class SnapshotAssembler {
   private final List<ShardSnapshot.Row> sessions = new ArrayList<>();
   private final BPlusTree entries = new BPlusTree();
   private final BPlusTree elements = new BPlusTree();
-  private @Nullable Bytes lastKey;
-  private @Nullable Bytes lastElement;
+  private @Nullable StoredValue lastKey;
+  private @Nullable StoredValue lastElement;
   private @Nullable Header first;
   private int next;
 
@@ -53,9 +53,10 @@ public final class SnapshotAssembler {
     while (in.remaining() > 0) {
       int tag = in.takeByte();
       if (tag == ShardSnapshot.ROW_ELEMENT) {
-        newElements.add(stored(in));
+        newElements.add(StoredValue.read(in));
       } else if (lastElement == null && newElements.isEmpty() && isKey(tag)) {
-        newEntries.add(tag == ShardSnapshot.ROW_KEY ? stored(in) : collection(stored(in)));
+        newEntries.add(
+            tag == ShardSnapshot.ROW_KEY ? StoredValue.read(in) : collection(StoredValue.read(in)));
       } else if (lastKey == null && newEntries.isEmpty()) {
         newSessions.add(session(tag, in));
       } else {
@@ -63,12 +64,12 @@ public final class SnapshotAssembler {
       }
     }
     checkOrder(newSessions);
-    Bytes last = checkOrder(newEntries, lastKey);
-    Bytes element = checkOrder(newElements, lastElement);
+    StoredValue last = checkOrder(newEntries, lastKey);
+    StoredValue element = checkOrder(newElements, lastElement);
 
     sessions.addAll(newSessions);
-    newEntries.forEach(entries::put);
-    newElements.forEach(elements::put);
+    newEntries.forEach(entries::putLast);
+    newElements.forEach(elements::putLast);
     lastKey = last;
     lastElement = element;
     first = header;
@@ -164,14 +165,6 @@ public final class SnapshotAssembler {
             new MalformedBytesException("the key %s has no collection".formatted(stored.key())));
   }
 
-  private static StoredValue stored(ByteReader in) {
-    Bytes key = in.takeBytes();
-    Bytes value = in.takeBytes();
-    long revision = in.takeUpTo(Long.MAX_VALUE, "a revision");
-    long deadline = in.takeBoolean() ? in.takeSigned() : StoredValue.NO_DEADLINE;
-    return StoredValue.of(key, value, revision, deadline);
-  }
-
   /** Outcomes have to follow their session. */
   private void checkOrder(List<ShardSnapshot.Row> more) {
     ShardSnapshot.@Nullable Row previous = sessions.isEmpty() ? null : sessions.getLast();
@@ -188,15 +181,15 @@ public final class SnapshotAssembler {
    * Checks that keys ascend, which finds chunks with the right number and the wrong content.
    * Returns the last key.
    */
-  private static @Nullable Bytes checkOrder(List<StoredValue> more, @Nullable Bytes before) {
-    Bytes previous = before;
+  private static @Nullable StoredValue checkOrder(
+      List<StoredValue> more, @Nullable StoredValue before) {
+    StoredValue previous = before;
     for (StoredValue stored : more) {
-      Bytes key = stored.key();
-      if (previous != null && previous.compareTo(key) >= 0) {
+      if (previous != null && !previous.isBefore(stored)) {
         throw new MalformedBytesException(
-            "keys of a snapshot out of order: %s after %s".formatted(key, previous));
+            "keys of a snapshot out of order: %s after %s".formatted(stored.key(), previous.key()));
       }
-      previous = key;
+      previous = stored;
     }
     return previous;
   }

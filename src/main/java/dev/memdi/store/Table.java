@@ -47,11 +47,15 @@ final class Table {
 
   /** Returns the previous value. */
   @Nullable StoredValue put(StoredValue stored) {
-    StoredValue before = slots.put(stored);
+    return put(stored.key().array(), stored);
+  }
+
+  /** Like {@link #put(StoredValue)}, for a caller that has the key of {@code stored} at hand. */
+  @Nullable StoredValue put(byte[] key, StoredValue stored) {
+    StoredValue before = slots.put(key, stored);
     footprint += HeapUse.of(stored) - (before == null ? 0 : HeapUse.of(before));
     long was = before == null ? StoredValue.NO_DEADLINE : before.deadline();
     if (was != stored.deadline()) {
-      byte[] key = stored.key().array();
       unschedule(key, was);
       if (stored.isMortal()) {
         deadlines.add(key, stored.deadline());

@@ -120,7 +120,7 @@ final class WriteExecutor {
     StoredValue before =
         transaction.put(
             set.key(), set.value(), deadline, expires ? Causes.SET_TO_EXPIRE : Causes.SET);
-    return WriteTransaction.done(new Result.Written(transaction.revision(), before == null));
+    return transaction.outcomeOfSet(before == null);
   }
 
   private Outcome delete(Key key, Condition condition) {

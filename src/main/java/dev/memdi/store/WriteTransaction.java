@@ -30,13 +30,14 @@ final class WriteTransaction {
 
   private final Table table;
   private final History history;
-  private final List<Touch> touches = new ArrayList<>();
+  private final ArrayList<Touch> touches = new ArrayList<>();
   private final ElementChanges elements;
 
   private WriteBounds bounds = WriteBounds.WIDEST;
   private long index;
   private long stamp;
   private long written; // bytes of values
+  private Outcome.@Nullable Done replaced; // the outcome of each set that replaces a value
   private boolean twice; // whether a key may have been changed more than once
 
   private record Touch(
@@ -53,6 +54,7 @@ final class WriteTransaction {
     index = atIndex;
     stamp = atStamp;
     written = 0;
+    replaced = null;
     elements.begin(atIndex);
   }
 
@@ -96,7 +98,7 @@ final class WriteTransaction {
   }
 
   private @Nullable StoredValue put(Key key, StoredValue after, List<Cause> causes) {
-    StoredValue before = table.put(after);
+    StoredValue before = table.put(key.bytes().array(), after);
     twice |= before != null && before.revision() == index;
     touches.add(new Touch(key, before, after, causes));
     return before;
@@ -111,6 +113,16 @@ final class WriteTransaction {
   void remove(Key key, List<Cause> causes) {
     twice = true; // possibly: a later put does not see that the key was removed
     touches.add(new Touch(key, table.remove(key), null, causes));
+  }
+
+  Outcome outcomeOfSet(boolean created) {
+    if (created) {
+      return done(new Result.Written(revision(), true));
+    }
+    if (replaced == null) {
+      replaced = new Outcome.Done(new Result.Written(revision(), false), QUORUM);
+    }
+    return replaced;
   }
 
   /** Replaces the value and keeps the deadline. */

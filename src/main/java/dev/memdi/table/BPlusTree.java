@@ -96,14 +96,29 @@ public final class BPlusTree implements OrderedCells {
 
   /** Returns the previous value. */
   public @Nullable StoredValue put(StoredValue stored) {
-    byte[] key = Cell.key(stored.cell());
-    root = root.ownedBy(owner);
+    return put(Cell.key(stored.cell()), stored);
+  }
+
+  /** Like {@link #put(StoredValue)}, for a caller that has the key of {@code stored} at hand. */
+  public @Nullable StoredValue put(byte[] key, StoredValue stored) {
+    return rootWithRoomFor(stored).put(key, stored.cell());
+  }
+
+  /** Adds a key that the caller knows to be above all others, without a search. */
+  public void putLast(StoredValue stored) {
+    rootWithRoomFor(stored).putLast(stored.cell());
+  }
+
+  private TreeNode rootWithRoomFor(StoredValue stored) {
+    if (!root.isOwnedBy(owner)) {
+      root = root.copyFor(owner);
+    }
     if (root.isFull()) {
       InnerNode top = new InnerNode(owner, root);
-      top.splitChild(0, root, key);
+      top.splitChild(0, root, Cell.key(stored.cell()));
       root = top;
     }
-    return root.put(key, stored.cell());
+    return root;
   }
 
   /** Returns the previous value. */

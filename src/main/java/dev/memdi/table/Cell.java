@@ -48,16 +48,22 @@ public final class Cell {
 
   /** With the first {@code length} bytes of {@code value}. */
   static byte[] pack(byte[] key, byte[] value, int length, long revision, long deadline) {
+    byte[] cell = blank(key.length, length, revision, deadline);
+    System.arraycopy(key, 0, cell, keyAt(cell), key.length);
+    System.arraycopy(value, 0, cell, cell.length - length, length);
+    return cell;
+  }
+
+  /** A cell whose key and value are still to be copied in. */
+  static byte[] blank(int keyLength, int valueLength, long revision, long deadline) {
     boolean mortal = deadline != StoredValue.NO_DEADLINE;
     int keyAt = mortal ? DEADLINE_AT + Long.BYTES : DEADLINE_AT;
-    byte[] cell = new byte[Math.addExact(keyAt + key.length, length)];
+    byte[] cell = new byte[Math.addExact(keyAt + keyLength, valueLength)];
     LONG.set(cell, 0, revision);
-    INT.set(cell, LENGTH_AT, mortal ? key.length | MORTAL : key.length);
+    INT.set(cell, LENGTH_AT, mortal ? keyLength | MORTAL : keyLength);
     if (mortal) {
       LONG.set(cell, DEADLINE_AT, deadline);
     }
-    System.arraycopy(key, 0, cell, keyAt, key.length);
-    System.arraycopy(value, 0, cell, keyAt + key.length, length);
     return cell;
   }
 
@@ -145,6 +151,12 @@ public final class Cell {
   static int compare(byte[] cell, byte[] key) {
     int at = keyAt(cell);
     return Arrays.compareUnsigned(cell, at, at + keyLength(cell), key, 0, key.length);
+  }
+
+  /** Compares the keys of two cells. */
+  static int compareKeys(byte[] cell, byte[] other) {
+    return Arrays.compareUnsigned(
+        cell, keyAt(cell), valueAt(cell), other, keyAt(other), valueAt(other));
   }
 
   static boolean hasKey(byte[] cell, byte[] key) {

@@ -78,6 +78,18 @@ final class InnerNode extends TreeNode {
   }
 
   @Override
+  void putLast(byte[] cell) {
+    TreeNode child = ownChild(size);
+    if (child.isFull()) {
+      splitChild(size, child, Cell.key(cell));
+      child = child(size);
+    }
+    child.putLast(cell);
+    weight += BPlusTree.weight(cell);
+    count++;
+  }
+
+  @Override
   StoredValue remove(byte[] key) {
     int at = childOf(key);
     TreeNode child = ownChild(at);
@@ -258,13 +270,16 @@ final class InnerNode extends TreeNode {
 
   /** The child that a key belongs to. */
   private int childOf(byte[] key) {
-    int at = below(key);
-    return at < size && Cell.hasKey(cells[at], key) ? at + 1 : at;
+    int at = locate(key);
+    return at < 0 ? -1 - at : at + 1;
   }
 
   private TreeNode ownChild(int at) {
-    TreeNode child = child(at).ownedBy(owner);
-    children[at] = child;
+    TreeNode child = child(at);
+    if (!child.isOwnedBy(owner)) { // a needless store would cost a write barrier of the collector
+      child = child.copyFor(owner);
+      children[at] = child;
+    }
     return child;
   }
 }

@@ -51,6 +51,12 @@ final class LeafNode extends TreeNode {
   }
 
   @Override
+  void putLast(byte[] cell) {
+    weight += BPlusTree.weight(cell);
+    insertCell(size, cell);
+  }
+
+  @Override
   StoredValue remove(byte[] key) {
     int at = find(key);
     if (at < 0) {

@@ -33,6 +33,21 @@ public final class StoredValue {
     return new StoredValue(Cell.pack(key.array(), value.array(), value.size(), revision, deadline));
   }
 
+  /**
+   * Reads an entry as a snapshot has it: key, value, revision and the deadline, if there is one.
+   * Copies each byte once.
+   */
+  public static StoredValue read(ByteReader in) {
+    ByteReader key = in.takeReader();
+    ByteReader value = in.takeReader();
+    long revision = in.takeUpTo(Long.MAX_VALUE, "a revision");
+    long deadline = in.takeBoolean() ? in.takeSigned() : NO_DEADLINE;
+    byte[] cell = Cell.blank(key.remaining(), value.remaining(), revision, deadline);
+    key.copyRest(cell, Cell.keyAt(cell));
+    value.copyRest(cell, Cell.valueAt(cell));
+    return new StoredValue(cell);
+  }
+
   /** Creates the entry for a key that holds the collection with that number. */
   public static StoredValue collection(
       Bytes key, CollectionType type, long number, long revision, long deadline) {
@@ -103,6 +118,11 @@ public final class StoredValue {
   /** The number of the collection, by which its {@link Elements} are found. */
   public long number() {
     return Cell.number(cell);
+  }
+
+  /** Whether its key is below that of the other one. */
+  public boolean isBefore(StoredValue other) {
+    return Cell.compareKeys(cell, other.cell) < 0;
   }
 
   public boolean startsWith(Bytes prefix) {

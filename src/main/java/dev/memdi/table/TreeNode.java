@@ -45,6 +45,9 @@ abstract sealed class TreeNode permits LeafNode, InnerNode {
   /** Returns the previous value. Only for the owner, and not for a full node. */
   abstract @Nullable StoredValue put(byte[] key, byte[] cell);
 
+  /** Adds a key above all others. Only for the owner, and not for a full node. */
+  abstract void putLast(byte[] cell);
+
   /** Removes a key that exists. Only for the owner. */
   abstract StoredValue remove(byte[] key);
 
@@ -77,10 +80,14 @@ abstract sealed class TreeNode permits LeafNode, InnerNode {
 
   abstract TreeNode copyFor(Object newOwner);
 
-  /** This node if {@code owner} owns it, else a copy for that owner. */
   @SuppressWarnings("ReferenceEquality") // owners are compared by identity
+  final boolean isOwnedBy(Object who) {
+    return owner == who;
+  }
+
+  /** This node if {@code who} owns it, else a copy for that owner. */
   final TreeNode ownedBy(Object who) {
-    return owner == who ? this : copyFor(who);
+    return isOwnedBy(who) ? this : copyFor(who);
   }
 
   /** Moves the keys from {@code at} on to a new node and returns that. */
@@ -93,23 +100,24 @@ abstract sealed class TreeNode permits LeafNode, InnerNode {
   /** The position of a key, or a negative number. */
   final int find(byte[] key) {
     // A key with another prefix is not found, whatever position its four bytes lead to.
-    int place = search(key);
-    return place < size && Cell.hasKey(cells[place], key) ? place : -1;
+    return search(key);
+  }
+
+  /** The position of a key; if it is not there, -1 minus the number of keys below it. */
+  final int locate(byte[] key) {
+    if (size > 0 && common > 0) {
+      int order = Cell.compareStart(key, cells[0], Math.min(common, key.length));
+      if (order != 0 || key.length < common) {
+        return order > 0 ? -1 - size : -1;
+      }
+    }
+    return search(key);
   }
 
   /** The number of keys of this node that are below {@code key}. */
   final int below(byte[] key) {
-    if (size == 0) {
-      return 0;
-    }
-    if (common > 0) {
-      int shared = Math.min(common, key.length);
-      int order = Cell.compareStart(key, cells[0], shared);
-      if (order != 0 || key.length < common) {
-        return order > 0 ? size : 0;
-      }
-    }
-    return search(key);
+    int at = locate(key);
+    return at < 0 ? -1 - at : at;
   }
 
   final void insertCell(int at, byte[] cell) {
@@ -153,23 +161,29 @@ abstract sealed class TreeNode permits LeafNode, InnerNode {
     refreshHeads();
   }
 
-  /** The number of keys below one that has the common prefix. */
+  /** As {@link #locate}, for a key with the common prefix. Reads only keys with the same head. */
   private int search(byte[] key) {
     int head = Cell.headOfKey(key, common);
     int low = headsBelow(head);
     if (low == size || heads[low] != head) {
-      return low;
+      return -1 - low;
     }
-    int high = head == Integer.MAX_VALUE ? size : headsBelow(head + 1);
+    int high = low + 1;
+    if (high < size && heads[high] == head) {
+      high = head == Integer.MAX_VALUE ? size : headsBelow(head + 1);
+    }
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (Cell.compare(cells[middle], key) < 0) {
+      int order = Cell.compare(cells[middle], key);
+      if (order == 0) {
+        return middle;
+      } else if (order < 0) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
-    return low;
+    return -1 - low;
   }
 
   /**

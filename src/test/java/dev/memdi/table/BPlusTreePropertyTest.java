@@ -122,6 +122,26 @@ class BPlusTreePropertyTest {
     assertThat(ascending.rank("%08d".formatted(count / 2).getBytes(UTF_8))).isEqualTo(count / 2);
   }
 
+  @Property(tries = 30)
+  void keysThatArePutLastMakeTheSameTree(
+      @ForAll("keys") Function<Random, Bytes> keys,
+      @ForAll long seed,
+      @ForAll @IntRange(min = 1, max = 12_000) int count) {
+    tree.clear(); // all tries share them
+    model.clear();
+    Random random = new Random(seed);
+    for (int i = 0; i < count; i++) {
+      Bytes key = keys.apply(random);
+      model.put(key, StoredValue.of(key, Bytes.wrap(new byte[i % 4]), i, deadline(random)));
+    }
+
+    model.values().forEach(tree::putLast);
+
+    model.forEach((key, stored) -> assertThat(tree.get(key.array())).isEqualTo(stored));
+    checkSearches(keys.apply(random));
+    checkView(tree.view(), copyOfModel(), random);
+  }
+
   private static long deadline(Random random) {
     return random.nextBoolean() ? random.nextLong() : StoredValue.NO_DEADLINE;
   }

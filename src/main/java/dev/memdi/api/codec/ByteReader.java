@@ -133,6 +133,19 @@ public final class ByteReader {
     return bytes;
   }
 
+  /** Reads a byte string without a copy: the returned reader has its bytes left. */
+  public ByteReader takeReader() {
+    int length = takeCount("bytes");
+    at += length;
+    return new ByteReader(array, at - length, length);
+  }
+
+  /** Reads all that is left into {@code target}, from {@code offset} on. */
+  public void copyRest(byte[] target, int offset) {
+    System.arraycopy(array, at, target, offset, end - at);
+    at = end;
+  }
+
   /** Reads all that is left, as a copy. */
   public Bytes takeRest() {
     Bytes rest = Bytes.wrap(Arrays.copyOfRange(array, at, end));
