@@ -3,6 +3,7 @@ package dev.memdi.cluster;
 import org.apache.pekko.actor.ActorRefProvider;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.FunctionRef;
+import org.apache.pekko.actor.InternalActorRef;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -53,5 +54,10 @@ public final class ActorLocator {
               selection.tell(message, sender);
               return BoxedUnit.UNIT;
             }));
+  }
+
+  /** Whether a reference is to an actor of this node that has stopped, or never was there. */
+  public static boolean hasEnded(ActorRef<?> ref) {
+    return ((InternalActorRef) Adapter.toClassic(ref)).isTerminated();
   }
 }

@@ -1,6 +1,7 @@
 package dev.memdi.link;
 
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.cluster.ActorLocator;
 import io.netty.buffer.ByteBuf;
 import java.io.NotSerializableException;
 import java.nio.BufferOverflowException;
@@ -11,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import org.apache.pekko.actor.InternalActorRef;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -154,7 +154,7 @@ final class LinkCodec {
 
   /** A reference is valid only for the actor that existed when it was created. */
   private ActorRef<Object> live(Receiver receiver) {
-    if (((InternalActorRef) Adapter.toClassic(receiver.ref)).isTerminated()) {
+    if (ActorLocator.hasEnded(receiver.ref)) {
       receiver.ref = resolver.resolveActorRef(receiver.path);
     }
     return receiver.ref;

@@ -17,7 +17,9 @@ public final class ReplicaRefs {
 
   private final ActorLocator locator;
   private final int shard;
-  private final Map<String, ActorRef<?>> known = new HashMap<>();
+  private final Map<String, ActorRef<?>> replicas = new HashMap<>(); // by address
+  private final Map<String, ActorRef<?>> replicators = new HashMap<>();
+  private final Map<String, ActorRef<?>> coordinators = new HashMap<>();
 
   public ReplicaRefs(ActorSystem<?> system, int shard) {
     this.locator = new ActorLocator(system);
@@ -34,31 +36,27 @@ public final class ReplicaRefs {
   }
 
   public ActorRef<ShardReplica.Command> replica(Peer peer) {
-    return resolve(peer, "");
+    return resolve(peer, "", replicas);
   }
 
   public ActorRef<Replicator.Command> replicator(Peer peer) {
-    return resolve(peer, "/replicator");
+    return resolve(peer, "/replicator", replicators);
   }
 
   ActorRef<ElectionCoordinator.Command> elections(Peer peer) {
-    return resolve(peer, "/elections");
+    return resolve(peer, "/elections", coordinators);
   }
 
   /**
-   * References to other nodes are cached, because they are expensive to create. A reference to this
-   * node is valid only for the actor that existed when it was created.
+   * References are cached, because they are expensive to create. One to this node is valid only for
+   * the actor that existed when it was created.
    */
   @SuppressWarnings("unchecked") // the path determines the type of the actor
-  private <T> ActorRef<T> resolve(Peer peer, String child) {
-    String path = ROOT + replicaName(shard) + child;
-    String key = peer.address() + path;
-    ActorRef<?> ref = known.get(key);
-    if (ref == null) {
-      ref = locator.<T>actorAt(peer.address(), path);
-      if (ref.path().address().hasGlobalScope()) {
-        known.put(key, ref);
-      }
+  private <T> ActorRef<T> resolve(Peer peer, String child, Map<String, ActorRef<?>> known) {
+    ActorRef<?> ref = known.get(peer.address());
+    if (ref == null || ActorLocator.hasEnded(ref)) {
+      ref = locator.<T>actorAt(peer.address(), ROOT + replicaName(shard) + child);
+      known.put(peer.address(), ref);
     }
     return (ActorRef<T>) ref;
   }

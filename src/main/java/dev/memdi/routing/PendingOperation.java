@@ -2,7 +2,6 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
-import dev.memdi.api.WriteNumber;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,6 +13,7 @@ final class PendingOperation {
 
   final Request request;
   final long deadline;
+  private final long session;
   private final Consumer<Outcome> whenDone;
   private List<Consumer<Outcome>> others = List.of();
   int bytes;
@@ -27,6 +27,7 @@ final class PendingOperation {
     this.request = request;
     this.whenDone = whenDone;
     this.deadline = deadline;
+    this.session = request.number().isPresent() ? request.number().get().session() : OWN;
     this.bytes = bytes;
   }
 
@@ -40,7 +41,7 @@ final class PendingOperation {
 
   /** The session of the client that numbered it, or {@link #OWN}. */
   long session() {
-    return request.number().map(WriteNumber::session).orElse(OWN);
+    return session;
   }
 
   /** The client has sent it again, over another connection. */

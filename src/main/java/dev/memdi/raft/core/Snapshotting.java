@@ -142,10 +142,9 @@ final class Snapshotting {
   }
 
   static void releaseIfUnused(StepBuilder d) {
-    boolean used =
-        d.leader().peers().values().stream()
-            .anyMatch(p -> p.mode() instanceof Progress.Mode.Installing);
-    if (!used && d.leader().snapshot() instanceof Role.SnapshotState.Ready) {
+    if (d.leader().snapshot() instanceof Role.SnapshotState.Ready
+        && d.leader().peers().values().stream()
+            .noneMatch(p -> p.mode() instanceof Progress.Mode.Installing)) {
       d.snapshot(new Role.SnapshotState.None());
     }
   }
