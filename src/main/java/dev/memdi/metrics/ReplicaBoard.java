@@ -33,6 +33,8 @@ final class ReplicaBoard implements StoreListener {
    */
   private record Seen(RaftCore core, long lastIndex, long logBytes) {}
 
+  private static final long LONG_LOG_BYTES = 1 << 20; // less is applied within milliseconds
+
   private final int shard;
   private volatile @Nullable Seen seen;
   private volatile @Nullable RequestCounter requests;
@@ -43,6 +45,7 @@ final class ReplicaBoard implements StoreListener {
   private volatile boolean majorityLost;
   private volatile Optional<String> leaderMissing = Optional.empty();
   private volatile boolean setAside;
+  private volatile long replaysUntil; // the end of a long log that the replica has started with
   private volatile long appliedIndex;
   private volatile long keys;
   private volatile long bytes;
@@ -64,6 +67,10 @@ final class ReplicaBoard implements StoreListener {
 
   void stepped(RaftCore before, StepResult step, Clock clock) {
     RaftCore core = step.next();
+    if (seen == null) {
+      replaysUntil = before.log().bytes() > LONG_LOG_BYTES ? before.log().lastIndex() : 0;
+      appliedIndex = replaysUntil > 0 ? 0 : appliedIndex; // it may be that of an earlier store
+    }
     seen = new Seen(core, core.log().lastIndex(), core.log().bytes());
     copies.stepped(core, clock);
     if (core.leader().isPresent()) {
@@ -164,6 +171,12 @@ final class ReplicaBoard implements StoreListener {
   @Override
   public void applied(long firstIndex, long lastIndex, StateMachine state) {
     look(state);
+  }
+
+  /** Whether the replica has started with a long log, and has not applied all of that. */
+  boolean isReplaying() {
+    Seen latest = seen;
+    return latest != null && appliedIndex < Math.min(replaysUntil, latest.lastIndex());
   }
 
   @Override

@@ -147,9 +147,9 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
 
   @Override
   public void stepped(int shard, RaftCore before, Input input, StepResult step) {
-    board(shard).stepped(before, step, clock);
     Shard own = shard(shard);
     if (own != null) {
+      own.replica().stepped(before, step, clock);
       own.meters().stepped(before, input, step);
     }
   }
@@ -286,6 +286,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   @Override
   public Optional<String> catchingUp() {
     return leaderless.catchingUp();
+  }
+
+  @Override
+  public boolean isReplaying(int shard) {
+    return board(shard).isReplaying();
   }
 
   @Override

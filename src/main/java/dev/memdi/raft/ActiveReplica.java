@@ -162,7 +162,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
       case ShardReplica.Logged late -> {}
       case ShardReplica.Recovered late -> {}
       case ShardReplica.Unreadable late -> {}
-      case ShardReplica.LoadMore late -> {}
+      case ShardReplica.Loaded late -> {}
       case ShardReplica.GivenUp late -> {}
       case ShardReplica.BegunAnew late -> {}
       case ShardReplica.TryAgain late -> {}

@@ -139,7 +139,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
       case ShardReplica.LogFailed late -> this;
       case ShardReplica.Recovered late -> this;
       case ShardReplica.Unreadable late -> this;
-      case ShardReplica.LoadMore late -> this;
+      case ShardReplica.Loaded late -> this;
       case ShardReplica.GivenUp late -> this;
       case ShardReplica.BegunAnew late -> this;
       case ShardReplica.TryAgain late -> this;

@@ -33,6 +33,7 @@ final class EffectExecutor {
   private final ReadQueue reads;
   private final LeaderNotifier news;
   private final Applier applier;
+  private final ReplayHoldback holdback;
   private final SnapshotTransfer snapshots;
   private final ActorRef<ShardSnapshot> capturedTo;
   private final Logger log;
@@ -43,7 +44,7 @@ final class EffectExecutor {
   EffectExecutor(
       ReplicaEnvironment environment,
       int shard,
-      ShardBootstrap.Founders founders,
+      InitialState initialState,
       Peer self,
       ReplicaRefs refs,
       ReplicaActors actors,
@@ -53,15 +54,16 @@ final class EffectExecutor {
       Logger log) {
     this.environment = environment;
     this.shard = shard;
-    this.lineage = founders.lineage();
+    this.lineage = initialState.founders().lineage();
     this.self = self;
     this.refs = refs;
     this.actors = actors;
-    this.addresses = new AddressBook(founders);
+    this.addresses = new AddressBook(initialState.founders());
     this.writes = writes;
     this.reads = reads;
     this.news = new LeaderNotifier(shard, environment, self, actors);
     this.applier = new Applier(actors.store(), writes);
+    this.holdback = new ReplayHoldback(actors.publishedTable(), initialState.core());
     this.snapshots = new SnapshotTransfer(shard, environment.pace());
     this.capturedTo = capturedTo;
     this.log = log;
@@ -121,6 +123,7 @@ final class EffectExecutor {
     switch (effect) {
       case Effect.Send(NodeId to, Message.SnapshotChunk chunk) ->
           snapshots.fill(chunk, isMove(to, core)).ifPresent(whole -> send(to, whole));
+      case Effect.Send send when holdback.drops(send.message(), core) -> {}
       case Effect.Send send -> send(send.to(), send.message());
       case Effect.Commit commit -> {
         applier.apply(core.log(), commit.index());

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.Receive;
@@ -30,10 +31,13 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
 
   private static final Duration NOT_YET = Duration.ofMillis(20);
 
+  /** The state of a log, and the actor that loads its snapshot. */
+  private record Loading(DurableState state, ActorRef<SnapshotLoader.Next> loader) {}
+
   private final ReplicaContext replica;
   private final LogDiscard removal;
   private Optional<ActorRef<DurableLog.Command<LogEvent>>> log = Optional.empty();
-  private Optional<SnapshotLoading> loading = Optional.empty();
+  private Optional<Loading> loading = Optional.empty();
   private boolean discarding;
   private boolean discarded; // the log records this; it remains to be noted on disk
   private boolean givingUp; // the log was damaged: once it is removed, that is noted
@@ -173,7 +177,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   private Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
     return switch (command) {
       case ShardReplica.Recovered found -> found(found.found());
-      case ShardReplica.LoadMore more -> loadMore();
+      case ShardReplica.Loaded loaded -> loaded(loaded);
       case ShardReplica.TryAgain again -> {
         int left = replica.left();
         if (discarded) {
@@ -250,32 +254,34 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
       return new BlankReplica(replica, log, !state.discarded());
     }
     if (found.chunks().isEmpty()) {
-      return born(state, state.founded().get(), Optional.empty());
+      return born(state, Optional.empty());
     }
-    loading =
-        Optional.of(
-            new SnapshotLoading(state, state.founded().get(), found.chunks().get(), replica.shard));
-    return loadMore();
+    ActorRef<ShardReplica.Command> self = replica.actor.getSelf();
+    ActorRef<SnapshotLoader.Next> loader =
+        replica.actor.spawnAnonymous(
+            SnapshotLoader.create(
+                replica.shard,
+                found.chunks().get(),
+                snapshot -> self.tell(new ShardReplica.Loaded(state, snapshot))),
+            DispatcherSelector.blocking());
+    replica.actor.watch(loader);
+    loading = Optional.of(new Loading(state, loader));
+    return this;
   }
 
-  private Behavior<ShardReplica.Command> loadMore() {
-    if (loading.isEmpty()) {
-      return this; // of an earlier attempt
+  @SuppressWarnings("ReferenceEquality") // an earlier attempt may have read an equal state
+  private Behavior<ShardReplica.Command> loaded(ShardReplica.Loaded loaded) {
+    if (loading.isEmpty() || loading.get().state() != loaded.state()) {
+      return this;
     }
-    SnapshotLoading current = loading.get();
-    try {
-      if (!current.goOn()) {
-        replica.actor.getSelf().tell(new ShardReplica.LoadMore());
-        return this;
-      }
-    } catch (RuntimeException e) {
-      return logFailed(replica, e);
-    }
-    return born(current.state(), current.founded(), Optional.of(current.snapshot()));
+    replica.actor.unwatch(loading.get().loader());
+    replica.actor.stop(loading.get().loader());
+    return born(loaded.state(), Optional.of(loaded.snapshot()));
   }
 
   private Behavior<ShardReplica.Command> born(
-      DurableState state, DurableChange.Founded founded, Optional<ShardSnapshot> snapshot) {
+      DurableState state, Optional<ShardSnapshot> snapshot) {
+    DurableChange.Founded founded = state.founded().orElseThrow();
     replica
         .log()
         .info(

@@ -175,7 +175,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         new EffectExecutor(
             environment,
             shard,
-            initialState.founders(),
+            initialState,
             new Peer(initialState.core().self(), environment.self().address()),
             refs,
             actors,

@@ -12,6 +12,7 @@ import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.store.PublishedTable;
+import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -122,7 +123,8 @@ public final class ShardReplica {
 
   record BegunAnew(DamagedLog.BegunAnew told) implements Command {}
 
-  record LoadMore() implements Command {}
+  /** The snapshot at the start of the log with that state is loaded. */
+  record Loaded(DurableState state, ShardSnapshot snapshot) implements Command {}
 
   record AskDue() implements Command {}
 

@@ -39,6 +39,11 @@ public interface NodeReport {
     return Optional.empty();
   }
 
+  /** Whether the replica of that shard has still to apply the long log that it started with. */
+  default boolean isReplaying(int shard) {
+    return false;
+  }
+
   /** Why a replica's log is unusable, such as a full disk, as a text. */
   default Optional<String> logFailure() {
     return Optional.empty();

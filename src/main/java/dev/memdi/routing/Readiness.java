@@ -50,6 +50,7 @@ public final class Readiness {
     Optional<String> trouble =
         new Readiness(node, view, settings, clusterReport, report::leaderMissing)
             .trouble()
+            .or(() -> replaying(node, report))
             .or(() -> report.catchingUp().map("catching up with keyspace "::concat));
     return new Status.Node(
         node.id(),
@@ -59,6 +60,14 @@ public final class Readiness {
         trouble.orElse(SERVING),
         node.replicas(),
         node.memory());
+  }
+
+  private static Optional<String> replaying(Status.Node node, NodeReport report) {
+    return node.replicas().stream()
+        .map(Status.Replica::shard)
+        .filter(report::isReplaying)
+        .findFirst()
+        .map(shard -> "replaying the log of shard " + shard);
   }
 
   private Optional<String> trouble() {

@@ -18,10 +18,13 @@ import org.jspecify.annotations.Nullable;
  * outdated asks the store itself, and that makes the store publish a new one.
  */
 public final class PublishedTable {
+  static final long NO_REPLAY = Long.MAX_VALUE;
+
   private static final Result MISSING = new Result.Missing();
 
   private volatile @Nullable View view;
   private volatile boolean wanted;
+  private volatile long replaysFrom = NO_REPLAY;
 
   /** The state after everything up to {@code appliedIndex} was applied. */
   public static final class View {
@@ -103,6 +106,15 @@ public final class PublishedTable {
       wanted = true;
     }
     return view;
+  }
+
+  /** Whether the store is in a {@link LogReplay} that has begun at or before that index. */
+  public boolean isReplayingFrom(long index) {
+    return replaysFrom <= index;
+  }
+
+  void replays(long firstIndex) {
+    replaysFrom = firstIndex;
   }
 
   /** The state has changed, and no answer was sent yet. */

@@ -1,14 +1,11 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Answers;
-import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NumberedRead;
-import dev.memdi.api.Outcome;
-import dev.memdi.api.Refusal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +24,6 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * log.
  */
 public final class Store extends AbstractBehavior<Store.Command> {
-  private static final Assurance LINEARIZABLE = new Assurance.Linearizable();
-
   public sealed interface Command {}
 
   /** Committed entries, in the order of the log. */
@@ -94,7 +89,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final TimerScheduler<Command> timers;
   private final StateMachine state;
   private final AnswerBatcher replies;
-  private final WaitingReads waitingReads;
+  private final ReadExecutor reads;
   private final PendingWatches watches;
   private final ExpiryScheduler expiry;
   private final EntryOutcomes witness;
@@ -150,11 +145,12 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.publishedTable = publishedTable;
     this.state = new StateMachine(shard, bounds.historyBytes(), rules);
     this.replies = new AnswerBatcher(shard, bounds.pieceBytes(), delivery);
-    this.waitingReads = new WaitingReads(bounds.waitingReads());
+
     this.watches = new PendingWatches(shard, bounds, delivery);
     this.expiry =
         new ExpiryScheduler(
             state, clock, rules, proposer, new ExpiryAlarm<>(timers, new ExpiryTimer()));
+    this.reads = new ReadExecutor(state, rules, bounds, replies, expiry);
     this.witness = new EntryOutcomes(replies, expiry);
   }
 
@@ -165,9 +161,19 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private Behavior<Command> on(Command command) {
     switch (command) {
-      case Apply apply -> apply(apply.entries);
-      case Read read -> read(read);
-      case ReadLocal read -> readLocal(read);
+      case Apply apply -> {
+        return apply(apply.entries);
+      }
+
+      case Read read -> {
+        reads.read(read);
+        publishedTable.asked(state, bounds);
+        reads.hurry();
+      }
+      case ReadLocal read -> {
+        reads.readLocal(read);
+        publishedTable.asked(state, bounds);
+      }
       case Lead(long offsetMillis) -> lead(offsetMillis);
       case Follow() -> follow();
       case Capture(ActorRef<ShardSnapshot> replyTo) ->
@@ -182,7 +188,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
           replyTo.tell(new Description(shard, state.appliedIndex(), state.keys(), state.bytes()));
       case ExpiryTimer() -> {
         expiry.rang();
-        hurryForWaitingReads();
+        reads.hurry();
       }
       case WatchTimer() -> {
         watches.dismiss(state, clock.nanos(), leadingSince);
@@ -192,13 +198,42 @@ public final class Store extends AbstractBehavior<Store.Command> {
     return this;
   }
 
-  private void apply(List<CommittedEntry> entries) {
+  private Behavior<Command> apply(List<CommittedEntry> entries) {
     listener.applying(state);
     long before = state.appliedIndex();
-    for (CommittedEntry entry : entries) {
-      witness.begin(entry.requesters());
-      state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), witness);
+    if (LogReplay.isFor(entries, bounds.chunkBytes())) {
+      publishedTable.replays(before + 1);
+      return LogReplay.of(
+          entries,
+          bounds.chunkBytes(),
+          this::applyEntry,
+          this::tryDuringReplay,
+          () -> {
+            publishedTable.replays(PublishedTable.NO_REPLAY);
+            return applied(before);
+          });
     }
+    for (CommittedEntry entry : entries) {
+      applyEntry(entry);
+    }
+    return applied(before);
+  }
+
+  private void applyEntry(CommittedEntry entry) {
+    witness.begin(entry.requesters());
+    state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), witness);
+  }
+
+  /** Every command waits for the end of a replay, unless a test has broken that rule. */
+  private boolean tryDuringReplay(Command command) {
+    if (!rules.readsWaitForReplay() && command instanceof Read read) {
+      reads.read(read);
+      return true;
+    }
+    return false;
+  }
+
+  private Behavior<Command> applied(long before) {
     if (rules.showsEveryChange()) {
       publishedTable.changed(state, bounds); // before any answer is sent
     }
@@ -207,6 +242,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
       listener.applied(before + 1, state.appliedIndex(), state);
       changed();
     }
+    return this;
   }
 
   private void install(ShardSnapshot snapshot) {
@@ -218,48 +254,11 @@ public final class Store extends AbstractBehavior<Store.Command> {
   }
 
   private void changed() {
-    if (!waitingReads.isEmpty()) {
-      waitingReads.review(state, this::answerLinearizable);
-      replies.send();
-      hurryForWaitingReads();
-    }
+    reads.review();
     if (!watches.isEmpty()) {
       watches.review(state);
     }
     expiry.review();
-  }
-
-  private void read(Read read) {
-    for (NumberedRead one : read.reads) {
-      if (!rules.readsWaitForRemoval() || !state.touchesDue(one.read(), read.shardTime)) {
-        answerLinearizable(read.replyTo, one, read.shardTime);
-      } else if (expiry.leads() && !waitingReads.add(read.replyTo, one, read.shardTime)) {
-        Outcome busy = new Outcome.Refused(new Refusal.Busy("the queue of waiting reads"));
-        replies.add(read.replyTo, one.sequence(), busy);
-      }
-    }
-    replies.send();
-    publishedTable.asked(state, bounds);
-    hurryForWaitingReads();
-  }
-
-  private void readLocal(ReadLocal read) {
-    Assurance stale = new Assurance.Stale(read.staleness);
-    for (NumberedRead one : read.reads) {
-      replies.add(read.replyTo, one.sequence(), outcome(one, read.shardTime, stale));
-    }
-    replies.send();
-    publishedTable.asked(state, bounds);
-  }
-
-  private void answerLinearizable(ActorRef<Answers> replyTo, NumberedRead one, long at) {
-    replies.add(replyTo, one.sequence(), outcome(one, at, LINEARIZABLE));
-  }
-
-  private Outcome outcome(NumberedRead one, long at, Assurance assurance) {
-    return bounds.bound(
-        new Outcome.Done(
-            state.read(one.read(), at, bounds.pageBytes(), bounds.answerBytes()), assurance));
   }
 
   private void lead(long offsetMillis) {
@@ -270,18 +269,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private void follow() {
     leadingSince = Optional.empty();
-    if (!rules.dropsReadsWithLeadership()) {
-      waitingReads.answerAll(this::answerLinearizable);
-      replies.send();
-    }
-    waitingReads.clear();
+    reads.drop();
     expiry.follow();
-  }
-
-  private void hurryForWaitingReads() {
-    if (!waitingReads.isEmpty()) {
-      expiry.hurry(waitingReads.latest());
-    }
   }
 
   private void armWatchTimer() {

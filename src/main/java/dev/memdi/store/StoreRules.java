@@ -79,6 +79,11 @@ public interface StoreRules {
     return true;
   }
 
+  /** A read waits while the log is replayed, since the table still lacks committed writes. */
+  default boolean readsWaitForReplay() {
+    return true;
+  }
+
   /** A read that is waiting when leadership ends is never answered. */
   default boolean dropsReadsWithLeadership() {
     return true;

@@ -86,6 +86,25 @@ class StatusBoardTest {
     core = step.next();
   }
 
+  @Test
+  void replicaReplaysUntilItHasAppliedTheLongLogThatItStartedWith() {
+    StateMachine state = new StateMachine(1, 0, StoreRules.SOUND);
+    lead();
+    step(new Input.Propose(List.of(new Burst(1, Bytes.wrap(new byte[2 << 20])))));
+    assertThat(board.isReplaying(1)).as("with a log that has grown since the start").isFalse();
+
+    board.suspended(1, new IOException("the disk is full"));
+    step(new Input.Heartbeat());
+    assertThat(board.isReplaying(1)).isTrue();
+
+    for (long index = 1; index <= 2; index++) {
+      assertThat(board.isReplaying(1)).isTrue();
+      state.apply(index, 0, List.of(), StateMachine.NOBODY);
+      board.storeListener(1).applied(index, index, state);
+    }
+    assertThat(board.isReplaying(1)).isFalse();
+  }
+
   private void lead() {
     step(new Input.BeginTerm(0, false));
     step(new Input.BecomeLeader(1, List.of(SELF)));

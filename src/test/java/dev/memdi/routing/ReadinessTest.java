@@ -43,6 +43,27 @@ class ReadinessTest {
   }
 
   @Test
+  void nodeIsNotReadyWhileItReplaysALog() {
+    NodeReport report =
+        new NodeReport() {
+          @Override
+          public Status.Node node() {
+            return Reports.node("a", leader(0, 1, "a", "b", "c"), follower(1, 1, "b", "a", "b"));
+          }
+
+          @Override
+          public boolean isReplaying(int shard) {
+            return shard == 1;
+          }
+        };
+
+    Status.Node judged = Readiness.judge(report, THREE, Reports.SETTINGS, Optional.empty());
+
+    assertThat(judged.ready()).isFalse();
+    assertThat(judged.readiness()).isEqualTo("replaying the log of shard 1");
+  }
+
+  @Test
   void aFollowerNeedsALeader() {
     Status.Replica orphan = follower(1, 1, "", "a", "b");
     assertThat(readiness(THREE, node("a", leader(0, 1, "a", "b", "c"), orphan)))

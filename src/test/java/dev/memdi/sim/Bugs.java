@@ -30,6 +30,14 @@ final class Bugs {
   static List<Bug> onDisk() {
     return List.of(
         Bug.of(
+            "answers reads while it replays its log",
+            new StoreRules() {
+              @Override
+              public boolean readsWaitForReplay() {
+                return false;
+              }
+            }),
+        Bug.of(
             "tells of its vote before the vote is durable",
             new SafetyRules() {
               @Override

@@ -452,7 +452,7 @@ class StoreRulesTest {
   @Test
   void everyRuleIsBentSomewhere() {
     Set<String> bent = new TreeSet<>();
-    for (Class<?> test : List.of(StoreRulesTest.class, StoreTest.class)) {
+    for (Class<?> test : List.of(StoreRulesTest.class, StoreTest.class, LogReplayTest.class)) {
       Arrays.stream(test.getDeclaredMethods())
           .filter(method -> method.isAnnotationPresent(Test.class))
           .forEach(method -> bent.add(method.getName()));
