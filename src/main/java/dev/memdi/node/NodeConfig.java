@@ -35,6 +35,7 @@ public final class NodeConfig {
   private static final List<String> OF_A_PROCESS =
       List.of(
           "pekko.coordinated-shutdown.exit-jvm",
+          "pekko.java-flight-recorder",
           "pekko.actor.default-dispatcher",
           "pekko.actor.internal-dispatcher",
           "pekko.io.tcp.worker-dispatcher");

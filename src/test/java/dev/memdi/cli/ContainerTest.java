@@ -25,7 +25,7 @@ class ContainerTest {
   @Test
   void imageGivesTheHeapMostOfTheMemoryAndTakesTheSameCollectorEverywhere() throws Exception {
     assertThat(flags("-XX:ActiveProcessorCount=1"))
-        .contains("MaxRAMPercentage = 70.000000", "MaxTenuringThreshold = 1", "UseG1GC = true");
+        .contains("MaxRAMPercentage = 70.000000", "MaxTenuringThreshold = 0", "UseG1GC = true");
   }
 
   @Test
