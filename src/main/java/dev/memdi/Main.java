@@ -28,6 +28,7 @@ import dev.memdi.cli.TopCommand;
 import dev.memdi.cli.UserCommand;
 import dev.memdi.cli.VersionCommand;
 import dev.memdi.config.InvalidConfigException;
+import dev.memdi.config.Settings;
 import dev.memdi.node.InitialAccess;
 import dev.memdi.node.LogInspection;
 import dev.memdi.node.PreflightChecks;
@@ -82,6 +83,7 @@ public final class Main implements Runnable {
   private static void start(Config config) {
     Config whole = InitialAccess.prepare(config, System.getenv());
     PreflightChecks.check(whole);
+    WarmUp.before(Settings.from(whole), WarmUp::start);
     var _ = Memdi.start(whole);
   }
 
@@ -130,7 +132,7 @@ public final class Main implements Runnable {
             .addSubcommand(new UserCommand())
             .addSubcommand(new LogCommand(LogInspection::inspect))
             .addSubcommand(new VersionCommand())
-            .addSubcommand(new RehearseCommand(start)));
+            .addSubcommand(new RehearseCommand(WarmUp::start)));
   }
 
   private static CommandLine prepared(CommandLine memdi) {

@@ -84,7 +84,8 @@ public final class NodeCommand implements Callable<Integer> {
 
   @Option(
       names = "--seeds",
-      paramLabel = "HOST:PORT",
+      paramLabel = "HOST:PORT,…",
+      hideParamSyntax = true,
       split = ",",
       description =
           "Nodes to join the cluster through, the same list on every node. The first one starts the"
@@ -127,6 +128,13 @@ public final class NodeCommand implements Callable<Integer> {
               + " disk soon after) or sync (on disk). The same on every node; async and sync need"
               + " --data (memdi.cluster.durability).")
   private Optional<Durability> durability = Optional.empty();
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "TIME",
+      description =
+          "Rehearse requests for this time before the node starts, such as 10s. The first real ones are then faster (memdi.node.warm-up).")
+  private Optional<String> warmUp = Optional.empty();
 
   @Option(
       names = "--set",
@@ -195,6 +203,7 @@ public final class NodeCommand implements Callable<Integer> {
     data.ifPresent(directory -> keepIn(directory, flags, file));
     durability.ifPresent(
         chosen -> flags.with(DURABILITY, DurabilityWord.of(chosen), "--durability"));
+    warmUp.ifPresent(time -> flags.with("memdi.node.warm-up", time, "--warm-up"));
     settings.forEach(set -> flags.with(set.key() + " = " + set.value(), "--set " + set.key()));
     Config whole = flags.read(file);
     return OwnAddress.of(whole)

@@ -53,12 +53,20 @@ final class NodeOptions {
    * @throws ConfigException if it has a reference to an undefined setting
    */
   Config read(Optional<Config> file) {
-    ConfigParseOptions strict = ConfigParseOptions.defaults().setAllowMissing(false);
     Config application = file.orElseGet(ConfigFactory::defaultApplication);
+    return withDefaults(
+        flags.withFallback(ConfigFactory.defaultOverrides()).withFallback(application));
+  }
+
+  /** Like {@link #read}, but without system properties and without any file of the user. */
+  Config readOverDefaults() {
+    return withDefaults(flags);
+  }
+
+  private static Config withDefaults(Config chosen) {
+    ConfigParseOptions strict = ConfigParseOptions.defaults().setAllowMissing(false);
     Config whole =
-        flags
-            .withFallback(ConfigFactory.defaultOverrides())
-            .withFallback(application)
+        chosen
             .withFallback(ConfigFactory.parseResources(SERVER, strict))
             .withFallback(ConfigFactory.defaultReferenceUnresolved())
             .resolve();

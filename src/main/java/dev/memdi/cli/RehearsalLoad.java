@@ -1,146 +1,129 @@
 package dev.memdi.cli;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
-import java.io.DataInputStream;
+import dev.memdi.cli.RehearsalClient.Pipeline;
+import java.io.Closeable;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
- * A load of reads and writes over HTTP and the Redis protocol, from which a recording JVM learns
- * which code is hot. Each client sends one request, one pipeline or one burst of writes at a time.
+ * Reads and writes over HTTP and the Redis protocol, from which a JVM learns which code is hot:
+ * single requests, pipelines, and bursts of writes. One thread sends all of them, which leaves CPU
+ * time for the JVM's compilers.
  */
-final class RehearsalLoad {
-  private static final int KEYS = 10_000;
-  private static final int HTTP_CLIENTS = 6;
-  private static final int REDIS_CLIENTS = 10;
+final class RehearsalLoad implements Closeable {
+  private static final int KEYS = 4000;
+  private static final int CONNECTIONS = 4;
   private static final int PIPELINE = 16;
 
   /** A client that fills a node sends hundreds of writes at once, and reads nothing. */
   private static final int BURST = 500;
 
-  private static final List<Integer> AT_ONCE = List.of(1, PIPELINE, BURST);
-  private static final int PATIENCE_MILLIS = 10_000;
   private static final String VALUE = "v".repeat(100);
 
-  private final List<Integer> http;
-  private final List<Integer> redis;
-  private final long end;
+  /** Connections that send at the same time, and how often they do so in a round. */
+  private record Group(List<RehearsalClient> clients, int times) {}
 
-  /**
-   * Creates the load.
-   *
-   * @param http the nodes' HTTP ports
-   * @param redis the nodes' ports for the Redis protocol
-   */
-  RehearsalLoad(List<Integer> http, List<Integer> redis, Duration time) {
-    this.http = http;
-    this.redis = redis;
-    this.end = System.nanoTime() + time.toNanos();
+  private final List<RehearsalClient> opened = new ArrayList<>();
+  private final List<Group> groups = new ArrayList<>();
+
+  /** Adds requests at the node with these ports. */
+  void add(int http, int redis) throws IOException {
+    List<Pipeline> single = pipelines(KEYS, 1, RehearsalLoad::anyCommand);
+    groups.add(new Group(overRedis(redis, 1, single), 16));
+    groups.add(new Group(overRedis(redis, CONNECTIONS, single), 4));
+    List<Pipeline> sets = pipelines(KEYS / PIPELINE, PIPELINE, RehearsalLoad::set);
+    groups.add(new Group(overRedis(redis, CONNECTIONS, sets), 1));
+    List<Pipeline> gets = pipelines(KEYS / PIPELINE, PIPELINE, RehearsalLoad::get);
+    groups.add(new Group(overRedis(redis, CONNECTIONS, gets), 1));
+    List<Pipeline> bursts = pipelines(KEYS / BURST, BURST, RehearsalLoad::set);
+    groups.add(new Group(overRedis(redis, 1, bursts), 1));
+    groups.add(new Group(List.of(open(http, overHttp())), 16));
+    RehearsalClient operator = open(http, List.of(Pipeline.ofRequest("GET", "/status", "")));
+    operator.sendNext();
+    operator.awaitAnswers();
   }
 
   /**
-   * Runs the load, and returns when the time is over.
+   * Sends some requests of each kind.
    *
-   * @throws IOException if an answer was wrong or missing
+   * @throws IOException if an answer was an error or did not come
    */
-  void run() throws IOException, InterruptedException {
-    try (ExecutorService clients = Executors.newCachedThreadPool()) {
-      List<Future<?>> running = new ArrayList<>();
-      for (int i = 0; i < HTTP_CLIENTS; i++) {
-        int number = i;
-        running.add(clients.submit(() -> overHttp(number)));
-      }
-      for (int i = 0; i < REDIS_CLIENTS; i++) {
-        int number = i;
-        running.add(clients.submit(() -> overRedis(number)));
-      }
-      for (Future<?> client : running) {
-        client.get();
-      }
-    } catch (ExecutionException e) {
-      throw new IOException(e.getCause());
-    }
-  }
-
-  private boolean goesOn() {
-    return System.nanoTime() - end < 0;
-  }
-
-  private Void overHttp(int number) throws IOException {
-    URI node = URI.create("http://127.0.0.1:" + http.get(number % http.size()));
-    for (int i = number; goesOn(); i += HTTP_CLIENTS) {
-      URI key = node.resolve("/kv/key-" + i % KEYS);
-      request("PUT", key, VALUE);
-      request("GET", key, "");
-    }
-    return null;
-  }
-
-  /**
-   * Sends a request and reads the whole answer.
-   *
-   * @param body the body; if empty, the request has none
-   */
-  static void request(String method, URI url, String body) throws IOException {
-    HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection();
-    connection.setRequestMethod(method);
-    if (!body.isEmpty()) {
-      connection.setDoOutput(true);
-      try (OutputStream out = connection.getOutputStream()) {
-        out.write(body.getBytes(US_ASCII));
-      }
-    }
-    connection.getInputStream().readAllBytes();
-  }
-
-  private Void overRedis(int number) throws IOException {
-    int port = redis.get(number % redis.size());
-    int atOnce = AT_ONCE.get(number / redis.size() % AT_ONCE.size());
-    int reads = atOnce == BURST ? 0 : atOnce;
-    String answer = "+OK\r\n".repeat(atOnce) + bulk(VALUE).repeat(reads);
-    byte[] read = new byte[answer.length()];
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.setTcpNoDelay(true);
-      socket.setSoTimeout(PATIENCE_MILLIS);
-      DataInputStream in = new DataInputStream(socket.getInputStream());
-      for (int i = number; goesOn(); i += REDIS_CLIENTS) {
-        socket.getOutputStream().write(pipeline(i, atOnce, reads));
-        in.readFully(read);
-        if (!new String(read, US_ASCII).equals(answer)) {
-          throw new IOException("port %d returned %s".formatted(port, new String(read, US_ASCII)));
+  void round() throws IOException {
+    for (Group group : groups) {
+      for (int i = 0; i < group.times(); i++) {
+        for (RehearsalClient client : group.clients()) {
+          client.sendNext();
+        }
+        for (RehearsalClient client : group.clients()) {
+          client.awaitAnswers();
         }
       }
     }
-    return null;
   }
 
-  /** Returns a pipeline that sets some keys and then reads the first of them. */
-  private static byte[] pipeline(int from, int writes, int reads) {
-    StringBuilder sets = new StringBuilder();
-    StringBuilder gets = new StringBuilder();
-    for (int i = 0; i < writes; i++) {
-      String key = bulk("key-" + (from + i) % KEYS);
-      sets.append("*3\r\n").append(bulk("SET")).append(key).append(bulk(VALUE));
-      if (i < reads) {
-        gets.append("*2\r\n").append(bulk("GET")).append(key);
-      }
+  private List<RehearsalClient> overRedis(int port, int connections, List<Pipeline> pipelines)
+      throws IOException {
+    List<RehearsalClient> clients = new ArrayList<>();
+    int share = pipelines.size() / connections;
+    for (int i = 0; i < connections; i++) {
+      clients.add(open(port, pipelines.subList(i * share, (i + 1) * share)));
     }
-    return sets.append(gets).toString().getBytes(US_ASCII);
+    return clients;
   }
 
-  private static String bulk(String text) {
-    return "$" + text.length() + "\r\n" + text + "\r\n";
+  private RehearsalClient open(int port, List<Pipeline> pipelines) throws IOException {
+    RehearsalClient client = new RehearsalClient(port, pipelines);
+    opened.add(client);
+    return client;
+  }
+
+  private static List<Pipeline> pipelines(int count, int commands, IntFunction<String> command) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> IntStream.range(i * commands, (i + 1) * commands).mapToObj(command).toList())
+        .map(Pipeline::ofCommands)
+        .toList();
+  }
+
+  /** Mostly SET and GET, and now and then what else applications often send. */
+  private static String anyCommand(int number) {
+    return switch (number % 32) {
+      case 0 -> "INCR counter:" + number;
+      case 1 -> "SET session:" + number + " " + VALUE + " EX 60";
+      case 2 -> "DEL " + key(number);
+      default -> number % 2 == 0 ? set(number) : get(number - 1);
+    };
+  }
+
+  private static String set(int number) {
+    return "SET " + key(number) + " " + VALUE;
+  }
+
+  private static String get(int number) {
+    return "GET " + key(number);
+  }
+
+  /** Scattered, since keys that come in order take other paths through a table. */
+  private static String key(int number) {
+    return "key:" + number * 7919 % 100_003;
+  }
+
+  private static List<Pipeline> overHttp() {
+    List<Pipeline> requests = new ArrayList<>();
+    for (int i = 0; i < KEYS; i++) {
+      String path = "/kv/page-" + i;
+      requests.add(Pipeline.ofRequest("PUT", path, VALUE));
+      requests.add(Pipeline.ofRequest("GET", path, ""));
+    }
+    return requests;
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (RehearsalClient client : opened) {
+      client.close();
+    }
   }
 }

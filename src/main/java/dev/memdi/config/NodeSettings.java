@@ -10,16 +10,19 @@ import java.util.regex.Pattern;
  *
  * @param name unique in the cluster, and the same when the node restarts
  * @param zone what the node fails together with, such as a rack; empty if that is not known
+ * @param warmUp for how long a server rehearses requests before it starts
  */
-public record NodeSettings(String name, String zone, Storage storage, Http http, Resp resp) {
+public record NodeSettings(
+    String name, String zone, Storage storage, Http http, Resp resp, Duration warmUp) {
+  private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(1);
   private static final Duration LONGEST_PATIENCE = Duration.ofDays(1);
   private static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@\\[\\]-]{1,255}");
   private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{0,63}");
 
-  /** Without a zone. */
+  /** Without a zone and a warm-up. */
   public NodeSettings(String name, Storage storage, Http http, Resp resp) {
-    this(name, "", storage, http, resp);
+    this(name, "", storage, http, resp, Duration.ZERO);
   }
 
   /**
@@ -155,7 +158,8 @@ public record NodeSettings(String name, String zone, Storage storage, Http http,
             reader.integer("memdi.node.resp.max-clients"),
             reader.bytes("memdi.node.resp.in-flight-bytes"),
             reader.duration("memdi.node.resp.slow-reader"),
-            reader.text("memdi.node.resp.notify-keyspace-events")));
+            reader.text("memdi.node.resp.notify-keyspace-events")),
+        reader.duration("memdi.node.warm-up"));
   }
 
   void check(Problems problems, ClusterSettings cluster, Limits limits) {
@@ -185,6 +189,11 @@ public record NodeSettings(String name, String zone, Storage storage, Http http,
         "must be the directory for this node's data, because memdi.cluster.durability or that of a"
             + " keyspace is not memory",
         "memdi.cluster.durability");
+    problems.expect(
+        !warmUp.isNegative() && warmUp.compareTo(LONGEST_WARM_UP) <= 0,
+        "memdi.node.warm-up",
+        warmUp,
+        "must be from 0 to 60 seconds");
     http.check(problems);
     resp.check(problems, limits, cluster);
   }

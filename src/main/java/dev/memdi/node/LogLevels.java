@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -41,10 +40,11 @@ final class LogLevels implements Consumer<LiveSettings> {
 
   /** Does nothing if the application uses another logger than Logback. */
   static Consumer<LiveSettings> ofProcess() {
-    ILoggerFactory loggers = LoggerFactory.getILoggerFactory();
-    return loggers.getClass().getName().equals(LOGBACK)
-        ? new LogLevels((LoggerContext) loggers)
-        : _ -> {};
+    return isLogback() ? new LogLevels((LoggerContext) LoggerFactory.getILoggerFactory()) : _ -> {};
+  }
+
+  static boolean isLogback() {
+    return LoggerFactory.getILoggerFactory().getClass().getName().equals(LOGBACK);
   }
 
   @Override

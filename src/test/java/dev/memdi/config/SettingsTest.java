@@ -37,6 +37,15 @@ class SettingsTest {
   }
 
   @Test
+  void warmUpIsRefusedIfItIsNegativeOrVeryLong() {
+    for (String time : List.of("-1s", "61s")) {
+      List<String> problems = problemsOf("memdi.node.warm-up = " + time);
+      assertEquals(1, problems.size());
+      assertTrue(problems.getFirst().contains("must be from 0 to 60 seconds"), problems::toString);
+    }
+  }
+
+  @Test
   void theDefaultsAreThoseOfTheReference() {
     Settings settings = Settings.from(ConfigFactory.empty());
 
@@ -58,7 +67,8 @@ class SettingsTest {
                         10_000,
                         1 << 20,
                         Duration.ofMinutes(1),
-                        "")),
+                        ""),
+                    Duration.ZERO),
                 settings.node()),
         () ->
             assertEquals(

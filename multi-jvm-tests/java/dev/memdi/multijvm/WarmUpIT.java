@@ -1,0 +1,87 @@
+package dev.memdi.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.Ports;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that rehearses requests before it starts. */
+class WarmUpIT {
+  private final int http = Ports.free();
+  private @Nullable Process node;
+
+  @TempDir private Path folder;
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    if (node != null) {
+      node.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
+  void rehearsalLeavesNoKeysNoFilesAndNoLogLines() throws Exception {
+    Path temporary = Files.createDirectory(folder.resolve("temporary"));
+
+    start(temporary);
+
+    assertThat(log()).contains("warming up for 1000 ms", "warmed up after");
+    assertThat(log()).doesNotContain("rehearsal-");
+    assertThat(get("/kv")).doesNotContain("key:", "page-");
+    assertThat(temporary).isDirectoryNotContaining("glob:**memdi-rehearsal*");
+  }
+
+  @Test
+  void nodeStartsAlsoIfTheRehearsalFails() throws Exception {
+    start(folder.resolve("missing"));
+
+    assertThat(log()).contains("the warm-up failed");
+  }
+
+  /** A rehearsal that took over the system property would use the journal of the node. */
+  private void start(Path temporary) throws Exception {
+    Path data = folder.resolve("data");
+    List<String> options =
+        List.of("-Djava.io.tmpdir=" + temporary, "-Dmemdi-journal.directory=" + data);
+    String arguments =
+        "node --stop-with-parent --warm-up 1s --set memdi.cluster.expect=1"
+            + " --http 127.0.0.1:%d --cluster 127.0.0.1:%d --data %s";
+    node =
+        MemdiProcess.of(options, List.of(arguments.formatted(http, Ports.free(), data).split(" ")))
+            .redirectOutput(folder.resolve("log").toFile())
+            .start();
+    Await.until(
+        "the node",
+        () -> Await.unless(get("/health/ready").contains("\"ready\""), "its log is: " + log()));
+  }
+
+  private String log() {
+    try {
+      return Files.readString(folder.resolve("log"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private String get(String path) throws InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http + path)).build();
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      return client.send(request, BodyHandlers.ofString()).body();
+    } catch (IOException e) {
+      return e.toString();
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package dev.memdi;
+
+import com.typesafe.config.Config;
+import dev.memdi.cli.RehearsalCluster;
+import dev.memdi.config.Settings;
+import dev.memdi.node.LogSilence;
+import dev.memdi.node.PreflightChecks;
+import java.io.IOException;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets the JVM compile the code of requests before a node starts ({@code memdi.node.warm-up}). A
+ * {@link RehearsalCluster} runs that code, so the node's own data and cluster notice nothing.
+ */
+final class WarmUp {
+  private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
+
+  private WarmUp() {}
+
+  /** Warms up if the settings ask for it. A failure is logged: the node works without. */
+  static void before(Settings node, RehearsalCluster.Start start) {
+    Duration time = node.node().warmUp();
+    if (time.isZero()) {
+      return;
+    }
+    LOG.info("warming up for {} ms before this node starts (memdi.node.warm-up)", time.toMillis());
+    long begun = System.nanoTime();
+    try {
+      runUnlogged(
+          new RehearsalCluster(start, node.cluster().keyspaces().byDefault().durability()), time);
+      LOG.info("warmed up after {} ms", Duration.ofNanos(System.nanoTime() - begun).toMillis());
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("the warm-up failed, so this node is slower at first: {}", e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Starts a node of a rehearsal. */
+  static RehearsalCluster.Node start(Config config) {
+    PreflightChecks.check(config);
+    Memdi node = Memdi.start(config);
+    return () -> {
+      node.system().terminate();
+      return node.whenTerminated();
+    };
+  }
+
+  /** Operators would take the log lines of the rehearsal for those of their node. */
+  private static void runUnlogged(RehearsalCluster cluster, Duration time)
+      throws IOException, InterruptedException {
+    Runnable resume = LogSilence.begin();
+    try {
+      cluster.run(time);
+    } finally {
+      resume.run();
+    }
+  }
+}
