@@ -28,7 +28,8 @@ def wrk(port, script, connections, seconds, environment=None, login=OPEN):
             "errors": int(bad.group(1)) if bad else 0}
 
 
-def redis_benchmark(port, command, connections, pipeline, seconds, guess=50000, login=OPEN, requests=None):
+def redis_benchmark(port, command, connections, pipeline, seconds, guess=50000, login=OPEN, requests=None,
+                    threads=1):
     """The Redis protocol: `command` is a list of words, in which __rand_int__ is one of 10,000 keys.
 
     redis-benchmark takes a number of requests, not a time: a short run tells how many to ask for. `requests` counts
@@ -37,7 +38,8 @@ def redis_benchmark(port, command, connections, pipeline, seconds, guess=50000, 
     def run(requests):
         out = subprocess.run(
             ["redis-benchmark", "-p", str(port), "--csv", "-n", str(requests), "-c", str(connections),
-             "-P", str(pipeline), "-r", "10000", *login.redis, *command],
+             "-P", str(pipeline), "-r", "10000", *(["--threads", str(threads)] if threads > 1 else []),
+             *login.redis, *command],
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=True).stdout
         rows = [row for row in csv.reader(out.splitlines()) if len(row) == 8 and row[0] != "test"]
         if len(rows) != 1:

@@ -17,6 +17,7 @@ works: etcd      writes in memory: memdi (quorum) by the Redis protocol, etcd on
        reads     linearizable reads: memdi, etcd
        disk      writes on the disks of a majority: memdi by the Redis protocol, etcd by gRPC
        one       one node of memdi, one Redis: GET and SET, 50 connections, pipelines of 1, 16, 64
+       loops     one node with 2, 4, 8 ... event loops, as far as there are cores, beside one with a single loop
        http      put and get by HTTP: memdi (three nodes), a bare Pekko HTTP route over a map, etcd's JSON gateway
 
 Needs (Debian's names) wrk, redis-tools, redis-server, etcd-server, nghttp2-client, and for Hazelcast
@@ -172,6 +173,18 @@ def one(run, folder, tmpfs):
                  [(50, 1), (50, 16), (50, 64)])
 
 
+def loops(run, folder, tmpfs):
+    """The client has threads for a quarter of the cores, so that it is not the limit on a large machine."""
+    counts = [2 ** power for power in range(os.cpu_count().bit_length())]
+    nodes = [OneMemdi(folder, ["--set", "memdi-dispatcher.threads=%d" % count], number)
+             for number, count in enumerate(counts)]
+    yield nodes
+    for name, command in (("loops, SET", SET), ("loops, GET", GET)):
+        asks = lambda node: lambda c, p, s: redis_benchmark(node.resp, command, c, p, s, threads=os.cpu_count() // 4)
+        run.work(name, [Contender("memdi, %d loops" % count if count > 1 else "one loop", node, asks(node))
+                        for count, node in zip(counts, nodes)], [(50, 1), (50, 16), (50, 64)])
+
+
 class BareRoute:
     """bench/peers/BareRoute.java: Pekko HTTP over a map, and nothing else."""
 
@@ -200,7 +213,8 @@ def http(run, folder, tmpfs):
                         Contender("etcd's gateway", peer, asks(peer, theirs))], CONNECTIONS[:3])
 
 
-WORKS = {"etcd": etcd, "wait": wait, "hazelcast": hazelcast, "reads": reads, "disk": disk, "one": one, "http": http}
+WORKS = {"etcd": etcd, "wait": wait, "hazelcast": hazelcast, "reads": reads, "disk": disk, "one": one,
+         "loops": loops, "http": http}
 
 
 def measured(run, work, folder, tmpfs):

@@ -67,14 +67,14 @@ class OneMemdi:
     """A cluster of one node, in memory unless `more` has a --data."""
     name = "memdi"
 
-    def __init__(self, folder, more=()):
-        seeds = "127.0.0.1:26631"
+    def __init__(self, folder, more=(), number=0):
+        """`number` gives further ones other ports."""
+        self.port, self.resp, seeds = 4131 + number, 4231 + number, "127.0.0.1:%d" % (26631 + number)
         self.process = subprocess.Popen(
-            [os.path.join(ROOT, "memdi"), "node", "--name", "one", "--http", "127.0.0.1:4131",
-             "--resp", "127.0.0.1:4231", "--cluster", seeds, "--seeds", seeds,
+            [os.path.join(ROOT, "memdi"), "node", "--name", "one", "--http", "127.0.0.1:%d" % self.port,
+             "--resp", "127.0.0.1:%d" % self.resp, "--cluster", seeds, "--seeds", seeds,
              "--set", "memdi.cluster.expect=1", "--set", "memdi.cluster.replicas=1", *more],
             stdout=subprocess.DEVNULL, stderr=open(os.path.join(folder, "memdi-one.log"), "a"))
-        self.port, self.resp = 4131, 4231
 
     def await_ready(self):
         wait("memdi", lambda: get(self.port, "/health/ready")[0] == 200, 600)
