@@ -15,8 +15,9 @@
  * <p><i>Shard time</i> is the time in milliseconds that the leader stamps on entries; only it
  * counts for expiry. A <i>deadline</i> is the shard time at which a key expires. A <i>session</i>
  * has the stored outcomes of one edge incarnation. Its <i>floor</i> is the lowest sequence number
- * that the edge still waits for. A <i>snapshot</i> is the whole state at one point of the log. Each
- * safety rule is a method of {@link dev.memdi.store.StoreRules}.
+ * that the edge still waits for. A <i>snapshot</i> is the whole state at one point of the log. A
+ * <i>replay</i> applies a long log beside the data path ({@code LogReplay}). Each safety rule is a
+ * method of {@link dev.memdi.store.StoreRules}.
  */
 @NullMarked
 package dev.memdi.store;
