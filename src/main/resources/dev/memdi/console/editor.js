@@ -22,12 +22,17 @@ const ttl = byId('ttl');
 /** What was typed and not saved, by key; it is there again when the key is opened again. */
 const drafts = new Map();
 
-let open; // {keyspace, key, back}
+let open; // {keyspace, key, back, isChanging}
 let stored = {}; // what the form began with
 let newer; // what somebody else has written since
 
+// Answers may arrive in any order. One counts only if it is newer than what the form knows.
+let begun = 0; // numbers the reads and changes
+let latest = 0; // the last of them that the form has used
+
 const draftOf = ({ keyspace, key }) => `${keyspace}/${key}`;
 const storedTtl = () => (stored.ttlMillis === undefined ? 'never' : 'keep');
+const isTooLong = ({ length, text }) => length !== undefined && text === undefined;
 const isChanged = () => value.value !== (stored.text ?? '') || ttl.value !== storedTtl();
 
 export async function openEditor({ keyspace, key }, back) {
@@ -35,6 +40,9 @@ export async function openEditor({ keyspace, key }, back) {
     return;
   }
   keepDraft();
+  if (open?.isChanging) {
+    say(byId('news'), '');
+  }
   open = key ? { keyspace, key, back } : undefined;
   form.hidden = !open;
   document.body.classList.toggle('editing', Boolean(open));
@@ -81,21 +89,25 @@ window.addEventListener('beforeunload', (event) => {
 /** Looks whether somebody has changed the key. What was typed meanwhile stays. */
 export async function checkKey() {
   const asked = open;
-  if (!asked || asked.key === NEW) {
+  if (!asked || asked.key === NEW || asked.isChanging) {
     return;
   }
+  const own = ++begun;
+  const { revision, length } = newer ?? stored;
   try {
-    const found = await readKey(asked.keyspace, asked.key, (newer ?? stored).revision);
-    if (asked !== open) {
+    const known = length === undefined ? undefined : revision; // a save does not tell the facts
+    const found = await readKey(asked.keyspace, asked.key, known);
+    if (asked !== open || own < latest) {
       return;
     }
+    latest = own;
     if (found) {
       take(found);
     } else {
       showFacts(newer ?? stored);
     }
   } catch (problem) {
-    if (asked === open) {
+    if (asked === open && own > latest) {
       say(byId('facts'), `The key can't be read: ${problem.message}`);
     }
   }
@@ -105,6 +117,11 @@ function take(found) {
   const isSame = found.text === value.value && found.form === stored.form;
   if (!isChanged() || isSame) {
     show(found);
+    return;
+  }
+  if (!newer && found.revision === stored.revision) {
+    stored = { ...stored, length: found.length, ttlMillis: found.ttlMillis };
+    showFacts(found);
     return;
   }
   newer = found;
@@ -129,7 +146,7 @@ function show(found) {
     value.value = found.text ?? '';
   }
   ttl.value = storedTtl();
-  const note = found.length !== undefined && found.text === undefined ? 'long' : found.form;
+  const note = isTooLong(found) ? 'long' : found.form;
   say(byId('note'), FORMS[note] ?? '');
   value.hidden = note === 'long';
   showFacts(found);
@@ -149,12 +166,12 @@ function showFacts({ revision, length, ttlMillis, values = 1 }) {
 }
 
 function showButtons() {
-  const { keyspace, key } = open;
+  const { keyspace, key, isChanging = false } = open;
   const mine = key === NEW ? mayWrite(keyspace) : mayWrite(keyspace, key);
-  value.readOnly = ttl.readOnly = !mine;
-  byId('save').hidden = !mine;
+  value.readOnly = ttl.readOnly = byId('save').hidden = !mine || isTooLong(stored);
+  byId('save').disabled = isChanging || Boolean(newer) || (key !== NEW && !isChanged());
   byId('delete').hidden = !mine || !stored.revision;
-  byId('save').disabled = Boolean(newer) || (key !== NEW && !isChanged());
+  byId('delete').disabled = isChanging;
 }
 
 form.addEventListener('input', () => {
@@ -164,7 +181,7 @@ form.addEventListener('input', () => {
 byId('take-newer').addEventListener('click', () => show(newer));
 byId('keep-mine').addEventListener('click', () => {
   const { text } = stored;
-  stored = { ...newer, text: newer.text ?? text, form: stored.form };
+  stored = { ...newer, text: newer.text ?? text ?? '', form: stored.form };
   newer = undefined;
   byId('conflict').hidden = true;
   showButtons();
@@ -173,7 +190,7 @@ byId('keep-mine').addEventListener('click', () => {
 
 form.addEventListener('submit', (event) => {
   event.preventDefault();
-  change('Saving…', async ({ keyspace, key }) => {
+  change('Saving…', 'Saved.', async ({ keyspace, key, back }) => {
     const name = key === NEW ? encode(byId('name').value) : key;
     const lives = ttl.value.trim();
     const sent = { text: value.value, form: stored.form ?? 'text' };
@@ -183,50 +200,63 @@ form.addEventListener('submit', (event) => {
       ttl: lives === 'never' ? undefined : encode(lives),
     });
     if (key === NEW) {
-      stored = { text: value.value };
-      ttl.value = storedTtl();
-      location.hash = `${open.back}/${name}`;
-    } else {
-      stored = { ...stored, ...sent, revision, values: 1 };
-      ttl.value = storedTtl();
-      await checkKey();
+      return () => leaveFor(`${back}/${name}`);
     }
-    return 'Saved.';
+    return () => {
+      stored = { ...sent, revision, ttlMillis: lives === 'never' ? undefined : Infinity };
+      ttl.value = storedTtl(); // the next read tells how long the key lives
+    };
   });
 });
 
 byId('delete').addEventListener('click', async () => {
   const text = `Delete the key ${label(open.key)}? This can't be taken back.`;
   if (await confirmed({ title: 'Delete', text, action: 'Delete' })) {
-    change('Deleting…', async ({ keyspace, key, back }) => {
+    change('Deleting…', '', async ({ keyspace, key, back }) => {
       await deleteKey(keyspace, key, stored.revision);
-      stored = { text: value.value };
-      ttl.value = storedTtl();
-      location.hash = back;
-      return '';
+      return () => leaveFor(back);
     });
   }
 });
 
-/** Does something with the key, and says what came of it. */
-async function change(beginning, action) {
+/** Goes to another place, and keeps no draft. */
+function leaveFor(place) {
+  stored = { text: value.value };
+  ttl.value = storedTtl();
+  location.hash = place;
+}
+
+/**
+ * Does one thing at a time with the key, and says what came of it. `action` resolves with a function
+ * that updates the form, which may show another key by then.
+ */
+async function change(beginning, success, action) {
   const asked = open;
-  byId('save').disabled = byId('delete').disabled = true;
+  if (asked.isChanging) {
+    return;
+  }
+  asked.isChanging = true;
+  latest = ++begun;
+  showButtons();
   say(byId('news'), beginning);
-  let news;
+  let update;
+  let news = success;
   try {
-    news = await action(asked);
+    update = await action(asked);
   } catch (problem) {
     const isUnsure = problem.status === 0 || problem.fields?.outcome === 'unknown';
     news = isUnsure ? `It may have been done, or not: ${problem.message}` : problem.message;
     if (problem.status === 412) {
       news = asked.key === NEW ? 'There is a key of this name already.' : '';
     }
-    await checkKey();
   }
-  byId('delete').disabled = false;
+  asked.isChanging = false;
   if (asked === open) {
+    update?.();
     say(byId('news'), news);
     showButtons();
+    await checkKey();
+  } else if (update) {
+    drafts.delete(draftOf(asked));
   }
 }

@@ -75,8 +75,8 @@ class ConsoleKeysTest {
     presence.set("alice", "online");
     browser.openTab(cluster.console(0, "#keys/presence//alice"));
     browser.awaitValue("#value", "online");
-    presence.set("alice", "away");
     browser.type("#value", "at lunch");
+    presence.set("alice", "away");
     while (!browser.isShown("#newer")) { // the page may hear of the change before it saves
       var _ = browser.run("document.querySelector('#save').click()");
     }
