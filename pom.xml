@@ -92,8 +92,9 @@
     </test.parallel>
 
     <!-- The JVM of the tests. The opens are for the simulator, which runs real actors on one thread
-         under virtual time; Serial GC because the tests share few cores with Maven. -->
-    <test.jvm.options>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/java.util.concurrent=ALL-UNNAMED -XX:+UseSerialGC -Xmx4g</test.jvm.options>
+         under virtual time; Serial GC because the tests share few cores with Maven. It leaves no
+         garbage in a full collection, since some tests measure the heap. -->
+    <test.jvm.options>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/java.util.concurrent=ALL-UNNAMED -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Xmx4g</test.jvm.options>
   </properties>
 
   <dependencyManagement>

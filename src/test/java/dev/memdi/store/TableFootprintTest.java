@@ -16,10 +16,13 @@ class TableFootprintTest {
   private static final long ENOUGH = 32 << 20;
   private static final int SEED = 7;
 
-  /** In a JVM of its own: what other tests let go of would count here. */
+  /**
+   * In a JVM of its own: what other tests let go of would count here. By default, a full collection
+   * may leave garbage in 5 % of the old generation, which would count as used.
+   */
   @Test
   void isNearTheTruth() throws Exception {
-    List<String> options = List.of("-XX:+UseSerialGC", "-Xmx512m");
+    List<String> options = List.of("-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0", "-Xmx512m");
     assertThat(OtherJvm.run(TableFootprintTest.class, options, "")).isEqualTo("all are near");
   }
 
