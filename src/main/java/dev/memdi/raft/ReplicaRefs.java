@@ -2,8 +2,8 @@ package dev.memdi.raft;
 
 import dev.memdi.cluster.ActorLocator;
 import dev.memdi.raft.core.Peer;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -11,15 +11,17 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * References to the replicas of a shard on other nodes. Their actor paths are the same on every
  * node, so the address is enough. A reference has no uid, so it reaches any incarnation at that
  * address. Each message names the incarnation that it is meant for.
+ *
+ * <p>The actors of a replica share an instance, so it is safe for several threads.
  */
 public final class ReplicaRefs {
   private static final String ROOT = "/system/memdi/";
 
   private final ActorLocator locator;
   private final int shard;
-  private final Map<String, ActorRef<?>> replicas = new HashMap<>(); // by address
-  private final Map<String, ActorRef<?>> replicators = new HashMap<>();
-  private final Map<String, ActorRef<?>> coordinators = new HashMap<>();
+  private final Map<String, ActorRef<?>> replicas = new ConcurrentHashMap<>(); // by address
+  private final Map<String, ActorRef<?>> replicators = new ConcurrentHashMap<>();
+  private final Map<String, ActorRef<?>> coordinators = new ConcurrentHashMap<>();
 
   public ReplicaRefs(ActorSystem<?> system, int shard) {
     this.locator = new ActorLocator(system);
