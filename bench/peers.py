@@ -63,6 +63,13 @@ class Run:
         self.rounds, self.seconds, self.warm = rounds, seconds, warm
         self.result = {}
 
+    def warm_up(self, contender, levels):
+        """All levels in turn, by the clock: redis-benchmark's runs end early while a JVM gets faster."""
+        end = time.monotonic() + 2 * self.warm
+        while time.monotonic() < end:
+            for level in reversed(levels):
+                contender.ask(*level, 2)
+
     def work(self, name, contenders, levels):
         """A contender that fails is left out."""
         systems = list(dict.fromkeys(c.system for c in contenders))
@@ -72,8 +79,7 @@ class Run:
                 try:
                     alone(systems, contender.system)
                     if number == 0:
-                        for connections, pipeline in (levels[-1], levels[len(levels) // 2]):
-                            contender.ask(connections, pipeline, self.warm)
+                        self.warm_up(contender, levels)
                         continue
                     contender.ask(*levels[0], 1)
                     for level in levels:
