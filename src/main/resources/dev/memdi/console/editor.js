@@ -33,6 +33,7 @@ let latest = 0; // the last of them that the form has used
 const draftOf = ({ keyspace, key }) => `${keyspace}/${key}`;
 const storedTtl = () => (stored.ttlMillis === undefined ? 'never' : 'keep');
 const isTooLong = ({ length, text }) => length !== undefined && text === undefined;
+const typed = () => ({ value: value.value, ttl: ttl.value });
 const isChanged = () => value.value !== (stored.text ?? '') || ttl.value !== storedTtl();
 
 export async function openEditor({ keyspace, key }, back) {
@@ -63,7 +64,7 @@ export async function openEditor({ keyspace, key }, back) {
     showButtons();
   }
   if (isNew) {
-    byId('name').value = label(back.split('/').at(-1));
+    byId('name').value = draft?.name ?? label(back.split('/').at(-1));
     byId('name').focus();
   } else {
     say(byId('facts'), 'Reading…');
@@ -73,7 +74,7 @@ export async function openEditor({ keyspace, key }, back) {
 
 function keepDraft() {
   if (open && isChanged()) {
-    drafts.set(draftOf(open), { value: value.value, ttl: ttl.value, stored });
+    drafts.set(draftOf(open), { name: byId('name').value, ...typed(), stored });
   } else if (open) {
     drafts.delete(draftOf(open));
   }
@@ -114,14 +115,14 @@ export async function checkKey() {
 }
 
 function take(found) {
-  const isSame = found.text === value.value && found.form === stored.form;
-  if (!isChanged() || isSame) {
-    show(found);
-    return;
-  }
-  if (!newer && found.revision === stored.revision) {
+  if (isChanged() && !newer && found.revision === stored.revision) {
     stored = { ...stored, length: found.length, ttlMillis: found.ttlMillis };
     showFacts(found);
+    return;
+  }
+  const isSame = found.text === value.value && found.form === stored.form;
+  if (!isChanged() || (isSame && ttl.value === storedTtl())) {
+    show(found);
     return;
   }
   newer = found;
@@ -154,6 +155,10 @@ function show(found) {
 }
 
 function showFacts({ revision, length, ttlMillis, values = 1 }) {
+  if (revision && length === undefined) {
+    say(byId('facts'), 'Reading…');
+    return;
+  }
   const facts = revision
     ? [
         ...(values > 1 ? [`the last of ${values} values; if you save, yours replaces them all`] : []),
@@ -168,7 +173,8 @@ function showFacts({ revision, length, ttlMillis, values = 1 }) {
 function showButtons() {
   const { keyspace, key, isChanging = false } = open;
   const mine = key === NEW ? mayWrite(keyspace) : mayWrite(keyspace, key);
-  value.readOnly = ttl.readOnly = byId('save').hidden = !mine || isTooLong(stored);
+  byId('save').hidden = !mine || isTooLong(stored);
+  value.readOnly = ttl.readOnly = byId('name').readOnly = byId('save').hidden || isChanging;
   byId('save').disabled = isChanging || Boolean(newer) || (key !== NEW && !isChanged());
   byId('delete').hidden = !mine || !stored.revision;
   byId('delete').disabled = isChanging;
@@ -190,7 +196,8 @@ byId('keep-mine').addEventListener('click', () => {
 
 form.addEventListener('submit', (event) => {
   event.preventDefault();
-  change('Saving…', 'Saved.', async ({ keyspace, key, back }) => {
+  const conflict = open.key === NEW ? 'There is a key of this name already.' : '';
+  change({ beginning: 'Saving…', success: 'Saved.', conflict }, async ({ keyspace, key, back }) => {
     const name = key === NEW ? encode(byId('name').value) : key;
     const lives = ttl.value.trim();
     const sent = { text: value.value, form: stored.form ?? 'text' };
@@ -210,13 +217,21 @@ form.addEventListener('submit', (event) => {
 });
 
 byId('delete').addEventListener('click', async () => {
-  const text = `Delete the key ${label(open.key)}? This can't be taken back.`;
-  if (await confirmed({ title: 'Delete', text, action: 'Delete' })) {
-    change('Deleting…', '', async ({ keyspace, key, back }) => {
-      await deleteKey(keyspace, key, stored.revision);
-      return () => leaveFor(back);
-    });
+  const asked = open;
+  const { revision } = stored; // the form goes on behind the dialog
+  const text = `Delete the key ${label(asked.key)}? This can't be taken back.`;
+  if (!(await confirmed({ title: 'Delete', text, action: 'Delete' }))) {
+    return;
   }
+  if (asked !== open) {
+    say(byId('news'), 'Nothing is deleted, since another key is open now.');
+    return;
+  }
+  const conflict = 'Somebody else has changed this key. It is not deleted.';
+  change({ beginning: 'Deleting…', success: '', conflict }, async ({ keyspace, key, back }) => {
+    await deleteKey(keyspace, key, revision);
+    return () => leaveFor(back);
+  });
 });
 
 /** Goes to another place, and keeps no draft. */
@@ -230,8 +245,9 @@ function leaveFor(place) {
  * Does one thing at a time with the key, and says what came of it. `action` resolves with a function
  * that updates the form, which may show another key by then.
  */
-async function change(beginning, success, action) {
+async function change({ beginning, success, conflict }, action) {
   const asked = open;
+  const sent = typed();
   if (asked.isChanging) {
     return;
   }
@@ -247,16 +263,17 @@ async function change(beginning, success, action) {
     const isUnsure = problem.status === 0 || problem.fields?.outcome === 'unknown';
     news = isUnsure ? `It may have been done, or not: ${problem.message}` : problem.message;
     if (problem.status === 412) {
-      news = asked.key === NEW ? 'There is a key of this name already.' : '';
+      news = conflict;
     }
   }
   asked.isChanging = false;
+  const draft = drafts.get(draftOf(asked));
   if (asked === open) {
     update?.();
     say(byId('news'), news);
     showButtons();
     await checkKey();
-  } else if (update) {
+  } else if (update && draft?.value === sent.value && draft.ttl === sent.ttl) {
     drafts.delete(draftOf(asked));
   }
 }

@@ -9,6 +9,7 @@ import { mayWrite } from './rights.js';
 import { bytes, counted, remaining } from './units.js';
 
 const PAUSE = 1000; // between two looks, however fast the keys change
+const REST = 15_000; // between two looks if no change is heard of
 const PREVIEW = 120;
 
 let shown; // {keyspace, folder, key}
@@ -16,6 +17,7 @@ let starts = [undefined]; // where each page up to this one begins
 let next; // where the next one does
 let watch;
 let timer;
+let routine;
 let looks = 0;
 
 export const linkTo = (keyspace, folder = '', key = '') =>
@@ -40,6 +42,7 @@ export function openKeys(place) {
 export function closeKeys() {
   watch?.close();
   watch = undefined;
+  clearInterval(routine);
   clearTimeout(timer);
   timer = undefined;
 }
@@ -50,6 +53,9 @@ function listen() {
   const { keyspace, folder } = shown;
   const opened = new EventSource(address('watch', { keyspace, prefix: folder }));
   watch = opened;
+  // A watch misses what changes while it starts, and the open key may be outside the folder.
+  routine = setInterval(lookSoon, REST);
+  opened.addEventListener('open', lookSoon);
   opened.addEventListener('change', lookSoon);
   opened.addEventListener('gap', lookSoon);
   opened.addEventListener('error', () => {

@@ -77,9 +77,7 @@ class ConsoleKeysTest {
     browser.awaitValue("#value", "online");
     browser.type("#value", "at lunch");
     presence.set("alice", "away");
-    while (!browser.isShown("#newer")) { // the page may hear of the change before it saves
-      var _ = browser.run("document.querySelector('#save').click()");
-    }
+    browser.run("document.querySelector('#save').click()"); // off if the page knows of the change
     browser.text("#newer", "away"::equals);
     assertThat(presence.get("alice")).contains("away");
 
@@ -235,6 +233,7 @@ class ConsoleKeysTest {
     browser.click("#save");
     browser.text("#facts", text -> text.endsWith("expires in 2 h") || text.contains("119 min"));
     assertThat(store.get("made:by hand")).contains("hello");
+    browser.text("#rows a", "by hand"::equals);
     browser.click("#delete");
     browser.click("#dialog-yes");
     browser.text("#empty", text -> text.contains("made:"));

@@ -36,6 +36,16 @@ class ConsoleSavingTest {
       };
       """;
 
+  /** The script's argument is the path of the key. */
+  private static final String READ_AFTER_A_SAVE =
+      """
+      let hasSaved = false;
+      const isLate = (path, method) => {
+        hasSaved ||= method === 'PUT';
+        return hasSaved && method === 'GET' && path === arguments[0];
+      };
+      """;
+
   private static Browser browser;
   private static ConsoleCluster cluster;
   private static Texts store;
@@ -83,17 +93,14 @@ class ConsoleSavingTest {
     browser.type("#value", "mine");
     browser.run(
         HOLD_BACK
+            + READ_AFTER_A_SAVE
             + """
-            let hasSaved = false;
-            const isLate = (path, method) => {
-              hasSaved ||= method === 'PUT';
-              return hasSaved && method === 'GET' && path === '/kv/late';
-            };
             const other = new XMLHttpRequest();
             other.open('PUT', '/kv/late', false);
             other.send('theirs');
             document.getElementById('save').click();
-            """);
+            """,
+        "/kv/late");
     browser.text(".holding", _ -> true);
     store.set("late-neighbour", "makes the page read again");
     browser.click("#keep-mine");
@@ -137,6 +144,48 @@ class ConsoleSavingTest {
     browser.type("#value", "3rd");
     browser.click("#save");
     browser.text("#facts", text -> text.startsWith("3 B") && text.contains("expires in"));
+  }
+
+  @Test
+  void whatIsTypedAfterASaveOutlastsTheNextRead() {
+    store.set("again", "first");
+
+    open("again");
+    browser.awaitValue("#value", "first");
+    browser.type("#value", "second");
+    browser.run(HOLD_BACK + READ_AFTER_A_SAVE, "/kv/again");
+    browser.click("#save");
+    browser.text(".holding", _ -> true);
+    browser.type("#ttl", "7d");
+    release();
+    browser.awaitValue("#ttl", "7d");
+  }
+
+  @Test
+  void aDeletionIsForTheKeyThatItsQuestionNames() {
+    store.set("spared", "stays");
+    store.set("spared-next", "next");
+    open("spared-next");
+    browser.awaitValue("#value", "next");
+    browser.click("#delete");
+    browser.run("location.hash = '#keys/default//spared'"); // as the browser's Back does
+    browser.awaitValue("#value", "stays");
+    browser.click("#dialog-yes");
+    browser.text("#news", "Nothing is deleted, since another key is open now."::equals);
+    assertThat(store.get("spared")).contains("stays");
+  }
+
+  @Test
+  void aDeletionSparesWhatIsWrittenWhileItAsks() {
+    store.set("asked", "first");
+    open("asked");
+    browser.awaitValue("#value", "first");
+    browser.click("#delete");
+    store.set("asked", "theirs");
+    browser.awaitValue("#value", "theirs");
+    browser.click("#dialog-yes");
+    browser.text("#news", "Somebody else has changed this key. It is not deleted."::equals);
+    assertThat(store.get("asked")).contains("theirs");
   }
 
   /** A save would replace the value with the content of an empty field. */
