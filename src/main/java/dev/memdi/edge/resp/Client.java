@@ -10,13 +10,10 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.edge.resp.ClientStats.Mark;
 import dev.memdi.routing.GuardedRouter;
-import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +31,7 @@ public final class Client {
   private final Runnable close;
   private final Consumer<Reply> pushes;
   private final PushedAnswers answers;
-  private final Set<Bytes> channels = namesInOrder();
-  private final Set<Bytes> patterns = namesInOrder();
-  private final Set<Bytes> shardChannels = namesInOrder();
-  private volatile int subscribed; // names of all kinds; counted, since each command checks it
+  private final ClientChannels channels = new ClientChannels();
   private volatile String name = "";
   private volatile int version = 2;
   private volatile GuardedNode node;
@@ -231,60 +225,30 @@ public final class Client {
   /** Throws {@link CommandException} if the user may not hear that. */
   public void hear(ChannelKind kind, Bytes name, Subscriptions subscriptions) {
     node.checkSubscribe(kind, name);
-    if (heard(kind).add(name)) {
-      countSubscriptions();
+    if (channels.add(kind, name)) {
       subscriptions.add(kind, name, this);
     }
   }
 
   public void hearNoMore(ChannelKind kind, Bytes name, Subscriptions subscriptions) {
-    if (heard(kind).remove(name)) {
-      countSubscriptions();
+    if (channels.remove(kind, name)) {
       subscriptions.remove(kind, name, this);
     }
   }
 
-  private void countSubscriptions() {
-    subscribed = channels.size() + patterns.size() + shardChannels.size();
-  }
-
   void hearNothing(Subscriptions subscriptions) {
     for (ChannelKind kind : ChannelKind.values()) {
-      List.copyOf(heard(kind)).forEach(name -> hearNoMore(kind, name, subscriptions));
+      List.copyOf(channels.names(kind)).forEach(name -> hearNoMore(kind, name, subscriptions));
     }
   }
 
-  /** Keeps the order of subscription; synchronized, since other threads read the size. */
-  private static Set<Bytes> namesInOrder() {
-    return Collections.synchronizedSet(new LinkedHashSet<>());
-  }
-
-  /** The names of the given kind that the client is subscribed to. */
-  public Set<Bytes> heard(ChannelKind kind) {
-    return switch (kind) {
-      case CHANNEL -> channels;
-      case PATTERN -> patterns;
-      case SHARD -> shardChannels;
-    };
+  public ClientChannels channels() {
+    return channels;
   }
 
   /** Whether the client has any subscription. */
   public boolean isSubscribed() {
-    return subscribed > 0;
-  }
-
-  /** The number of subscriptions of the given kind. */
-  public int subscribed(ChannelKind kind) {
-    return heard(kind).size();
-  }
-
-  /**
-   * The number of subscriptions as Redis reports it: channels and patterns are counted together.
-   */
-  public int subscribedLike(ChannelKind kind) {
-    return kind == ChannelKind.SHARD
-        ? subscribed(kind)
-        : subscribed(ChannelKind.CHANNEL) + subscribed(ChannelKind.PATTERN);
+    return !channels.isEmpty();
   }
 
   /**
@@ -292,7 +256,7 @@ public final class Client {
    */
   void push(ChannelKind kind, Bytes name, Reply message) {
     pushes.accept(out -> {
-      if (heard(kind).contains(name)) {
+      if (channels.names(kind).contains(name)) {
         message.write(out);
       }
     });

@@ -154,7 +154,7 @@ final class PubSubCommands {
       List<Reply> told = new ArrayList<>();
       for (Bytes name : names) {
         call.client().hear(kind, name, call.backend().subscriptions());
-        told.add(told(kind.subscribe(), Reply.bulk(name), call.client().subscribedLike(kind)));
+        told.add(told(kind.subscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
       }
       return out -> told.forEach(reply -> reply.write(out));
     });
@@ -163,15 +163,16 @@ final class PubSubCommands {
   private static Plan unsubscribe(Call call, ChannelKind kind) {
     List<Bytes> named = call.words().subList(1, call.size());
     return new Plan.Now(() -> {
-      Set<Bytes> heard = call.client().heard(kind);
+      Set<Bytes> heard = call.client().channels().names(kind);
       List<Bytes> names = named.isEmpty() ? List.copyOf(heard) : named;
       List<Reply> told = new ArrayList<>();
       for (Bytes name : names) {
         call.client().hearNoMore(kind, name, call.backend().subscriptions());
-        told.add(told(kind.unsubscribe(), Reply.bulk(name), call.client().subscribedLike(kind)));
+        told.add(
+            told(kind.unsubscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
       }
       if (names.isEmpty()) {
-        told.add(told(kind.unsubscribe(), Reply.NULL, call.client().subscribedLike(kind)));
+        told.add(told(kind.unsubscribe(), Reply.NULL, call.client().channels().countFor(kind)));
       }
       return out -> told.forEach(reply -> reply.write(out));
     });
