@@ -40,11 +40,7 @@ final class ReplicaBoard implements StoreListener {
   private volatile @Nullable RequestCounter requests;
   private final AtomicReference<RemovedWrites> losses =
       new AtomicReference<>(RemovedWrites.empty(RemovedWriteRules.SOUND));
-  private volatile @Nullable Throwable failure;
-  private volatile @Nullable String logFailure;
-  private volatile boolean majorityLost;
-  private volatile Optional<String> leaderMissing = Optional.empty();
-  private volatile boolean setAside;
+  private final ReplicaFaults faults;
   private volatile long replaysUntil; // the end of a long log that the replica has started with
   private volatile long appliedIndex;
   private volatile long keys;
@@ -57,6 +53,7 @@ final class ReplicaBoard implements StoreListener {
   ReplicaBoard(int shard, DataMemory memory) {
     this.shard = shard;
     this.memory = memory;
+    this.faults = new ReplicaFaults(shard);
     this.reports = new LeaderReports(shard);
     this.copies = new SnapshotCopies(shard);
   }
@@ -74,7 +71,7 @@ final class ReplicaBoard implements StoreListener {
     seen = new Seen(core, core.log().lastIndex(), core.log().bytes());
     copies.stepped(core, clock);
     if (core.leader().isPresent()) {
-      logFailure = null;
+      faults.logFailure(null);
     }
     long millis = clock.epochMillis();
     losses.updateAndGet(ledger -> ledger.after(before, step, millis));
@@ -92,15 +89,11 @@ final class ReplicaBoard implements StoreListener {
    */
   void suspended(@Nullable String why) {
     seen = null;
-    logFailure = why;
+    faults.logFailure(why);
   }
 
-  /**
-   * Why the log is unusable, as far as is known. Reset when this replica follows a leader again.
-   */
-  Optional<String> logFailure() {
-    return Optional.ofNullable(logFailure)
-        .map(why -> "the log of shard %d can't be used: %s".formatted(shard, why));
+  ReplicaFaults faults() {
+    return faults;
   }
 
   /** The replica has no data of its shard. */
@@ -112,53 +105,12 @@ final class ReplicaBoard implements StoreListener {
     takes(0);
   }
 
-  void majorityLost(boolean lost) {
-    majorityLost = lost;
-  }
-
-  void leaderMissing(Optional<String> reason) {
-    leaderMissing = reason;
-  }
-
-  /** What this replica is waiting for, if it has had no leader for long. */
-  Optional<String> leaderMissing() {
-    return leaderMissing;
-  }
-
-  void setAside(boolean there) {
-    setAside = there;
-  }
-
-  /** Whether a damaged log is in quarantine until this replica has its data again. */
-  boolean hasSetAside() {
-    return setAside;
-  }
-
-  /** Whether too many voters have suspect logs for a leader to be elected. */
-  boolean hasLostMajority() {
-    return majorityLost;
-  }
-
   /**
    * Whether this replica's log is suspect: it may lack acknowledged entries until it has caught up.
    */
   boolean isForgetful() {
     Seen last = seen;
     return last != null && !last.core.remembers();
-  }
-
-  private Status.Recall recall() {
-    if (majorityLost) {
-      return Status.Recall.MAJORITY_LOST;
-    }
-    if (setAside) {
-      return Status.Recall.DAMAGED;
-    }
-    return isForgetful() ? Status.Recall.PARTIAL : Status.Recall.COMPLETE;
-  }
-
-  void failed(Throwable cause) {
-    failure = cause;
   }
 
   @Override
@@ -193,10 +145,6 @@ final class ReplicaBoard implements StoreListener {
 
   private void takes(long now) {
     memory.changed(now - footprint.getAndSet(now));
-  }
-
-  Optional<Throwable> failure() {
-    return Optional.ofNullable(failure);
   }
 
   long term() {
@@ -267,7 +215,7 @@ final class ReplicaBoard implements StoreListener {
   }
 
   Optional<Status.Replica> replica() {
-    if (failure != null) {
+    if (faults.failure().isPresent()) {
       return Optional.empty();
     }
     Seen last = seen;
@@ -276,7 +224,7 @@ final class ReplicaBoard implements StoreListener {
             ? new Status.Replica(
                 shard,
                 Status.Role.UNBORN,
-                recall(),
+                faults.recall(isForgetful()),
                 0,
                 Optional.empty(),
                 Optional.empty(),
@@ -288,7 +236,7 @@ final class ReplicaBoard implements StoreListener {
             : new Status.Replica(
                 shard,
                 RaftStatus.role(last.core),
-                recall(),
+                faults.recall(isForgetful()),
                 last.core.term(),
                 last.core.vote(),
                 last.core.leader(),

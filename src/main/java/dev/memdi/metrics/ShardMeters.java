@@ -56,16 +56,26 @@ final class ShardMeters {
   ShardMeters(int shard, String keyspace, ReplicaBoard replica, MeterRegistry registry) {
     Tags tags = Tags.of("shard", Integer.toString(shard), "keyspace", keyspace);
     gauge(registry, tags, "memdi.raft.role", replica, r -> number(r.role()));
-    gauge(registry, tags, "memdi.raft.failed", replica, r -> r.failure().isPresent() ? 1 : 0);
+    gauge(
+        registry,
+        tags,
+        "memdi.raft.failed",
+        replica,
+        r -> r.faults().failure().isPresent() ? 1 : 0);
     gauge(registry, tags, "memdi.raft.forgetful", replica, r -> r.isForgetful() ? 1 : 0);
-    gauge(registry, tags, "memdi.raft.set.aside", replica, r -> r.hasSetAside() ? 1 : 0);
-    gauge(registry, tags, "memdi.raft.majority.lost", replica, r -> r.hasLostMajority() ? 1 : 0);
+    gauge(registry, tags, "memdi.raft.set.aside", replica, r -> r.faults().hasSetAside() ? 1 : 0);
+    gauge(
+        registry,
+        tags,
+        "memdi.raft.majority.lost",
+        replica,
+        r -> r.faults().hasLostMajority() ? 1 : 0);
     gauge(
         registry,
         tags,
         "memdi.raft.leader.missing",
         replica,
-        r -> r.leaderMissing().isPresent() ? 1 : 0);
+        r -> r.faults().leaderMissing().isPresent() ? 1 : 0);
     gauge(registry, tags, "memdi.raft.term", replica, ReplicaBoard::term);
     gauge(registry, tags, "memdi.raft.commit.index", replica, ReplicaBoard::commitIndex);
     gauge(registry, tags, "memdi.raft.applied.index", replica, ReplicaBoard::appliedIndex);

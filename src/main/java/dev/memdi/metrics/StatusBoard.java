@@ -52,7 +52,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   private final Shard catalog;
   private final LoadMeter load;
 
-  private record Shard(Keyspace keyspace, ReplicaBoard replica, ShardMeters meters) {}
+  private record Shard(Keyspace keyspace, ReplicaBoard replica, ShardMeters meters) {
+    long disk() {
+      return replica.space(keyspace.isOnDisk()).disk();
+    }
+  }
 
   public StatusBoard(
       NodeId self, String version, Settings settings, Clock clock, MeterRegistry registry) {
@@ -87,9 +91,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     load = new LoadMeter(clock, registry, LoadMeter::ofProcess);
   }
 
-  /**
-   * The memory that the data of all shards takes; the {@link #storeListener}s keep it up to date.
-   */
+  /** The memory that the data of all shards takes. The {@link #storeListener}s update it. */
   public DataMemory memory() {
     return memory;
   }
@@ -172,22 +174,22 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
 
   @Override
   public void setAside(int shard, Optional<String> place) {
-    board(shard).setAside(place.isPresent());
+    board(shard).faults().setAside(place.isPresent());
   }
 
   @Override
   public void majorityLost(int shard, boolean lost) {
-    board(shard).majorityLost(lost);
+    board(shard).faults().majorityLost(lost);
   }
 
   @Override
   public void leaderMissing(int shard, Optional<String> reason) {
-    board(shard).leaderMissing(reason);
+    board(shard).faults().leaderMissing(reason);
   }
 
   @Override
   public void failed(int shard, Throwable cause) {
-    board(shard).failed(cause);
+    board(shard).faults().failed(cause);
   }
 
   public StoreListener storeListener(int shard) {
@@ -201,7 +203,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
 
   /** Why the replica of that shard has stopped for good, if it has. */
   public Optional<Throwable> failure(int shard) {
-    return board(shard).failure();
+    return board(shard).faults().failure();
   }
 
   /**
@@ -232,10 +234,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
 
   @Override
   public NodeUsage usage() {
-    long disk = disk(catalog);
-    for (Shard each : shards.values()) {
-      disk += disk(each);
-    }
+    long disk = catalog.disk() + shards.values().stream().mapToLong(Shard::disk).sum();
     List<NodeUsage.ShardSize> leads =
         ofKeyspaces().stream().flatMap(own -> own.led().stream()).toList();
     List<ReplicaCopy> copies =
@@ -269,10 +268,6 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     return catalog.replica().addTo(own, catalog.keyspace().isOnDisk(), view, clock.nanos());
   }
 
-  private static long disk(Shard shard) {
-    return shard.replica().space(shard.keyspace().isOnDisk()).disk();
-  }
-
   @Override
   public boolean knowsAllKeyspaces() {
     return false;
@@ -295,11 +290,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
 
   @Override
   public Optional<String> leaderMissing(int shard) {
-    return board(shard).leaderMissing();
+    return board(shard).faults().leaderMissing();
   }
 
   @Override
   public Optional<String> logFailure() {
-    return ofKeyspaces().stream().flatMap(own -> own.logFailure().stream()).findFirst();
+    return ofKeyspaces().stream().flatMap(own -> own.faults().logFailure().stream()).findFirst();
   }
 }
