@@ -17,6 +17,7 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Request;
 import dev.memdi.api.Status;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.List;
@@ -243,6 +244,11 @@ public final class CatalogAdministration implements Administration {
   @Override
   public CompletionStage<Status.Cluster> cluster() {
     return administration.cluster().thenApply(this::withRemovals);
+  }
+
+  @Override
+  public CompletionStage<ClusterHealth> health(int replicas) {
+    return administration.health(replicas);
   }
 
   /** The other nodes hear of a removal only when nothing more can move away from the node. */

@@ -22,6 +22,15 @@ public interface Administration {
 
   CompletionStage<Status.Cluster> cluster();
 
+  /**
+   * Whether the cluster is well. A node that does not report in time counts as missing.
+   *
+   * @param replicas how many copies each shard should have
+   */
+  default CompletionStage<ClusterHealth> health(int replicas) {
+    return cluster().thenApply(cluster -> ClusterHealth.of(cluster, replicas));
+  }
+
   /** Whether each shard of a keyspace has a leader, and all nodes that are there know it. */
   default CompletionStage<Boolean> isServing(Keyspace keyspace) {
     return cluster()

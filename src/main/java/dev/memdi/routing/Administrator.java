@@ -2,7 +2,6 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
-import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -82,9 +82,8 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   /** See {@link Administration#node}; {@code whenDone} runs on this actor's thread. */
   record TellNode(Consumer<Status.Node> whenDone) implements Command {}
 
-  record TellCluster(Consumer<Status.Cluster> whenDone) implements Command {}
-
-  record TellServing(Keyspace keyspace, Consumer<Boolean> whenDone) implements Command {}
+  /** Asks all nodes for their state. */
+  record TellCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) implements Command {}
 
   record TellLosses(Consumer<Status.Losses> whenDone) implements Command {}
 
@@ -185,11 +184,9 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
         }
       }
       case TellNode(Consumer<Status.Node> whenDone) -> whenDone.accept(ownReport());
-      case TellCluster(Consumer<Status.Cluster> whenDone) ->
-          survey(clusterReport ->
-              whenDone.accept(NodeHealth.cluster(view, removalPlan.unwanted(), clusterReport)));
-      case TellServing(Keyspace keyspace, Consumer<Boolean> whenDone) ->
-          survey(clusterReport -> whenDone.accept(clusterReport.isServing(keyspace)));
+      case TellCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) ->
+          survey(report ->
+              whenDone.accept(NodeHealth.cluster(view, removalPlan.unwanted(), report), report));
       case TransferLeadership transfer -> transfer(transfer);
       case RemoveNode remove -> remove(remove);
       case StopNode stop -> stop(stop);

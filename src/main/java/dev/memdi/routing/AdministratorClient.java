@@ -6,6 +6,7 @@ import dev.memdi.api.Status;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -29,12 +30,17 @@ public final class AdministratorClient implements Administration {
 
   @Override
   public CompletionStage<Status.Cluster> cluster() {
-    return tell(Administrator.TellCluster::new);
+    return survey((cluster, _) -> cluster);
+  }
+
+  @Override
+  public CompletionStage<ClusterHealth> health(int replicas) {
+    return survey((cluster, report) -> ClusterHealth.of(cluster, report::hasReported, replicas));
   }
 
   @Override
   public CompletionStage<Boolean> isServing(Keyspace keyspace) {
-    return tell(whenDone -> new Administrator.TellServing(keyspace, whenDone));
+    return survey((_, report) -> report.isServing(keyspace));
   }
 
   @Override
@@ -65,6 +71,12 @@ public final class AdministratorClient implements Administration {
   @Override
   public CompletionStage<Verdict> stopNode(String node) {
     return tell(whenDone -> new Administrator.StopNode(node, whenDone));
+  }
+
+  private <T> CompletionStage<T> survey(BiFunction<Status.Cluster, ClusterReport, T> result) {
+    return tell(whenDone ->
+        new Administrator.TellCluster(
+            (cluster, report) -> whenDone.accept(result.apply(cluster, report))));
   }
 
   private <T> CompletionStage<T> tell(Function<Consumer<T>, Administrator.Command> command) {

@@ -1,11 +1,13 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -32,11 +34,19 @@ public record ClusterHealth(String summary, List<String> problems) {
    * @param replicas how many copies each shard should have
    */
   public static ClusterHealth of(Status.Cluster cluster, int replicas) {
+    return of(cluster, _ -> true, replicas);
+  }
+
+  /**
+   * The same, if it is known which nodes have just reported. The membership takes a crashed node
+   * for reachable for many seconds.
+   */
+  static ClusterHealth of(Status.Cluster cluster, Predicate<NodeId> reported, int replicas) {
     List<String> problems = new ArrayList<>();
     leaderless(cluster).ifPresent(problems::add);
     TreeSet<String> answering = new TreeSet<>();
     for (Status.Member node : cluster.nodes()) {
-      if (node.reachable()) {
+      if (node.reachable() && reported.test(node.id())) {
         answering.add(node.id().name());
       } else if (!node.state().equals("leaving")) {
         problems.add("%s does not answer".formatted(node.id().name()));

@@ -145,12 +145,21 @@ final class ClusterReport {
    * there has not reported.
    */
   boolean showsAllCreatedShards(Status.Node node) {
-    return view.nodes().stream()
-            .filter(ClusterView.Node::reachable)
-            .allMatch(other -> reports.containsKey(other.id()))
+    return isComplete()
         && shards.stream()
             .filter(shard -> shard >= Keyspaces.FIRST_CREATED)
             .allMatch(shard -> replica(node, shard).isPresent());
+  }
+
+  /** Whether all reachable nodes have reported. */
+  boolean isComplete() {
+    return view.nodes().stream()
+        .filter(ClusterView.Node::reachable)
+        .allMatch(node -> hasReported(node.id()));
+  }
+
+  boolean hasReported(NodeId node) {
+    return reports.containsKey(node);
   }
 
   /** Whether each shard of the keyspace has a leader, and all nodes that have reported know it. */

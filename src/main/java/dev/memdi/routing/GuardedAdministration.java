@@ -111,6 +111,11 @@ public final class GuardedAdministration implements Administration {
   }
 
   @Override
+  public CompletionStage<ClusterHealth> health(int replicas) {
+    return guarded(Verb.STATUS, "see-cluster", "", () -> administration.health(replicas));
+  }
+
+  @Override
   public CompletionStage<Boolean> isServing(Keyspace keyspace) {
     return guarded(Verb.STATUS, "see-cluster", "", () -> administration.isServing(keyspace));
   }

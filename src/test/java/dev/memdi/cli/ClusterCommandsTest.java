@@ -65,6 +65,15 @@ class ClusterCommandsTest {
         Stream.concat(Stream.of("--at", url), Stream.of(arguments)).toArray(String[]::new));
   }
 
+  /** Asks again while the cluster is not well: a busy node may report too late. */
+  private static Ended whenWell(ClusterCommand command, String url) {
+    Ended ended = run(command, url);
+    while (ended.out().startsWith("Not well")) {
+      ended = run(command, url);
+    }
+    return ended;
+  }
+
   private Set<String> members() {
     return cluster
         .node(0)
@@ -108,7 +117,7 @@ class ClusterCommandsTest {
 
   @Test
   void topShowsWhatEachNodeDoes() {
-    Ended top = run(new TopCommand(ALICE), first);
+    Ended top = whenWell(new TopCommand(ALICE), first);
 
     assertThat(top.err()).isEmpty();
     assertThat(top.out().lines().findFirst().orElseThrow()).startsWith("All is well");
@@ -120,7 +129,7 @@ class ClusterCommandsTest {
 
   @Test
   void statusIsASentence() {
-    assertThat(run(new StatusCommand(ALICE), last))
+    assertThat(whenWell(new StatusCommand(ALICE), last))
         .isEqualTo(
             new Ended(
                 0, "All is well: 4 nodes, 1 shard; every shard has a leader and 3 copies.\n", ""));
@@ -130,7 +139,7 @@ class ClusterCommandsTest {
   void theFirstNodeThatCanBeReachedIsAsked() {
     String dead = "http://127.0.0.1:" + Ports.free();
 
-    assertThat(run(new StatusCommand(ALICE), dead + "," + last).code()).isZero();
+    assertThat(whenWell(new StatusCommand(ALICE), dead + "," + last).code()).isZero();
     assertThat(run(new StatusCommand(ALICE), dead + "," + dead).err())
         .startsWith("memdi: %s/, %s/: cannot connect: ".formatted(dead, dead));
   }

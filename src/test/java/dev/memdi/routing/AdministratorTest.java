@@ -268,6 +268,19 @@ class AdministratorTest {
   }
 
   @Test
+  void clusterIsNotWellIfANodeIsSilentThatMembershipStillTrusts() throws Exception {
+    see(THREE);
+    CompletionStage<ClusterHealth> health = desk.health(3);
+    answer("b", follower(0, 1, "a", "a", "b", "c"), leader(1, 1, "b", "a", "c"));
+    colleague("c").expectMessageClass(Administrator.Describe.class);
+    awaitAdministrator();
+
+    time.timePasses(ClusterSurvey.PATIENCE);
+
+    assertThat(result(health).summary()).startsWith("Not well: c does not answer");
+  }
+
+  @Test
   void doesNotWaitAtAllForTheUnreachable() throws Exception {
     see(new ClusterView(List.of(there("a", true, false), there("b", false, true))));
 

@@ -5,7 +5,6 @@ import dev.memdi.api.Key;
 import dev.memdi.edge.http.RequestContext.Sending;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.Set;
@@ -113,8 +112,7 @@ final class ClusterRoutes {
     int replicas = context.backend().settings().get().cluster().replicas();
     return context
         .sending()
-        .await(context.node().administration().cluster(), ProblemType.UNAVAILABLE)
-        .thenApply(cluster -> ClusterHealth.of(cluster, replicas))
+        .await(context.node().administration().health(replicas), ProblemType.UNAVAILABLE)
         .thenApply(health -> Responses.json(200, json -> StatusJson.health(json, health)));
   }
 
