@@ -150,10 +150,11 @@ public final class Readiness {
         && leaderMissing.apply(replica.shard()).isEmpty();
   }
 
-  /** The same for a shard that other nodes found. */
+  /** The same for a shard that other nodes found. A node that has not reported may lead it. */
   private boolean isBeingCreated(int shard) {
     return shard >= Keyspaces.FIRST_CREATED
         && clusterReport
+            .filter(ClusterReport::isComplete)
             .map(report -> report.shard(shard))
             .filter(found -> found.leader().isEmpty() && found.commitIndex() == 0)
             .isPresent();

@@ -78,13 +78,22 @@ class ReadinessTest {
     Status.Node spare = node("d", unborn(0), unborn(1), unborn(1024));
 
     assertThat(readiness(THREE, founder)).isEqualTo("serving");
-    assertThat(readiness(FOUR, spare, node("a", first, leader(1, 1, "a", "b", "c"))))
-        .isEqualTo("serving");
+    Status.Node leader = node("a", first, leader(1, 1, "a", "b", "c"));
+    assertThat(readiness(FOUR, spare, leader, node("b"), node("c"), spare)).isEqualTo("serving");
     assertThat(
             readiness(
                 FOUR,
                 spare,
                 node("a", first, leader(1, 1, "a", "b", "c"), leader(1024, 1, "a", "b"))))
+        .isEqualTo("waiting for shard 1024 to add this node");
+  }
+
+  @Test
+  void aCreatedShardIsNotTakenForNewWhileOtherNodesHaveNotReported() {
+    Status.Node restarted =
+        node("b", follower(0, 1, "a", "a", "b"), follower(1, 1, "a", "a", "b"), unborn(1024));
+
+    assertThat(readiness(THREE, restarted, restarted))
         .isEqualTo("waiting for shard 1024 to add this node");
   }
 
