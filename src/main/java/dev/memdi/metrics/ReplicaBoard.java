@@ -42,6 +42,7 @@ final class ReplicaBoard implements StoreListener {
       new AtomicReference<>(RemovedWrites.empty(RemovedWriteRules.SOUND));
   private final ReplicaFaults faults;
   private volatile long replaysUntil; // the end of a long log that the replica has started with
+  private volatile long persistedIndex;
   private volatile long appliedIndex;
   private volatile long keys;
   private volatile long bytes;
@@ -99,6 +100,7 @@ final class ReplicaBoard implements StoreListener {
   /** The replica has no data of its shard. */
   void unborn() {
     seen = null;
+    persistedIndex = 0;
     appliedIndex = 0;
     keys = 0;
     bytes = 0;
@@ -160,6 +162,14 @@ final class ReplicaBoard implements StoreListener {
   long logBytes() {
     Seen last = seen;
     return last == null ? 0 : last.logBytes;
+  }
+
+  void persisted(long index) {
+    persistedIndex = index;
+  }
+
+  long persistedIndex() {
+    return persistedIndex;
   }
 
   long appliedIndex() {

@@ -1,6 +1,7 @@
 package dev.memdi.metrics;
 
 import dev.memdi.api.Burst;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
@@ -30,6 +31,8 @@ import java.util.function.ToDoubleFunction;
  *   memdi_raft_term                        its term
  *   memdi_raft_commit_index                the last log index that it knows to be committed
  *   memdi_raft_applied_index               the last log index that its table includes
+ *   memdi_raft_persisted_index             the last log index that its journal has written; only for
+ *                                          shards on disk. With async, the fsync may still be due
  *   memdi_raft_log_bytes                   the size of its log, without snapshots
  *   memdi_store_keys                       the keys in its table
  *   memdi_store_bytes                      the bytes of its keys and values
@@ -53,8 +56,8 @@ final class ShardMeters {
   private final Counter readsByLease;
   private final Counter readsByIndex;
 
-  ShardMeters(int shard, String keyspace, ReplicaBoard replica, MeterRegistry registry) {
-    Tags tags = Tags.of("shard", Integer.toString(shard), "keyspace", keyspace);
+  ShardMeters(int shard, Keyspace keyspace, ReplicaBoard replica, MeterRegistry registry) {
+    Tags tags = Tags.of("shard", Integer.toString(shard), "keyspace", keyspace.name());
     gauge(registry, tags, "memdi.raft.role", replica, r -> number(r.role()));
     gauge(
         registry,
@@ -79,6 +82,9 @@ final class ShardMeters {
     gauge(registry, tags, "memdi.raft.term", replica, ReplicaBoard::term);
     gauge(registry, tags, "memdi.raft.commit.index", replica, ReplicaBoard::commitIndex);
     gauge(registry, tags, "memdi.raft.applied.index", replica, ReplicaBoard::appliedIndex);
+    if (keyspace.isOnDisk()) {
+      gauge(registry, tags, "memdi.raft.persisted.index", replica, ReplicaBoard::persistedIndex);
+    }
     gauge(registry, tags, "memdi.raft.log.bytes", replica, ReplicaBoard::logBytes);
     gauge(registry, tags, "memdi.store.keys", replica, ReplicaBoard::keys);
     gauge(registry, tags, "memdi.store.bytes", replica, ReplicaBoard::bytes);
@@ -92,6 +98,14 @@ final class ShardMeters {
     snapshotsInstalled = counter("memdi.raft.snapshots.installed", tags).register(registry);
     readsByLease = counter("memdi.raft.reads", tags).tag("by", "lease").register(registry);
     readsByIndex = counter("memdi.raft.reads", tags).tag("by", "index").register(registry);
+  }
+
+  /** Removes all metrics of a shard that was dropped. */
+  static void remove(int shard, MeterRegistry registry) {
+    String number = Integer.toString(shard);
+    registry.getMeters().stream()
+        .filter(meter -> number.equals(meter.getId().getTag("shard")))
+        .forEach(registry::remove);
   }
 
   void stepped(RaftCore before, Input input, StepResult step) {

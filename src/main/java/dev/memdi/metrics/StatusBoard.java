@@ -110,8 +110,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
 
   private Shard shard(int number, Keyspace keyspace) {
     ReplicaBoard replica = new ReplicaBoard(number, memory);
-    return new Shard(
-        keyspace, replica, new ShardMeters(number, keyspace.name(), replica, registry));
+    return new Shard(keyspace, replica, new ShardMeters(number, keyspace, replica, registry));
   }
 
   /** The replicas of that keyspace have ended. */
@@ -121,10 +120,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
       if (gone != null) {
         gone.replica().unborn();
       }
-      String number = Integer.toString(shard);
-      registry.getMeters().stream()
-          .filter(meter -> number.equals(meter.getId().getTag("shard")))
-          .forEach(registry::remove);
+      ShardMeters.remove(shard, registry);
     }
   }
 
@@ -154,6 +150,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
       own.replica().stepped(before, step, clock);
       own.meters().stepped(before, input, step);
     }
+  }
+
+  @Override
+  public void persisted(int shard, long index) {
+    board(shard).persisted(index);
   }
 
   @Override
@@ -206,9 +207,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     return board(shard).faults().failure();
   }
 
-  /**
-   * The writes that this node's replicas had to remove from their logs since the process started.
-   */
+  /** The writes that this node's replicas had to remove from their logs since its start. */
   public Status.NodeLosses losses() {
     long lost = 0;
     long dropped = 0;

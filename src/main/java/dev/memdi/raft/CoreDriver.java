@@ -44,6 +44,9 @@ final class CoreDriver {
     this.historyBytes = environment.caches().historyBytes();
     environment.caches().started(shard);
     this.core = core;
+    if (log.isPresent()) {
+      environment.listener().persisted(shard, core.log().lastIndex());
+    }
   }
 
   /** The current state of the replica. */
@@ -99,6 +102,7 @@ final class CoreDriver {
 
   /** Executes the effects that waited for this batch, which is durable. */
   private void settle(WriteAhead.Batch batch) {
+    environment.listener().persisted(shard, batch.lastIndex());
     act(batch.effects());
     if (core.countsOn(batch.lastIndex())) {
       step(new Input.Persisted(batch.lastIndex(), batch.lastTerm(), batch.term()));

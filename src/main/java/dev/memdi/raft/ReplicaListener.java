@@ -16,6 +16,9 @@ public interface ReplicaListener {
   /** Called on the replicator's thread before the effects that waited for the disk. */
   default void settled(int shard, NodeId self, List<Effect> effects) {}
 
+  /** The journal has this replica's log up to that index. Called on the replicator's thread. */
+  default void persisted(int shard, long index) {}
+
   /** The replica starts, and counts its requests there. */
   default void counting(int shard, RequestCounter requests) {}
 

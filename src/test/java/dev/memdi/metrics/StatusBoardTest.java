@@ -274,6 +274,11 @@ class StatusBoardTest {
   }
 
   @Test
+  void aShardInMemoryHasNoPersistedIndex() {
+    assertThat(meters.find("memdi.raft.persisted.index").tag("shard", "1").gauges()).isEmpty();
+  }
+
+  @Test
   void addsUpWhatTheDataOfAllShardsTakes() {
     StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND);
     BurstEncoder writes = new BurstEncoder(1);

@@ -10,10 +10,13 @@ import dev.memdi.durable.journal.RetainedSegments;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.Entry;
+import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Log;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Payload;
+import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.store.AnswerDelivery;
 import dev.memdi.store.CommittedEntry;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -45,8 +49,19 @@ class ReplicatorLogTest {
   private static final Log.Base BASE = new Log.Base(5, 1, 0, ALL.configuration());
   private static final Bytes CHUNK = imageAt(BASE.index()).chunk(0);
 
+  private final List<Long> persisted = new CopyOnWriteArrayList<>();
   private final LoneReplicator replicator =
-      new LoneReplicator(KIT, ALL, Stage.raftWithPending(1000), Stage.NOBODY_LISTENS, true);
+      new LoneReplicator(KIT, ALL, Stage.raftWithPending(1000), new Listener(), true);
+
+  private final class Listener implements ReplicaListener {
+    @Override
+    public void stepped(int shard, RaftCore before, Input input, StepResult step) {}
+
+    @Override
+    public void persisted(int shard, long index) {
+      persisted.add(index);
+    }
+  }
 
   @AfterEach
   void stop() {
@@ -144,6 +159,18 @@ class ReplicatorLogTest {
         .containsExactly(
             new ElectionCoordinator.VoteDecided(
                 Stage.OTHER, voteRequest, false, true, true, 1, OptionalLong.empty()));
+  }
+
+  @Test
+  void theListenerHearsOfAnIndexOnlyWhenTheLogHasIt() {
+    DurableLog.Append<LogEvent> first = appends(replicator.tell(append(1), append(2))).getFirst();
+    assertThat(persisted).containsExactly(0L);
+
+    DurableLog.Append<LogEvent> second = appends(done(first)).getFirst();
+    assertThat(persisted).containsExactly(0L, 1L);
+
+    done(second);
+    assertThat(persisted).containsExactly(0L, 1L, 2L);
   }
 
   @Test
