@@ -32,6 +32,8 @@ class StaleLeaderIT {
   private static final int WRITES = 20;
   private static final int LARGE_VALUES = 80;
   private static final int LARGE = 100_000;
+  private static final String PERSISTED =
+      "memdi_raft_persisted_index{keyspace=\"default\",shard=\"0\"}";
   private static final Pattern BACK =
       Pattern.compile("shard 0: recovered as .* with the log \\((\\d+), (\\d+)]");
 
@@ -155,8 +157,19 @@ class StaleLeaderIT {
           last[0] = new Stale(leader, prefix, end);
           return Await.unless(alone > WRITES * 2, alone + " entries are in no other log");
         });
+    awaitPersisted(last[0]);
     last[0].leader().kill();
     return last[0];
+  }
+
+  /** The status shows the log in memory. A slow disk may lack its end for seconds. */
+  private static void awaitPersisted(Stale stale) {
+    Await.until(
+        "its log on disk up to " + stale.last(),
+        () -> {
+          long index = stale.leader().metric(PERSISTED);
+          return Await.unless(index >= stale.last(), "up to " + index);
+        });
   }
 
   private static void writeAlone(Node leader, String prefix) {
