@@ -40,10 +40,14 @@ public final class RehearsalCluster {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String ORIGIN = "the rehearsal";
 
-  /** The nodes take little memory and disk space, and end without ending the process. */
+  /**
+   * The nodes take little memory and disk space, and end without ending the process. Nobody waits
+   * for their answers, and three cold nodes on a small machine may take long for the first ones.
+   */
   private static final String SETTINGS =
       """
       memdi.node.resp.enabled = on
+      memdi.requests.timeout = 25s
       memdi.store.history-bytes = 256KiB
       memdi.raft.snapshot { log-bytes = 4MiB, memory-log-bytes = 1MiB }
       memdi-journal.segment-bytes = 4MiB
