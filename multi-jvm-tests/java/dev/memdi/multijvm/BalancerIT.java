@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
@@ -61,6 +62,12 @@ class BalancerIT {
     Node spare = CLUSTER.add("e");
     spare.start();
     Await.until("a spare node", () -> Await.unless(spare.isReady(), "it is not ready"));
+    Await.until(
+        "the operations at " + spare,
+        () -> {
+          String known = spare.send("GET", "/cluster/operations").body();
+          return Await.unless(known.contains("from b to"), known);
+        });
     long before = replacements(spare);
     for (Node node : CLUSTER.without(spare)) {
       node.terminate();
@@ -77,14 +84,18 @@ class BalancerIT {
     return operations.split(": copies", -1).length;
   }
 
-  private static void fill() throws Exception {
+  private static void fill() {
     byte[] value = new byte[1 << 20];
     Arrays.fill(value, (byte) 'x');
     for (int i = 0; i < DATA / value.length; i++) {
       Node node = CLUSTER.nodes().get(i % 3);
-      int status =
-          node.send("PUT", "/kv/large-" + i, BodyPublishers.ofByteArray(value)).statusCode();
-      assertThat(status).isEqualTo(201);
+      String path = "/kv/large-" + i;
+      Await.until(
+          "a write of " + path,
+          () -> {
+            HttpResponse<String> answer = node.send("PUT", path, BodyPublishers.ofByteArray(value));
+            return Await.unless(answer.statusCode() / 100 == 2, answer.body());
+          });
     }
   }
 

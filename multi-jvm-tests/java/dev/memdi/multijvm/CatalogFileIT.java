@@ -20,8 +20,7 @@ class CatalogFileIT {
   void aNodeAloneKnowsTheSettingsAndADamagedCopyIsReadAgain() throws Exception {
     Node first = CLUSTER.nodes().getFirst();
     Node last = CLUSTER.nodes().getLast();
-    assertThat(first.send("PUT", SETTING, BodyPublishers.ofString("1KiB")).statusCode())
-        .isEqualTo(202);
+    Orders.give(first, "PUT", SETTING, "1KiB");
     for (Node node : CLUSTER.nodes()) {
       Await.until(
           "the setting in the file of " + node,

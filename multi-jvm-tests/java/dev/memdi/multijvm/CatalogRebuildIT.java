@@ -28,7 +28,7 @@ class CatalogRebuildIT {
   void itIsRebuiltFromACopyAndNodesThatAreFoundLaterKeepTheirDataAndFollow() throws Exception {
     Node first = CLUSTER.nodes().getFirst();
     List<Node> lost = CLUSTER.without(first);
-    set(first, VALUE, "512KiB");
+    Orders.give(first, "PUT", VALUE, "512KiB");
     Path copy = first.data().resolve("catalog");
     Await.until(
         "a copy on the disk of " + first,
@@ -51,7 +51,7 @@ class CatalogRebuildIT {
           String said = rebuild(first);
           return Await.unless(said.contains("was rebuilt from the copy of " + first), said);
         });
-    set(first, TIMEOUT, "9s");
+    Orders.give(first, "PUT", TIMEOUT, "9s");
     present.forEach(node -> awaitSetting(node, "512KiB"));
     present.forEach(node -> awaitSetting(node, "9s"));
     Await.until(
@@ -69,7 +69,7 @@ class CatalogRebuildIT {
       awaitSetting(found, "9s");
       assertThat(found.said()).contains("the catalog was rebuilt: following generation");
     }
-    set(lost.getFirst(), TIMEOUT, "8s");
+    Orders.give(lost.getFirst(), "PUT", TIMEOUT, "8s");
     for (Node node : CLUSTER.nodes()) {
       awaitSetting(node, "8s");
       awaitValue(node, "carts", "new");
@@ -102,15 +102,6 @@ class CatalogRebuildIT {
         () -> {
           String found = node.send("GET", "/kv/k?timeout=20s&keyspace=" + keyspace).body();
           return Await.unless(found.equals(value), found);
-        });
-  }
-
-  private static void set(Node node, String setting, String value) {
-    Await.until(
-        "%s = %s at %s".formatted(setting, value, node),
-        () -> { // not without a leader of the catalog
-          var answer = node.send("PUT", setting, BodyPublishers.ofString(value));
-          return Await.unless(answer.statusCode() == 202, answer.body());
         });
   }
 

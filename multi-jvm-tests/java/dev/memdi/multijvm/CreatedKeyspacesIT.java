@@ -27,28 +27,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class CreatedKeyspacesIT {
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(1).on(new PlainDisks());
 
-  private static void order(String method, Node node, String keyspace, String answer) {
-    Await.until(
-        "%s %s at %s".formatted(method, keyspace, node),
-        () -> { // not without a leader of the catalog
-          HttpResponse<String> response =
-              node.send(method, "/cluster/keyspaces/" + keyspace + "timeout=10s");
-          return Await.unless(
-              response.body().matches("\\{\"message\":\"%s\"}\n".formatted(answer)),
-              response.body());
-        });
-  }
-
   private static void create(Node node, String name, String settings) {
-    order(
-        "PUT",
-        node,
-        name + "?" + settings + "&",
-        "keyspace %s (is created.*|exists already)".formatted(name));
+    Orders.create(node, name, settings, CLUSTER.nodes());
   }
 
   private static void drop(Node node, String name) {
-    order("DELETE", node, name + "?", "keyspace %s is dropped".formatted(name));
+    Orders.delete(node, "/cluster/keyspaces/" + name + "?timeout=10s");
   }
 
   private static String count(Node node, String keyspace) throws Exception {
@@ -63,6 +47,16 @@ class CreatedKeyspacesIT {
       byte[] answers = connection.getInputStream().readAllBytes();
       return new String(answers, StandardCharsets.UTF_8).lines().toList();
     }
+  }
+
+  /** The first conditional write to a leaderless keyspace creates the shard that decides them. */
+  private static void awaitReferee(int port, String keyspace) {
+    Await.until(
+        "the referee of " + keyspace,
+        () -> {
+          String answer = redis(port, "CLIENT KEYSPACE " + keyspace, "SET first x NX").get(1);
+          return Await.unless(!answer.startsWith("-"), answer);
+        });
   }
 
   private static HttpResponse<String> watch(Node node, String keyspace) {
@@ -219,6 +213,7 @@ class CreatedKeyspacesIT {
 
     CompletableFuture<HttpResponse<String>> watch =
         CompletableFuture.supplyAsync(() -> watch(first, "brief"));
+    Await.until("the watch", () -> Await.unless(first.metric("memdi_http_watches") > 0, "none"));
 
     last.kill();
     drop(first, "brief");
@@ -242,6 +237,7 @@ class CreatedKeyspacesIT {
     assertThat(first.send("GET", "/kv/k?keyspace=brief").body()).isEqualTo("v");
     assertThat(redis(port, "GET k")).containsExactly("$-1", "+OK");
     create(last, "presence", "mode=leaderless");
+    awaitReferee(port, "presence");
     assertThat(
             redis(
                 port,

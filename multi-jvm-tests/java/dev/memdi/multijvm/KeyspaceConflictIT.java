@@ -17,12 +17,7 @@ class KeyspaceConflictIT {
   void aRollingRestartEndsAtTheFirstNodeAndNothingIsLost() throws Exception {
     Node first = CLUSTER.nodes().getFirst();
     Node other = CLUSTER.nodes().getLast();
-    Await.until(
-        "the keyspace",
-        () -> {
-          String answer = first.send("PUT", "/cluster/keyspaces/carts?timeout=10s").body();
-          return Await.unless(answer.contains("keyspace carts "), answer);
-        });
+    Orders.create(first, "carts", "mode=leader", CLUSTER.nodes());
     assertThat(first.send("PUT", KEY, BodyPublishers.ofString("apples")).statusCode())
         .isEqualTo(201);
 

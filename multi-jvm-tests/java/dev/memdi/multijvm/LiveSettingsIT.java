@@ -17,8 +17,8 @@ class LiveSettingsIT {
   void whatIsSetAtOneNodeHoldsOnAllAndAfterARestartUntilItIsTakenBack() throws Exception {
     Node first = CLUSTER.nodes().getFirst();
     Node last = CLUSTER.nodes().getLast();
-    assertThat(put(first, LARGEST, "1KiB")).isEqualTo(202);
-    assertThat(put(first, TIMEOUT, "9s")).isEqualTo(202);
+    Orders.give(first, "PUT", LARGEST, "1KiB");
+    Orders.give(first, "PUT", TIMEOUT, "9s");
     assertThat(put(first, TIMEOUT, "soon")).isEqualTo(400);
     CLUSTER.nodes().forEach(node -> awaitAnswerToLargeValue(node, 413));
 
@@ -38,7 +38,7 @@ class LiveSettingsIT {
           return Await.unless(settings.strip().equals(expected), settings);
         });
 
-    assertThat(last.send("DELETE", LARGEST).statusCode()).isEqualTo(202);
+    Orders.delete(last, LARGEST);
     CLUSTER.nodes().forEach(node -> awaitAnswerToLargeValue(node, 200));
     assertThat(last.send("DELETE", LARGEST).statusCode()).isEqualTo(404);
   }

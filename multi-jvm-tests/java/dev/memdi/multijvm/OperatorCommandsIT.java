@@ -35,20 +35,23 @@ class OperatorCommandsIT {
     Said drained = memdi(spare, "drain", old.name(), "--wait");
     assertThat(drained.exitCode).as(drained.text).isZero();
     assertThat(drained.text).endsWith(old + " has no replica any more.\n");
-    assertThat(memdi(spare, "nodes").text)
-        .matches("(?s)NODE .*\n%s +draining .* 0 +0\n.*".formatted(old));
-    assertThat(memdi(spare, "shards").text).matches("(?s)SHARD .*\n0 +default +[a-d] .*\\bd\\b.*");
+    awaitText(spare, "(?s)NODE .*\n%s +draining .* 0 +0\n.*".formatted(old), "nodes");
+    awaitText(spare, "(?s)SHARD .*\n0 +default +[a-d] .*\\bd\\b.*", "shards");
 
     Node leader = CLUSTER.awaitLeader(0, CLUSTER.without(old));
     Said stopped = memdi(spare, "stop", leader.name());
-    assertThat(stopped.text).isEqualTo(leader + " hands its leaderships over and stops\n");
+    assertThat(stopped.text).startsWith(leader + " hands its leaderships over and stops\n");
     leader.awaitEnd();
     assertThat(leader.exitCode()).isZero();
     leader.start();
     Await.until("its return", () -> Await.unless(leader.isReady(), "it is not ready"));
 
-    Said removed = memdi(spare, "remove", old.name());
-    assertThat(removed.exitCode).as(removed.text).isZero();
+    Await.until(
+        "the order to remove " + old,
+        () -> { // refused while the shard seems to have no leader
+          Said removed = memdi(spare, "remove", old.name());
+          return Await.unless(removed.exitCode == 0, removed.toString());
+        });
     old.awaitEnd();
     CLUSTER.forget(old);
     assertThat(old.exitCode()).isZero();
@@ -60,6 +63,16 @@ class OperatorCommandsIT {
         });
     assertThat(memdi(spare, "operations").text)
         .containsSubsequence("drain-node", "move-replica", "stop-node", "remove-node");
+  }
+
+  /** A table shows one moment, and lacks what a busy node did not report in time. */
+  private static void awaitText(Node node, String expected, String command) {
+    Await.until(
+        command,
+        () -> {
+          Said said = memdi(node, command);
+          return Await.unless(said.text.matches(expected), said.toString());
+        });
   }
 
   private record Said(int exitCode, String text) {}

@@ -26,8 +26,7 @@ class SeatMovesIT {
     String held = keyspaces(drained);
     assertThat(held).doesNotContain("\"keys\":0,");
 
-    assertThat(drained.send("POST", "/cluster/nodes/" + drained + "/drain").statusCode())
-        .isEqualTo(202);
+    Orders.drain(drained, drained);
     Await.until(
         "the end of its keys",
         () -> {

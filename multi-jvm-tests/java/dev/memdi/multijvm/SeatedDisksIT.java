@@ -41,8 +41,7 @@ class SeatedDisksIT {
     Node drained = CLUSTER.nodes().getFirst();
     DiskWriters second = DiskWriters.start(CLUSTER.nodes(), KEYSPACES, "second-");
     second.await(ENOUGH);
-    assertThat(joined.send("POST", "/cluster/nodes/" + drained + "/drain").statusCode())
-        .isEqualTo(202);
+    Orders.drain(joined, drained);
     second.await(ENOUGH);
     killAndStartAll();
     second.end();
