@@ -46,17 +46,6 @@ final class HttpClients implements AutoCloseable {
   private static final long PROGRESS = 300;
   private static final int TRIES_A_TROUBLED_NODE_ONCE_IN = 200;
   private static final int OPERATIONS_PER_LEDGER_ENTRY = 5;
-  private static final String NOBODY_LISTENS = "no connection: ";
-
-  /** What a node says at its end on a connection that is not in use, or just not yet again. */
-  private static final String LAST_WORDS = "the node is shutting down; it has not executed";
-
-  /**
-   * How the JDK's client fails if these words arrive just as it takes the connection into use: it
-   * drops them, and then finds the end of the stream.
-   */
-  private static final String WORDS_DROPPED = "HTTP/1.1 header parser received no bytes";
-
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration PAUSE_WHEN_ALL_ARE_DOWN = Duration.ofMillis(20);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -74,7 +63,8 @@ final class HttpClients implements AutoCloseable {
   private final AtomicInteger processes = new AtomicInteger();
   private final Map<Node, Long> done = new ConcurrentHashMap<>();
   private final Set<Node> troubled = ConcurrentHashMap.newKeySet();
-  private final Queue<String> troubles = new ConcurrentLinkedQueue<>();
+  private final Set<Node> starting = ConcurrentHashMap.newKeySet();
+  private final Troubles troubles = new Troubles();
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
@@ -118,6 +108,17 @@ final class HttpClients implements AutoCloseable {
     nodes.remove(node);
   }
 
+  /**
+   * Starts a node again, and returns when it is ready. It takes requests before it has joined, and
+   * these wait. It is no trouble if they time out; any other failure is.
+   */
+  void startAgain(Node node) throws IOException {
+    starting.add(node);
+    node.start();
+    Await.until(node + " serves", () -> Await.unless(node.isReady(), "not ready"));
+    starting.remove(node);
+  }
+
   /** Returns when some hundred operations more were done. */
   void awaitProgress() {
     awaitProgressAt(nodes);
@@ -131,7 +132,7 @@ final class HttpClients implements AutoCloseable {
         () -> {
           assertThat(failures).isEmpty();
           long now = doneAt(some);
-          return Await.unless(now >= goal, "%d of %d; %s".formatted(now, goal, lastTrouble()));
+          return Await.unless(now >= goal, "%d of %d; %s".formatted(now, goal, troubles.last()));
         });
   }
 
@@ -139,20 +140,9 @@ final class HttpClients implements AutoCloseable {
     return some.stream().mapToLong(node -> done.getOrDefault(node, 0L)).sum();
   }
 
-  private String lastTrouble() {
-    return troubles.stream().reduce("no trouble", (earlier, later) -> later);
-  }
-
-  /**
-   * Where there was neither an answer that said what was done, or that a condition did not hold,
-   * nor, at once, the certainty that nobody listens there, or that the node was just ending.
-   */
+  /** The requests that failed although their node was there. */
   List<String> troubles() {
-    return troubles.stream()
-        .filter(trouble -> !trouble.contains(NOBODY_LISTENS))
-        .filter(trouble -> !trouble.contains(LAST_WORDS))
-        .filter(trouble -> !trouble.contains(WORDS_DROPPED))
-        .toList();
+    return troubles.unexpected();
   }
 
   private void work(SplittableRandom random) {
@@ -181,9 +171,10 @@ final class HttpClients implements AutoCloseable {
 
   /** Any node, but seldom one that gave trouble last: its clients would do little but wait. */
   private Node choose(SplittableRandom random) {
-    Node node = nodes.get(random.nextInt(nodes.size()));
+    List<Node> now = List.copyOf(nodes); // the test may forget one meanwhile
+    Node node = now.get(random.nextInt(now.size()));
     boolean tried = troubled.contains(node) && random.nextInt(TRIES_A_TROUBLED_NODE_ONCE_IN) > 0;
-    return tried ? nodes.stream().filter(n -> !troubled.contains(n)).findAny().orElse(node) : node;
+    return tried ? now.stream().filter(n -> !troubled.contains(n)).findAny().orElse(node) : node;
   }
 
   /** Has one operation done by this node, on the record. */
@@ -197,6 +188,7 @@ final class HttpClients implements AutoCloseable {
     // A process of its own for each call: after an unknown outcome a client is another one.
     Request request = new Request(operation, cluster.ack(), Consistency.LINEARIZABLE, timeout);
     long call = recorder.invoked(processes.incrementAndGet(), request);
+    boolean early = starting.contains(node);
     Outcome outcome = send(node, operation, timeout);
     recorder.completed(call, outcome);
     if (outcome instanceof Outcome.Done(var _, Assurance.Acknowledged(Ack reached))) {
@@ -208,7 +200,7 @@ final class HttpClients implements AutoCloseable {
       troubled.remove(node);
     } else {
       troubled.add(node);
-      troubles.add("%s at %s: %s".formatted(operation, node, outcome));
+      troubles.add(operation, node, outcome, early);
       if (troubled.containsAll(nodes)) {
         LockSupport.parkNanos(PAUSE_WHEN_ALL_ARE_DOWN.toNanos());
       }
@@ -225,7 +217,7 @@ final class HttpClients implements AutoCloseable {
               HttpForm.request(node, operation, cluster.ack(), timeout),
               HttpResponse.BodyHandlers.ofByteArray());
     } catch (ConnectException | HttpConnectTimeoutException e) {
-      return new Outcome.Refused(new Refusal.Unavailable(NOBODY_LISTENS + e));
+      return new Outcome.Refused(new Refusal.Unavailable(Troubles.NOBODY_LISTENS + e));
     } catch (IOException e) {
       return new Outcome.Unknown(e.toString());
     }

@@ -82,8 +82,7 @@ class KeyspacesIT {
       for (Node node : CLUSTER.nodes()) {
         node.set("memdi.keyspaces", longer);
         node.terminate();
-        node.start();
-        Await.until(node + " serves", () -> Await.unless(node.isReady(), "not ready"));
+        clients.startAgain(node);
         if (node != last) {
           HttpResponse<String> unborn = node.send("GET", "/kv/a?timeout=200ms&keyspace=sessions");
           assertThat(unborn.body()).contains("urn:memdi:unavailable").contains("shard 4");

@@ -41,7 +41,7 @@ class LongLogIT {
       leader.terminate();
       clients.awaitProgress();
 
-      leader.start();
+      clients.startAgain(leader);
       CLUSTER.awaitWhole();
       clients.awaitProgress();
       clients.judge();

@@ -16,7 +16,7 @@ class RollingRestartIT {
         node.terminate();
         clients.awaitProgress();
 
-        node.start();
+        clients.startAgain(node);
         CLUSTER.awaitWhole();
         clients.awaitProgress();
       }
