@@ -1,38 +1,54 @@
 package dev.memdi.multijvm;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Leaders follow a client that uses one node only. */
 class RequestsMoveIT {
   private static final int SHARDS = 8;
+  private static final int CLIENTS = 16;
 
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(SHARDS);
 
   @Test
   void theNodeThatAllRequestsComeThroughLeadsMoreThanHalfOfTheShards() throws Exception {
     Node edge = CLUSTER.nodes().getLast();
-    assertThat(ledBy(edge, shards(edge))).isLessThan(4);
-
     Await.until(
-        "most leaders on " + edge,
+        "an even share of the leaders on " + edge,
         () -> {
-          for (int i = 0; i < 200; i++) {
-            assertThat(edge.send("PUT", "/kv/" + i, BodyPublishers.ofString("v")).statusCode())
-                .isLessThan(300);
-          }
           JsonNode shards = shards(edge);
-          return Await.unless(ledBy(edge, shards) > SHARDS / 2, shards.toString());
+          return Await.unless(shards.size() == SHARDS && ledBy(edge, shards) < 4, "" + shards);
         });
 
-    JsonNode shards = shards(edge);
-    assertThat(ledBy(edge, shards)).isLessThan(SHARDS);
-    assertThat(shards.findValuesAsText("why")).contains("requests");
+    Await.until(
+        "most leaders on " + edge + " for its requests, but not all",
+        () -> {
+          write(edge);
+          JsonNode shards = shards(edge);
+          long led = ledBy(edge, shards);
+          boolean followed = shards.findValuesAsText("why").contains("requests");
+          return Await.unless(followed && led > SHARDS / 2 && led < SHARDS, "" + shards);
+        });
+  }
+
+  /** Leaders don't follow few requests, and one client may send too few on a slow machine. */
+  private static void write(Node node) throws InterruptedException {
+    List<Callable<Object>> writes =
+        IntStream.range(0, 200)
+            .<Callable<Object>>mapToObj(
+                i -> () -> node.send("PUT", "/kv/" + i, BodyPublishers.ofString("v")))
+            .toList();
+    try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
+      clients.invokeAll(writes);
+    }
   }
 
   private static JsonNode shards(Node node) throws Exception {

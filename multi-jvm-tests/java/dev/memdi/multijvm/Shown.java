@@ -17,6 +17,7 @@ final class Shown {
       Pattern.compile(
           "(?m)(…$)"
               + "|(?<=pid |\\[1] )(\\d+) *"
+              + "|(?<=\\(integer\\) )(3600)$"
               + "|(?<=\"revision\":|revision )\\d+"
               + "|(?<=\"message\":\")[^\"]+"
               + "|(?<=\"leader\":\\{\"node\":\")[^\"]+"
@@ -45,6 +46,9 @@ final class Shown {
               if (varying.group(2) != null) {
                 pids.add(varying.group(2));
                 return "(\\d+) *";
+              }
+              if (varying.group(3) != null) {
+                return "3(?:600|5\\d\\d)"; // a TTL of an hour, some moments later
               }
               return "[^\",\n]+?";
             });

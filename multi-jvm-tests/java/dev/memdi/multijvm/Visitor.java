@@ -24,12 +24,19 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
   private static final Pattern PROGRESS =
       Pattern.compile("(?m)^shard \\d+ \\(\\d+ of \\d+\\): .* so far\n");
 
+  /** What a new keyspace's message ends with if the nodes take long to found its shards. */
+  private static final String NOT_YET = "; not all nodes can use all of it yet";
+
+  /** Commands that show one moment of the cluster, and may be given again. */
+  private static final Pattern OF_A_MOMENT =
+      Pattern.compile("\\./memdi (status|keyspace list)|curl .*/cluster/shards.*");
+
   /** What a person types into a terminal of its own, since it does not end. */
   private static final Pattern GOES_ON =
       Pattern.compile("(\\./memdi local|curl -N|while ).*|.* &", Pattern.DOTALL);
 
   private static final String LOCAL = "./memdi local";
-  private static final String STATUS = "./memdi status";
+
   private static final String KILL = "kill ";
   private static final int NODES = 3;
 
@@ -119,8 +126,8 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
                     : !terminal.process.isAlive(),
                 "it says: " + printed(terminal)));
     Optional<Map<String, String>> match = expected.match(printed(terminal));
-    if (match.isEmpty() && command.equals(STATUS)) {
-      lookAgain(expected);
+    if (match.isEmpty() && (OF_A_MOMENT.matcher(command).matches() || isTooEarly(terminal))) {
+      lookAgain(command, expected);
       return shown;
     }
     match.ifPresent(pids::putAll);
@@ -132,15 +139,20 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
     return match.isPresent() ? shown : printed(terminal);
   }
 
-  /** The status is that of one moment, and a busy machine may just elect a leader. */
-  private void lookAgain(Shown expected) throws Exception {
+  /** Whether a node has refused the command because it does not know a new keyspace yet. */
+  private boolean isTooEarly(Terminal terminal) throws IOException {
+    return printed(terminal).contains("urn:memdi:no-such-keyspace");
+  }
+
+  /** A busy machine may just elect a leader, or a node may report too late. */
+  private void lookAgain(String command, Shown expected) throws Exception {
     Await.until(
-        STATUS,
+        command,
         () -> {
-          Terminal again = type(STATUS);
+          Terminal again = type(command);
           again.process.waitFor();
           String said = printed(again);
-          return Await.unless(expected.match(said).isPresent(), said);
+          return Await.unless(expected.match(said).isPresent(), "it says: " + said);
         });
   }
 
@@ -216,7 +228,7 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
     Map<String, String> back = new LinkedHashMap<>();
     ports.forEach((shown, here) -> back.put(here, shown));
     String all = with(back, Files.readString(terminal.output)).replace("\r", "");
-    String printed = PROGRESS.matcher(all).replaceAll("").stripTrailing();
+    String printed = PROGRESS.matcher(all).replaceAll("").replace(NOT_YET, "").stripTrailing();
     return terminal.command.endsWith(" &") ? "[1] " + terminal.process.pid() + printed : printed;
   }
 

@@ -37,6 +37,7 @@ class ClientRoutingTest {
       for (int i = 0; i < before.size(); i++) {
         if (before.get(i).equals(after.get(i)) == (i == node)) {
           inARow = 0;
+          handOver(cluster, node); // a stall may have cost it the leadership
         }
       }
     }

@@ -141,17 +141,18 @@ class LeaderlessClientTest {
   void writeWithoutAnswerIsNotRepeatedAtAnotherNode() {
     Key key = Key.utf8("late");
     try (MemdiClient client = cluster.client()) {
-      KeyValues presence = client.keyspace("presence").within(Duration.ofSeconds(3));
+      KeyValues presence = client.keyspace("presence");
       int used = cluster.used(presence);
       cluster.relays().get(used).silence(true);
-      CompletionStage<?> write = presence.set(key, Bytes.utf8("late"));
+      CompletionStage<?> write =
+          presence.within(Duration.ofSeconds(3)).set(key, Bytes.utf8("late"));
       await(
           cluster
               .nodes()
               .node((used + 1) % 3)
               .keyspace("presence")
               .set(key, Bytes.utf8("somebody else's")));
-      while (await(presence.get(key)).isEmpty()) {
+      while (await(presence.within(Duration.ofMinutes(1)).get(key)).isEmpty()) {
         Thread.onSpinWait(); // it arrives within milliseconds
       }
       assertThatThrownBy(() -> await(write)).hasCauseInstanceOf(UnknownOutcomeException.class);

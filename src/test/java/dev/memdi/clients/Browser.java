@@ -16,6 +16,7 @@ import java.util.logging.Logger;
 import org.openqa.selenium.By;
 import org.openqa.selenium.JavascriptExecutor;
 import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.TimeoutException;
 import org.openqa.selenium.WebDriver;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.WindowType;
@@ -133,6 +134,16 @@ final class Browser implements AutoCloseable {
           field.clear();
           field.sendKeys(text);
         });
+  }
+
+  /** Whether an element comes to match within that time. */
+  boolean appears(String selector, Duration time) {
+    try {
+      return new WebDriverWait(driver, time, Duration.ofMillis(50))
+          .until(_ -> !all(selector).isEmpty());
+    } catch (TimeoutException e) {
+      return false;
+    }
   }
 
   boolean isShown(String selector) {

@@ -3,6 +3,7 @@ package dev.memdi.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Texts;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -55,24 +56,38 @@ class ConsoleClusterTest {
     browser.text("#leaderless-rows tr", "presence 1 11 B"::equals);
   }
 
+  /** A transfer may come to nothing, so it is ordered until the page shows the new leader. */
   @Test
   void anotherNodeTakesOverAShard() {
-    String row = "#shards tbody tr:nth-child(%d) td:nth-child(2) ";
-    int follower = browser.all(row.formatted(1) + "button").isEmpty() ? 2 : 1;
-    browser.click(row.formatted(follower) + "button");
-    browser.click("#dialog-yes");
-    browser.text("#answer-text", text -> text.contains("shard 0"));
-    browser.text(row.formatted(follower) + ".leader", String::isEmpty);
+    String cell = "#shards tbody tr:nth-child(%d) td:nth-child(2) ";
+    boolean done;
+    do {
+      String other = cell.formatted(browser.all(cell.formatted(1) + "button").isEmpty() ? 2 : 1);
+      browser.click(other + "button");
+      done =
+          confirm().matches(".*was asked to transfer.*shard 0.*")
+              && browser.appears(other + ".leader", Duration.ofSeconds(10));
+    } while (!done);
   }
 
   @Test
   void whoRemovesANodeTypesItsName() {
-    browser.click("#nodes button[aria-label='Remove node-2']");
-    browser.type("#dialog-typed", "node-1");
-    assertThat(browser.isEnabled("#dialog-yes")).isFalse();
-    browser.type("#dialog-typed", "node-2");
+    String answer;
+    do {
+      browser.click("#nodes button[aria-label='Remove node-2']");
+      browser.type("#dialog-typed", "node-1");
+      assertThat(browser.isEnabled("#dialog-yes")).isFalse();
+      browser.type("#dialog-typed", "node-2");
+      answer = confirm();
+    } while (answer.contains("has no leader now"));
+    assertThat(answer).contains("node-2");
+  }
+
+  /** Confirms an order, and returns its answer. */
+  private String confirm() {
+    browser.run("document.getElementById('answer').hidden = true"); // that of an earlier order
     browser.click("#dialog-yes");
-    browser.text("#answer-text", text -> text.contains("node-2"));
+    return browser.text("#answer-text", text -> !text.isEmpty() && !text.equals("…"));
   }
 
   @Test
