@@ -61,16 +61,13 @@ final class LeaderReplication {
     }
   }
 
-  /** Sends a heartbeat to every member, and repeats messages that may be lost. */
+  /**
+   * Sends a heartbeat to every member, and repeats messages that may be lost. The heartbeat itself
+   * repeats an unanswered probe, so a silent member is not sent the same entries again and again.
+   */
   static void beat(StepBuilder d) {
     if (!d.leads()) {
       return;
-    }
-    for (NodeId peer : List.copyOf(d.leader().peers().keySet())) {
-      Progress progress = d.leader().peers().get(peer);
-      if (progress != null && progress.mode() instanceof Progress.Mode.Probing) {
-        d.progress(peer, progress.in(new Progress.Mode.Probing(false)));
-      }
     }
     Snapshotting.repeatUnanswered(d);
     sendToAll(d, true);

@@ -123,15 +123,30 @@ class LeaderReplicationTest {
   }
 
   @Test
-  void repeatsAProbeAtTheNextBeat() {
+  void repeatsAProbeAtEachBeatWithoutItsEntries() {
     Subject leader = newLeader(1, 2, 3);
+    leader.propose("x");
 
+    for (int beat = 0; beat < 3; beat++) {
+      leader.tell(new Input.Heartbeat());
+
+      assertThat(leader.appends("b"))
+          .singleElement()
+          .satisfies(append -> assertThat(append.previousIndex()).isEqualTo(3))
+          .satisfies(append -> assertThat(append.entries()).isEmpty());
+    }
+  }
+
+  @Test
+  void sendsTheEntriesOfALostProbeWhenItsRepetitionIsAnswered() {
+    Subject leader = newLeader(1, 2, 3);
     leader.tell(new Input.Heartbeat());
+
+    leader.acknowledged("b", 3);
 
     assertThat(leader.appends("b"))
         .singleElement()
-        .extracting(append -> append.entries().size())
-        .isEqualTo(1);
+        .satisfies(append -> assertThat(append.entries().getFirst().first()).isEqualTo(4));
   }
 
   @Test
