@@ -145,15 +145,15 @@ final class ClusterReport {
    * there has not reported.
    */
   boolean showsAllCreatedShards(Status.Node node) {
-    return isComplete()
+    return covers(view)
         && shards.stream()
             .filter(shard -> shard >= Keyspaces.FIRST_CREATED)
             .allMatch(shard -> replica(node, shard).isPresent());
   }
 
-  /** Whether all reachable nodes have reported. */
-  boolean isComplete() {
-    return view.nodes().stream()
+  /** Whether all reachable nodes of that view have reported. It may be later than the survey. */
+  boolean covers(ClusterView nodes) {
+    return nodes.nodes().stream()
         .filter(ClusterView.Node::reachable)
         .allMatch(node -> hasReported(node.id()));
   }

@@ -44,7 +44,8 @@ final class NodeHealth {
     latest = Optional.of(clusterReport);
     latestView = view;
     latestAt = clock.nanos();
-    complete = complete || clusterReport.showsAllCreatedShards(board.node());
+    // a survey from before the join has asked nobody
+    complete |= view.nodes().size() > 1 && clusterReport.showsAllCreatedShards(board.node());
   }
 
   /**

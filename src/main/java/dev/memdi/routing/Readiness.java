@@ -154,7 +154,7 @@ public final class Readiness {
   private boolean isBeingCreated(int shard) {
     return shard >= Keyspaces.FIRST_CREATED
         && clusterReport
-            .filter(ClusterReport::isComplete)
+            .filter(report -> report.covers(view))
             .map(report -> report.shard(shard))
             .filter(found -> found.leader().isEmpty() && found.commitIndex() == 0)
             .isPresent();

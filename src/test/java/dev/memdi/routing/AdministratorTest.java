@@ -13,6 +13,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Revision;
@@ -278,6 +279,20 @@ class AdministratorTest {
     time.timePasses(ClusterSurvey.PATIENCE);
 
     assertThat(result(health).summary()).startsWith("Not well: c does not answer");
+  }
+
+  @Test
+  void keyspaceServesWhenTheSurveyShowsALeaderOfEachShard() throws Exception {
+    Keyspace keyspace = Reports.SETTINGS.keyspaces().byDefault();
+    see(view("a", "b"));
+
+    CompletionStage<Boolean> before = desk.isServing(keyspace);
+    answer("b", follower(0, 1, "a", "a", "b"), unborn(1));
+    assertThat(result(before)).isFalse();
+
+    CompletionStage<Boolean> after = desk.isServing(keyspace);
+    answer("b", follower(0, 1, "a", "a", "b"), leader(1, 1, "b", "a"));
+    assertThat(result(after)).isTrue();
   }
 
   @Test

@@ -121,6 +121,7 @@ class NodeHealthTest {
     ClusterView two = view("a", "b");
     NodeHealth health =
         new NodeHealth(own.get().id(), new MachineClock(), Reports.SETTINGS, report);
+    health.found(report(ClusterView.EMPTY, own.get()), ClusterView.EMPTY); // before it has joined
     assertThat(health.node(two, new TreeSet<>()).readiness())
         .isEqualTo("asking the other nodes for their keyspaces");
     assertThat(health.needsReports(two)).isTrue();
@@ -139,6 +140,18 @@ class NodeHealthTest {
         .isEqualTo("waiting for shard 1024 to add this node");
     own.set(node("b", first, second, follower(created, 1, "a", "a", "b")));
     assertThat(health.node(two, new TreeSet<>()).readiness()).isEqualTo("serving");
+  }
+
+  @Test
+  void surveyFromBeforeTheJoinShowsNoCreatedShardAsNew() {
+    Status.Node own =
+        node("b", follower(0, 1, "a", "a", "b"), follower(1, 1, "a", "a", "b"), unborn(1024));
+    NodeHealth health = new NodeHealth(own.id(), new MachineClock(), Reports.SETTINGS, () -> own);
+
+    health.found(report(ClusterView.EMPTY, own), ClusterView.EMPTY);
+
+    assertThat(health.node(view("a", "b", "c"), new TreeSet<>()).readiness())
+        .isEqualTo("waiting for shard 1024 to add this node");
   }
 
   private static ClusterReport report(ClusterView view, Status.Node node) {
