@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Three nodes in this process that serve a {@link RehearsalLoad}, so that the JVM loads and
- * compiles the code of requests. They share nothing with other nodes: they have memdi's default
- * settings, free ports on the loopback address, and a temporary directory.
+ * compiles the code of requests. They share nothing with other nodes: they have their own settings,
+ * free ports on the loopback address, and a temporary directory.
  */
 public final class RehearsalCluster {
   /** Starts a node in this process. */
