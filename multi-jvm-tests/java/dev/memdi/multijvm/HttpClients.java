@@ -115,8 +115,14 @@ final class HttpClients implements AutoCloseable {
   void startAgain(Node node) throws IOException {
     starting.add(node);
     node.start();
-    Await.until(node + " serves", () -> Await.unless(node.isReady(), "not ready"));
+    Await.until(
+        node + " knows its leaders",
+        () -> {
+          String readiness = node.status().path("readiness").asText();
+          return Await.unless(readiness.matches("serving|replaying.*"), readiness);
+        });
     starting.remove(node);
+    Await.until(node + " serves", () -> Await.unless(node.isReady(), "not ready"));
   }
 
   /** Returns when some hundred operations more were done. */

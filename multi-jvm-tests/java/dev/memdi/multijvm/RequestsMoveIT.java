@@ -1,12 +1,17 @@
 package dev.memdi.multijvm;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,13 +46,19 @@ class RequestsMoveIT {
 
   /** Leaders don't follow few requests, and one client may send too few on a slow machine. */
   private static void write(Node node) throws InterruptedException {
-    List<Callable<Object>> writes =
+    List<Callable<HttpResponse<String>>> writes =
         IntStream.range(0, 200)
-            .<Callable<Object>>mapToObj(
+            .<Callable<HttpResponse<String>>>mapToObj(
                 i -> () -> node.send("PUT", "/kv/" + i, BodyPublishers.ofString("v")))
             .toList();
     try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
-      clients.invokeAll(writes);
+      for (Future<HttpResponse<String>> write : clients.invokeAll(writes)) {
+        assertThat(write)
+            .succeedsWithin(Duration.ZERO)
+            .matches(
+                answer -> answer.statusCode() < 300 || answer.body().contains(Troubles.TIMED_OUT),
+                "done, or timed out in a stall");
+      }
     }
   }
 

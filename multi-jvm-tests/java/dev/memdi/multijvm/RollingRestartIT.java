@@ -10,7 +10,7 @@ class RollingRestartIT {
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(3);
 
   @Test
-  void allNodesRestartOneAfterTheOtherAndEveryRequestIsAnsweredOrFindsNobody() throws Exception {
+  void allNodesRestartOneAfterTheOtherAndNoRequestFailsAtANodeThatHasJoined() throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       for (Node node : CLUSTER.nodes()) {
         node.terminate();

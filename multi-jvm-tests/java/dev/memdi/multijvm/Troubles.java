@@ -19,10 +19,10 @@ final class Troubles {
    */
   private static final String WORDS_DROPPED = "HTTP/1.1 header parser received no bytes";
 
-  private static final String TIMED_OUT = "did not answer within";
+  static final String TIMED_OUT = "did not answer within";
 
   /**
-   * @param starting whether the node was not ready yet when it got the request
+   * @param starting whether the node was yet to join when it got the request
    */
   private record Trouble(String text, boolean starting) {
     boolean isExpected() {

@@ -27,7 +27,7 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
   /** What a new keyspace's message ends with if the nodes take long to found its shards. */
   private static final String NOT_YET = "; not all nodes can use all of it yet";
 
-  /** Commands that show one moment of the cluster, and may be given again. */
+  /** Commands whose answer depends on one survey of the nodes. They may be given again. */
   private static final Pattern OF_A_MOMENT =
       Pattern.compile("\\./memdi (status|keyspace list)|curl .*/cluster/shards.*");
 
@@ -139,9 +139,13 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
     return match.isPresent() ? shown : printed(terminal);
   }
 
-  /** Whether a node has refused the command because it does not know a new keyspace yet. */
+  /** Whether a node has refused the command for a keyspace that was said not to be usable yet. */
   private boolean isTooEarly(Terminal terminal) throws IOException {
-    return printed(terminal).contains("urn:memdi:no-such-keyspace");
+    boolean warned = false;
+    for (Terminal earlier : terminals) {
+      warned |= Files.readString(earlier.output).contains(NOT_YET);
+    }
+    return warned && printed(terminal).contains("urn:memdi:no-such-keyspace");
   }
 
   /** A busy machine may just elect a leader, or a node may report too late. */
