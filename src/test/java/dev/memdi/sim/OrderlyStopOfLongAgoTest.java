@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.raft.core.DurableChange;
+import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.SimulationFailure;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class OrderlyStopOfLongAgoTest {
   private static final Scenario SCENARIO = Scenario.threeNodes().ofOneShard().lagging();
+  private static final Duration CATCH_UP = Duration.ofMillis(500);
   private static final Duration WRITES = Duration.ofMillis(500);
   private static final Duration LONG_ENOUGH_TO_BE_ELECTED = Duration.ofSeconds(3);
 
@@ -29,6 +31,17 @@ class OrderlyStopOfLongAgoTest {
             @Override
             public boolean mustPersist(DurableChange change) {
               return !(change instanceof DurableChange.Exposed);
+            }
+
+            @Override
+            public DurableState kept(DurableState state) { // else a snapshot would mend the bug
+              return new DurableState(
+                  state.founded(),
+                  state.discarded(),
+                  state.term(),
+                  state.vote(),
+                  state.log(),
+                  false);
             }
           });
 
@@ -58,12 +71,14 @@ class OrderlyStopOfLongAgoTest {
     it.await(() -> !forgets.alive());
     it.cluster.start(forgets);
     it.await(() -> it.cluster.isWhole(3));
+    it.world.run(CATCH_UP);
 
     SimNode leader = it.cluster.leaderOf(0).orElseThrow();
     List<SimNode> others =
         it.world.nodes().stream().filter(node -> node != leader && node != forgets).toList();
     it.world.network().split(Set.of(others.getFirst()));
     forgets.disks().troubles().extraDelay(Duration.ofSeconds(10));
+    it.write(it.cluster.life(leader).orElseThrow(), 3); // all clients may wait for the third node
     it.world.run(WRITES);
     forgets.kill();
     forgets.disks().troubles().extraDelay(Duration.ZERO);
