@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RebuiltCatalogTest {
   private static final Scenario SCENARIO =
       Scenario.withSpares().ofOneShard().onDisk().withoutClients();
+  private static final int REBUILT = Keyspaces.SYSTEM_SHARD + 1;
   private static final Duration WITHIN = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(20);
 
@@ -85,7 +86,8 @@ class RebuiltCatalogTest {
                 }
               }
             })
-        .hasMessageContaining("catalog");
+        .message()
+        .containsAnyOf("catalog", "shard " + REBUILT);
   }
 
   private static final class Run implements AutoCloseable {
@@ -132,8 +134,14 @@ class RebuiltCatalogTest {
       isRebuilt = true;
     }
 
-    /** The lost disks come back, both at once. */
+    /**
+     * The lost disks come back, both at once. Those that they replace may hold the majority of the
+     * rebuilt catalog, which then has to be rebuilt again.
+     */
     void findLost() {
+      boolean losesMajority =
+          areReplaced
+              && lost.stream().map(SimNode::name).allMatch(cluster.voters(REBUILT)::contains);
       for (int i = 0; i < lost.size(); i++) {
         if (areReplaced) {
           lost.get(i).kill();
@@ -145,6 +153,11 @@ class RebuiltCatalogTest {
       lost.forEach(cluster::start);
       world.run(Duration.ofSeconds(3));
       split.heal();
+      if (losesMajority) {
+        await("all nodes are back", () -> cluster.lives().size() == 5);
+        world.run(Duration.ofSeconds(10));
+        rebuild();
+      }
       await("all follow", () -> cluster.lives().size() == 5 && allKnow("after"));
       SimNode any = world.nodes().get(world.random().nextInt(5));
       any.kill();
