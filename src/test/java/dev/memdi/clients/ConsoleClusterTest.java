@@ -14,6 +14,17 @@ import org.junit.jupiter.api.Timeout;
 @Tag("console")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ConsoleClusterTest {
+  /**
+   * Clicks a follower of shard 0, and returns its row. It is one step, since the button is gone as
+   * soon as its node leads.
+   */
+  private static final String CLICK_A_FOLLOWER =
+      """
+      const button = document.querySelector('#shards tbody td:nth-child(2) button');
+      button?.click();
+      return button && button.closest('tr').sectionRowIndex + 1;
+      """;
+
   private Browser browser;
   private ConsoleCluster cluster;
 
@@ -59,14 +70,13 @@ class ConsoleClusterTest {
   /** A transfer may come to nothing, so it is ordered until the page shows the new leader. */
   @Test
   void anotherNodeTakesOverAShard() {
-    String cell = "#shards tbody tr:nth-child(%d) td:nth-child(2) ";
+    String leader = "#shards tbody tr:nth-child(%d) td:nth-child(2) .leader";
     boolean done;
     do {
-      String other = cell.formatted(browser.all(cell.formatted(1) + "button").isEmpty() ? 2 : 1);
-      browser.click(other + "button");
       done =
-          confirm().matches(".*was asked to transfer.*shard 0.*")
-              && browser.appears(other + ".leader", Duration.ofSeconds(10));
+          browser.run(CLICK_A_FOLLOWER) instanceof Long row
+              && confirm().matches(".*was asked to transfer.*shard 0.*")
+              && browser.appears(leader.formatted(row), Duration.ofSeconds(10));
     } while (!done);
   }
 
