@@ -20,6 +20,7 @@ final class Troubles {
   private static final String WORDS_DROPPED = "HTTP/1.1 header parser received no bytes";
 
   static final String TIMED_OUT = "did not answer within";
+  private static final String CLIENT_GAVE_UP = "HttpTimeoutException";
 
   /**
    * @param starting whether the node was yet to join when it got the request
@@ -29,7 +30,7 @@ final class Troubles {
       return text.contains(NOBODY_LISTENS)
           || text.contains(LAST_WORDS)
           || text.contains(WORDS_DROPPED)
-          || (starting && text.contains(TIMED_OUT));
+          || (starting && (text.contains(TIMED_OUT) || text.contains(CLIENT_GAVE_UP)));
     }
   }
 
