@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.memdi.Ports;
 import dev.memdi.api.Keyspaces;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -1,5 +1,6 @@
 package dev.memdi.multijvm;
 
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

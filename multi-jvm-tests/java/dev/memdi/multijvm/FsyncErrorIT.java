@@ -2,6 +2,7 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

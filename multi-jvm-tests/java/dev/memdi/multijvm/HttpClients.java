@@ -18,6 +18,7 @@ import dev.memdi.linearizability.CheckerRules;
 import dev.memdi.linearizability.HistoryRecorder;
 import dev.memdi.linearizability.Linearizability;
 import dev.memdi.linearizability.Verdict;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpClient;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.memdi.Ports;
+import dev.memdi.testing.Await;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toCollection;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

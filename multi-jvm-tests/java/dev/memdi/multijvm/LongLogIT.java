@@ -2,6 +2,7 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.Test;

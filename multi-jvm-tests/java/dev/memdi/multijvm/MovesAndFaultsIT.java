@@ -1,6 +1,7 @@
 package dev.memdi.multijvm;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.testing.Await;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

@@ -1,5 +1,6 @@
 package dev.memdi.multijvm;
 
+import dev.memdi.testing.Await;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;

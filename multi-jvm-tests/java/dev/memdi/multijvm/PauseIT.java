@@ -8,6 +8,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

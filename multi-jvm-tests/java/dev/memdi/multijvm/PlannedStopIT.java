@@ -3,6 +3,7 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Key;
+import dev.memdi.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.api.Ack;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.ReplicaIdentity;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package dev.memdi.multijvm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.memdi.Ports;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

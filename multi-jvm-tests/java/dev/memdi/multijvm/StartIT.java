@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Ports;
+import dev.memdi.testing.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;

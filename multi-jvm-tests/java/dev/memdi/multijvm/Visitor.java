@@ -2,6 +2,7 @@ package dev.memdi.multijvm;
 
 import dev.memdi.Ports;
 import dev.memdi.documents.ShellPage;
+import dev.memdi.testing.Await;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

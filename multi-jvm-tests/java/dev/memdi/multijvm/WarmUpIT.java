@@ -3,6 +3,7 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Ports;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
