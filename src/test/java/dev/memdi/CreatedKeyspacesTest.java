@@ -14,9 +14,11 @@ import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Quota;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keyspaces that come and go while three nodes with data in memory run. */
+@Tag("cluster")
 class CreatedKeyspacesTest extends OperatedCluster {
   private static Keyspace wanted(String name, int shards) {
     return new Keyspace(

@@ -15,9 +15,11 @@ import dev.memdi.api.Siblings;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keyspaces without leaders that come and go while three nodes with data in memory run. */
+@Tag("cluster")
 class CreatedLeaderlessTest extends OperatedCluster {
   private static LeaderlessKeyspace wanted(String name, int copies) {
     return new LeaderlessKeyspace(name, 0, Ack.QUORUM, Consistency.ONE, Siblings.HIDDEN, copies);

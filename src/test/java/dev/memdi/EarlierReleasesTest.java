@@ -26,12 +26,15 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What earlier releases stored is opened, and all of it is there. */
+@Tag("cluster")
+@Tag("long")
 class EarlierReleasesTest {
   private static final Path SAMPLES = Path.of("src/test/resources/dev/memdi/earlier");
   private static final int TAR_BLOCK = 512;

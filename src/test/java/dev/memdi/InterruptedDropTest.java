@@ -26,10 +26,13 @@ import java.util.Properties;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node ends while it deletes a keyspace that was created again under the same name. */
+@Tag("cluster")
+@Tag("long")
 class InterruptedDropTest {
   private static final String CREATED = "created-keyspaces";
   private static final Key KEY = Key.utf8("k");

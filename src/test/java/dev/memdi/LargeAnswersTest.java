@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.Timeout;
 /** A node whose limits are small, over HTTP: what is too much for one answer. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("cluster")
+@Tag("long")
 class LargeAnswersTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "f", "g", "h");

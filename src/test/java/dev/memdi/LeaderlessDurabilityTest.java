@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leaderless keyspace whose durability changes between the lives of a node. */
+@Tag("cluster")
+@Tag("long")
 class LeaderlessDurabilityTest {
   private static final Key KEY = Key.utf8("k");
 

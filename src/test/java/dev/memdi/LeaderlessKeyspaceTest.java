@@ -16,11 +16,14 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A keyspace without leaders on three real nodes. */
 @Timeout(180)
+@Tag("cluster")
+@Tag("long")
 class LeaderlessKeyspaceTest {
   private static final String SETTINGS =
       """

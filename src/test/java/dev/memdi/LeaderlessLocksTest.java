@@ -17,11 +17,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Conditions and locks in a keyspace without leaders, on three real nodes. */
 @Timeout(180)
+@Tag("cluster")
+@Tag("long")
 class LeaderlessLocksTest {
   private static final Duration LEASE = Duration.ofSeconds(60);
 

@@ -12,11 +12,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A keyspace without leaders whose keys are on some of the nodes. */
 @Timeout(180)
+@Tag("cluster")
+@Tag("long")
 class SeatedKeyspaceTest {
   private static final String SETTINGS =
       """

@@ -25,12 +25,15 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that finds others by DNS reads its journal while it starts. That may take minutes. */
 @Timeout(180)
+@Tag("cluster")
+@Tag("long")
 class SlowJournalStartTest {
   private final CountDownLatch readable = new CountDownLatch(1);
 

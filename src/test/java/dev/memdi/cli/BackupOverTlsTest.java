@@ -8,11 +8,13 @@ import dev.memdi.testkit.MemdiTestKit;
 import dev.memdi.tls.TestCertificates;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Tag("cluster")
 class BackupOverTlsTest {
   @TempDir Path directory;
 

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -42,6 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster of four nodes, of which one holds no copies, into one of a single node. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("cluster")
+@Tag("long")
 class BackupRestoreTest {
   private static final int PAIRS = 200;
   private static final int WITHOUT_REPLICAS = 3;

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.Timeout;
 /** The commands for operators, against four nodes with one shard of three replicas. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("cluster")
+@Tag("long")
 class ClusterCommandsTest {
   private static final Map<String, String> ALICE =
       Map.of("MEMDI_USER", "alice", "MEMDI_SECRET", "s3cret");

@@ -14,10 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
 /** What the image and compose.yaml start nodes with. */
+@Tag("long")
 class ContainerTest {
   private static final String START = "conf/container-start";
   private static final String HEALTH = "conf/container-health";

@@ -9,12 +9,15 @@ import dev.memdi.api.Key;
 import dev.memdi.testkit.MemdiTestKit;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup has the keys of all keyspaces. */
 @Timeout(120)
+@Tag("cluster")
+@Tag("long")
 class KeyspaceBackupTest {
   @TempDir private Path directory;
 

@@ -11,10 +11,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The shell's part of the {@code memdi} command, with a program that only looks like Java. */
+@Tag("long")
 class LauncherTest {
   private static final String G1 = "-XX:+UseG1GC";
 

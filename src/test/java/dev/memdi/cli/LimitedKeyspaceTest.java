@@ -14,12 +14,15 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A user has rights on one leaderless keyspace, which operators create, copy, drop and restore. */
 @Timeout(120)
+@Tag("cluster")
+@Tag("long")
 class LimitedKeyspaceTest {
   private static final Map<String, String> ALICE =
       Map.of("MEMDI_USER", "alice", "MEMDI_SECRET", "s3cret");

@@ -17,11 +17,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A replica of 2 MiB moves to a fourth node, at 1 MiB a second or less. */
 @Timeout(120)
+@Tag("cluster")
+@Tag("long")
 class MovesCommandTest {
   private static final Map<String, String> ALICE =
       Map.of("MEMDI_USER", "alice", "MEMDI_SECRET", "s3cret");

@@ -20,10 +20,13 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What client/pom.xml packs works with Java 21, and without anything of a node. */
+@Tag("cluster")
+@Tag("long")
 class ClientArtifactTest {
   private static final Path SOURCES = Path.of("src/main/java");
 

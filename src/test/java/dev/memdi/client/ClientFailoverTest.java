@@ -20,9 +20,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes fail while a client works: its callers wait a little longer, and see no errors. */
+@Tag("cluster")
 class ClientFailoverTest {
   private static final int CALLERS = 8;
   private static final Key KEY = Key.utf8("{one}read");

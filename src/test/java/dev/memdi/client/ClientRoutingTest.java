@@ -7,10 +7,13 @@ import dev.memdi.Texts;
 import dev.memdi.api.Key;
 import dev.memdi.routing.Administration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("cluster")
+@Tag("long")
 class ClientRoutingTest {
   private static final String KEY = "followed";
 

@@ -24,9 +24,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client of a cluster in which nothing fails. */
+@Tag("cluster")
 class ClientTest {
   private static ClientCluster cluster;
   private static MemdiClient client;

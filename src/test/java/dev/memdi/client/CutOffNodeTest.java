@@ -13,11 +13,13 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node of a leaderless keyspace that can't reach the others refuses writes for a majority. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("cluster")
 class CutOffNodeTest {
   private static final Operation WRITE = Operation.Set.of(Key.utf8("k"), Bytes.EMPTY);
 

@@ -13,10 +13,13 @@ import dev.memdi.api.Key;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("cluster")
+@Tag("long")
 class QuorumGetTest {
   private static final String KEY = "key1";
 

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Timeout;
 /** People see in the web console how the cluster is, and give orders. */
 @Tag("console")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("cluster")
+@Tag("long")
 class ConsoleClusterTest {
   /**
    * Clicks a follower of shard 0, and returns its row. It is one step, since the button is gone as

@@ -17,6 +17,8 @@ import org.openqa.selenium.WebElement;
 /** People read and change keys in the web console. */
 @Tag("console")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("cluster")
+@Tag("long")
 class ConsoleKeysTest {
   private static Browser browser;
   private static ConsoleCluster cluster;

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Timeout;
 /** The form of the web console shows what a save has stored, in whatever order answers arrive. */
 @Tag("console")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("cluster")
+@Tag("long")
 class ConsoleSavingTest {
   /**
    * Holds back the answer to the first request for which {@code isLate(path, method)} is true, and

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The web console, over TLS, offers what its user may do. */
 @Tag("console")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("cluster")
+@Tag("long")
 class ConsoleUsersTest {
   @TempDir private static Path directory;
   private static SecureCluster cluster;

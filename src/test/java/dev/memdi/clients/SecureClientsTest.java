@@ -31,6 +31,7 @@ import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,8 @@ import redis.clients.jedis.resps.ClusterShardInfo;
  * The usual clients connect with TLS and a user, and accept no server that their CA has not signed.
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("cluster")
+@Tag("long")
 class SecureClientsTest {
   private static final int KEYS = 40; // every node leads some
 

@@ -21,9 +21,12 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real actor systems that find each other in one of three ways, over real connections. */
+@Tag("cluster")
+@Tag("long")
 class DiscoveryTest {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
 

@@ -13,12 +13,15 @@ import java.util.concurrent.CountDownLatch;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A node whose process is paused: its system accepts connections, but nobody answers. By default,
  * Pekko gives up after 20 s and drops the messages. Now and then it then quarantines the node.
  */
+@Tag("cluster")
+@Tag("long")
 class PausedNodeTest {
   private static final Duration LONGER_THAN_PEKKO_WAITS = Duration.ofSeconds(21);
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

@@ -14,6 +14,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
@@ -23,6 +24,8 @@ import org.slf4j.event.Level;
  * until that node is removed. The three are a majority of the seeds, and in no cluster.
  */
 @Timeout(180)
+@Tag("cluster")
+@Tag("long")
 class RestartBesideSilentMemberTest {
   private final TreeMap<String, RealNode> nodes = new TreeMap<>();
   private final List<Address> seeds =

@@ -18,6 +18,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
@@ -27,6 +28,8 @@ import org.slf4j.event.Level;
  * busy. They may be in a cluster.
  */
 @Timeout(120)
+@Tag("cluster")
+@Tag("long")
 class SilentSeedsTest {
   private final List<ServerSocket> silent = new ArrayList<>();
   private final List<ActorTestKit> nodes = new ArrayList<>();

@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The library is loaded once for a process, so each case has one of its own. */
+@Tag("long")
 class ZstandardTest {
   @TempDir private Path folder;
 

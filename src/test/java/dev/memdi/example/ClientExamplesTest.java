@@ -14,10 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The examples of docs/java-client.md and docs/frameworks.md work with the test kit, too. */
+@Tag("cluster")
+@Tag("long")
 class ClientExamplesTest {
   @Test
   void loginsAreKnownAtEveryNode() {

@@ -6,10 +6,13 @@ import dev.memdi.api.Key;
 import dev.memdi.testkit.MemdiTestKit;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("cluster")
+@Tag("long")
 class VisitsTest {
   @Test
   void visitsAreCountedAtEveryNodeAndSurviveTheLossOfOne() {

@@ -20,6 +20,7 @@ import javax.cache.Caching;
 import org.jsr107.tck.CacheTest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.runner.Description;
@@ -29,6 +30,8 @@ import org.junit.runner.Result;
 import org.junit.runner.manipulation.Filter;
 
 /** The provider passes the tests of the specification, over the network. */
+@Tag("cluster")
+@Tag("long")
 class JCacheTckTest {
   private static final Set<String> EXCLUDED =
       Set.of(

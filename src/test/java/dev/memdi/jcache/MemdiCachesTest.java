@@ -25,9 +25,11 @@ import javax.cache.event.CacheEntryExpiredListener;
 import javax.cache.event.CacheEntryListener;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What memdi adds to the specification, with the nodes of a test kit. */
+@Tag("cluster")
 class MemdiCachesTest {
   private static MemdiTestKit cluster;
 

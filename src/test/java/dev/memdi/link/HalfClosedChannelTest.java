@@ -17,9 +17,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client closes its side before it is listened to, and is answered all the same. */
+@Tag("cluster")
 class HalfClosedChannelTest {
   /** More than the sockets' buffers take. */
   private static final int ANSWER = 16_000_000;

@@ -32,9 +32,11 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes on this machine, with links between them; offers go by Pekko's remoting. */
+@Tag("cluster")
 class PeerLinksTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final ClusterSettings.Link SETTINGS = new ClusterSettings.Link(true, 0, 16 << 20);

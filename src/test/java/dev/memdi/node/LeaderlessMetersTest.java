@@ -19,10 +19,13 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("cluster")
+@Tag("long")
 class LeaderlessMetersTest {
   private static final LeaderlessKeyspace CARTS =
       new LeaderlessKeyspace(

@@ -22,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -31,6 +32,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Real nodes: what a replica takes of the heap is free when its shard has removed it. */
 @Timeout(180)
 @Isolated("it measures the heap of the JVM")
+@Tag("cluster")
+@Tag("long")
 class RemovedReplicaHeapTest {
   private static final int REMOVED = 2;
   private static final int KEYS = 64;

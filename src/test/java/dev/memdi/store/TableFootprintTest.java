@@ -9,9 +9,11 @@ import dev.memdi.table.StoredValue;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.assertj.core.data.Percentage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares what a table says that it takes with what the heap says. */
+@Tag("long")
 class TableFootprintTest {
   private static final long ENOUGH = 32 << 20;
   private static final int SEED = 7;

@@ -8,10 +8,13 @@ import dev.memdi.KeyValues;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
+@Tag("cluster")
+@Tag("long")
 class MemdiTestKitTest {
   private static final Key KEY = Key.utf8("visits");
 

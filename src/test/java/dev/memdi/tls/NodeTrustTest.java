@@ -25,6 +25,7 @@ import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two ends of a connection with certificates of several kinds. */
 @Timeout(60)
+@Tag("cluster")
 class NodeTrustTest {
   private static final TlsSettings SETTINGS = Settings.from(ConfigFactory.empty()).tls();
 

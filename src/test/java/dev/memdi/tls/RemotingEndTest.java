@@ -16,10 +16,12 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.SystemGuardian;
 import org.apache.pekko.io.Tcp;
 import org.apache.pekko.io.TcpMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("cluster")
 class RemotingEndTest {
   /** As remoting does at times: the actor system can't end before its connection has. */
   static final class Waiting extends AbstractActor {

@@ -13,12 +13,15 @@ import java.nio.file.Path;
 import java.util.List;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that reach each other by TLS only. */
 @Timeout(120)
+@Tag("cluster")
+@Tag("long")
 class TlsClusterTest {
   @TempDir Path directory;
 

@@ -26,6 +26,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.jdbc.PgConnection;
@@ -34,6 +35,8 @@ import slick.jdbc.JdbcDataSource$;
 
 /** The log in a PostgreSQL of this test's own, by {@code conf/postgresql.conf}. */
 @Timeout(180)
+@Tag("cluster")
+@Tag("long")
 class JdbcJournalTest {
   private static final DurableLog.Plugins PLUGINS =
       new DurableLog.Plugins("jdbc-journal", "jdbc-snapshot-store");

@@ -39,6 +39,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Timeout;
 /** Real channels, whose threads are others than those that run the streams. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("cluster")
 class ChannelFlowTest {
   private static final Duration LONG = Duration.ofMinutes(10);
   private static final ChannelFlow.Times PATIENT = new ChannelFlow.Times(LONG, LONG);

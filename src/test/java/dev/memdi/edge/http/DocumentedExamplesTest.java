@@ -11,12 +11,15 @@ import dev.memdi.routing.Routers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the commands of docs/http.md one after the other and compares what they print; with {@code
  * -Ddocs.rewrite=true} writes it there instead.
  */
+@Tag("cluster")
+@Tag("long")
 class DocumentedExamplesTest extends HttpEdgeFixture {
   private static final Path PAGE = Path.of("docs", "http.md");
 

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,8 @@ import redis.clients.jedis.UnifiedJedis;
 
 /** Clients of Redis Cluster find the leader of each key, also when it is another one meanwhile. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("cluster")
+@Tag("long")
 class ClusterClientsTest {
   private static final int KEYS = 60;
 

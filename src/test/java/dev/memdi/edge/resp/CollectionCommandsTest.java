@@ -10,11 +10,13 @@ import dev.memdi.api.Key;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a comparison with Redis can't tell: random members, and clients of Java. */
 @Timeout(120)
+@Tag("cluster")
 class CollectionCommandsTest extends CollectionExpectations {
   @Override
   RespNode startNode() {

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Key;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hashes and sets outlive the nodes that hold them. */
 @Timeout(180)
+@Tag("cluster")
+@Tag("long")
 class CollectionsOnDiskTest {
   private static final int FIELDS = 500;
 

@@ -3,8 +3,10 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Key;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 class FailoverTest {
   @Test
   void aPipelineIsDoneOnceThoughItsLeaderDies() {

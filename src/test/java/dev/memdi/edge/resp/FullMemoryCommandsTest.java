@@ -10,10 +10,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What several writes at once come to that there is no room for: nothing, as in Redis. */
+@Tag("cluster")
+@Tag("long")
 class FullMemoryCommandsTest {
   private static final String OOM = "-OOM command not allowed when used memory > 'maxmemory'.";
   private static final String ABORTED =

@@ -9,9 +9,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node tells of its commands, keys and clients. */
+@Tag("cluster")
 class IntrospectionTest {
   /** Those of Redis 7.2, in its order, and ours. */
   private static final List<String> FIELDS =

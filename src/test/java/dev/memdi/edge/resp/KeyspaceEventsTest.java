@@ -8,9 +8,12 @@ import dev.memdi.api.Key;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
+@Tag("long")
 class KeyspaceEventsTest {
   private static final String ALL = "__key*__:*";
 

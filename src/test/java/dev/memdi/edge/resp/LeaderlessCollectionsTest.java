@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hashes and sets of a keyspace without leaders, changed at several nodes. */
+@Tag("cluster")
+@Tag("long")
 class LeaderlessCollectionsTest {
   @Test
   void changesAtAllNodesAddUpAndShowEverywhere() {

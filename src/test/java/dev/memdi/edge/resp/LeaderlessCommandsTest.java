@@ -8,9 +8,11 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The Redis protocol in a keyspace without leaders. */
+@Tag("cluster")
 class LeaderlessCommandsTest {
   private static RespNode nodes;
 

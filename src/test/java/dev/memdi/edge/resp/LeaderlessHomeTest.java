@@ -2,11 +2,14 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Clients that know nothing of keyspaces can use one without leaders. */
 @Timeout(120)
+@Tag("cluster")
+@Tag("long")
 class LeaderlessHomeTest {
   @Test
   void connectionsBeginInAKeyspaceWithoutLeaders() {

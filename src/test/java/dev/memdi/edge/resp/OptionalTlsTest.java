@@ -3,10 +3,13 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.tls.TestCertificates;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("cluster")
+@Tag("long")
 class OptionalTlsTest {
   private static final TestCertificates CERTIFICATES = TestCertificates.create();
 

@@ -31,10 +31,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What writes that go on together wait for, where the connection has said what they are to. */
+@Tag("cluster")
+@Tag("long")
 class PipelinedAckTest {
   private static final Settings SETTINGS =
       Settings.from(ConfigFactory.parseString("memdi.node.resp { enabled = on, port = 0 }"));

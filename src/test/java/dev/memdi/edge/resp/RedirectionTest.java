@@ -11,9 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that are to clients as those of a Redis Cluster are. */
+@Tag("cluster")
+@Tag("long")
 class RedirectionTest {
   private static final Pattern RUN =
       Pattern.compile("\\[:(\\d+), :(\\d+), \\[127.0.0.1, :(\\d+), ([0-9a-f]{40}), \\[]]");

@@ -11,10 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** memdi answers as a real Redis does, error for error; skipped where there is no redis-server. */
+@Tag("cluster")
+@Tag("long")
 class RedisComparisonTest {
   private static final Path SCRIPT =
       Path.of("src/test/resources/dev/memdi/edge/resp/comparison.txt");

@@ -10,12 +10,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * docs/redis.md lists the commands that there are, and its examples answer as it says. With {@code
  * -Ddocs.rewrite=true} both are written there instead.
  */
+@Tag("cluster")
+@Tag("long")
 class RedisPageTest {
   private static final Path PAGE = Path.of("docs", "redis.md");
   private static final String GENERATED =

@@ -13,9 +13,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Redis' own programs make of a node; skipped where they are not installed. */
+@Tag("cluster")
+@Tag("long")
 class RedisProgramsTest {
   private static final int KEYS = 100;
 

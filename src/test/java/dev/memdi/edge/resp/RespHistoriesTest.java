@@ -32,11 +32,14 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What clients of the Redis protocol see of pipelines and transactions is linearizable. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("cluster")
+@Tag("long")
 class RespHistoriesTest {
   private static final int PROGRESS = 400;
   private static final int SHARDS = 4;

@@ -1,7 +1,10 @@
 package dev.memdi.edge.resp;
 
 import dev.memdi.tls.TestCertificates;
+import org.junit.jupiter.api.Tag;
 
+@Tag("cluster")
+@Tag("long")
 class RespPlannedStopOverTlsTest extends RespPlannedStopTest {
   @Override
   RespNode start() {

@@ -3,10 +3,12 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a client of a user with limited rights can do. */
+@Tag("cluster")
 class RightsTest {
   @RegisterExtension static final GuardedRespNode node = new GuardedRespNode();
 

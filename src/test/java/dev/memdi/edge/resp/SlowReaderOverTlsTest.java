@@ -1,7 +1,10 @@
 package dev.memdi.edge.resp;
 
 import dev.memdi.tls.TestCertificates;
+import org.junit.jupiter.api.Tag;
 
+@Tag("cluster")
+@Tag("long")
 class SlowReaderOverTlsTest extends SlowReaderTest {
   private static final TestCertificates CERTIFICATES = TestCertificates.create();
 

@@ -10,10 +10,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that reads its users from a file, as it does in production. */
+@Tag("cluster")
+@Tag("long")
 class UsersFileTest {
   private static final String SECRET = Secrets.generate();
   private static final String PASSWORD = Secrets.storedPassword("correct horse");

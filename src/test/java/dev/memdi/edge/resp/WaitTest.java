@@ -2,8 +2,11 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
+@Tag("long")
 class WaitTest {
   @Test
   void itIsToldHowManyHoldWhatWasWritten() {

@@ -10,12 +10,14 @@ import dev.memdi.Watch;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What the watches of a Java client tell if the rights of its user change. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("cluster")
 class WatchRightsTest {
   @RegisterExtension static final GuardedRespNode node = new GuardedRespNode();
 
