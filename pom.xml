@@ -6,7 +6,7 @@
 
   <groupId>dev.memdi</groupId>
   <artifactId>memdi</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0-SNAPSHOT</version>
   <packaging>jar</packaging>
 
   <name>memdi</name>
@@ -27,14 +27,14 @@
     <!-- run time -->
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.0</pekko.version>
-    <pekko-http.version>1.3.0</pekko-http.version>
-    <jackson.version>2.20.2</jackson.version>
-    <netty.version>4.2.17.Final</netty.version>
-    <micrometer.version>1.16.4</micrometer.version>
-    <logback.version>1.5.32</logback.version>
+    <pekko-http.version>1.4.2</pekko-http.version>
+    <jackson.version>2.23.1</jackson.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <logback.version>1.6.10</logback.version>
     <jline.version>4.6.0</jline.version>
     <picocli.version>4.7.7</picocli.version>
-    <zstd-jni.version>1.5.7-7</zstd-jni.version>
+    <zstd-jni.version>1.6.0-2</zstd-jni.version>
     <jcache.version>1.1.1</jcache.version>
     <jspecify.version>1.0.1</jspecify.version>
 
@@ -57,6 +57,10 @@
     <error-prone.version>2.50.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
+    <!-- Every warning of javac, and none may stay. Two are off because sources cannot satisfy them:
+         "processing" complains of annotations that no processor claims, and "classfile" of Scala's own
+         annotations in Pekko's class files. -->
+    <lint.warnings>all,-processing,-classfile</lint.warnings>
 
     <!-- Maven plugins -->
     <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
@@ -74,14 +78,18 @@
     <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
     <surefire.version>3.5.4</surefire.version>
 
-    <test.excluded>soak</test.excluded>
+    <!-- The default build. The profiles at the end of this file add the rest. -->
+    <test.excluded>long, soak</test.excluded>
+    <test.full>false</test.full>
+    <test.progress>false</test.progress>
+    <test.logs.to-file>true</test.logs.to-file>
+    <lint.skip>true</lint.skip>
+    <packaging.skip>true</packaging.skip>
+    <start-cache.skip>${packaging.skip}</start-cache.skip>
+    <maven.test.skip>false</maven.test.skip>
 
-    <!-- -Dpackaging.skip makes only what runs from here: no archive, no Debian package, no start cache, no
-         comparison with the released API. -->
-    <packaging.skip>false</packaging.skip>
-
-    <!-- Two test classes run at a time, the methods of each in order. A class that looks at the whole
-         JVM is @Isolated. -->
+    <!-- Two classes without real nodes run at a time, the methods of each in order. A class that looks
+         at the whole JVM is @Isolated. -->
     <test.parallel>
       junit.jupiter.execution.parallel.enabled = true
       junit.jupiter.execution.parallel.mode.default = same_thread
@@ -95,6 +103,7 @@
          under virtual time; Serial GC because the tests share few cores with Maven. It leaves no
          garbage in a full collection, since some tests measure the heap. -->
     <test.jvm.options>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/java.util.concurrent=ALL-UNNAMED -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Xmx4g</test.jvm.options>
+    <test.jvm.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.c1>
   </properties>
 
   <dependencyManagement>
@@ -103,13 +112,6 @@
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-bom_${scala.binary.version}</artifactId>
         <version>${pekko.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-http-bom_${scala.binary.version}</artifactId>
-        <version>${pekko-http.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -178,10 +180,11 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http_${scala.binary.version}</artifactId>
+      <version>${pekko-http.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-http-jackson_${scala.binary.version}</artifactId>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
     <!-- Not netty-codec-base, the part that is used: it has no 4.1, which an application may pin. -->
     <dependency>
@@ -452,11 +455,6 @@
                 <requireJavaVersion>
                   <version>[17,)</version>
                 </requireJavaVersion>
-                <requireJavaVersion>
-                  <version>[21,)</version>
-                  <level>WARN</level>
-                  <message>Formatting is NOT checked in this build: the formatter runs in Maven's own JVM and needs JDK 21 or newer there (set JAVA_HOME). .ci/run checks it.</message>
-                </requireJavaVersion>
               </rules>
             </configuration>
           </execution>
@@ -489,67 +487,83 @@
         <configuration>
           <release>${java.release}</release>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
-          <!-- Always a javac of its own: the -J options below are then the same whichever JDK runs
-               Maven. -->
+          <proc>none</proc>
+          <!-- Always a javac of its own: the -J options are then the same whichever JDK runs Maven. -->
           <fork>true</fork>
           <compilerArgs>
-            <!-- Every lint, and none may stay. Two are off because sources cannot satisfy them:
-                 "processing" complains of annotations that no processor claims, and "classfile"
-                 of Scala's own annotations in Pekko's class files. -->
-            <arg>-Xlint:all,-processing,-classfile</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <!-- Error Prone reads the internals of javac. -->
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
             <!-- It is over before optimised code pays for itself. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-Xms512m</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error-prone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
+        <!-- The linters compile the sources a second time, into target/lint. So a build without them
+             never makes them skip a file. Both use the goal testCompile, which leaves the artifact alone. -->
         <executions>
           <execution>
-            <id>default-compile</id>
+            <id>lint-main</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
             <configuration>
+              <skip>${lint.skip}</skip>
+              <compileSourceRoots>${project.build.sourceDirectory}</compileSourceRoots>
+              <outputDirectory>${project.build.directory}/lint/main</outputDirectory>
               <compilerArgs combine.children="append">
+                <arg>-Xlint:${lint.warnings}</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-J-XX:VMOptionsFile=${project.basedir}/.mvn/jvm.config</arg>
+                <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                 <!-- Error Prone's advice counts as a warning, except MissingSummary: a record may
                      describe its components and need no sentence besides. -->
                 <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand</arg>
               </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
             </configuration>
           </execution>
           <execution>
-            <id>default-testCompile</id>
+            <id>lint-tests</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
             <configuration>
+              <skip>${lint.skip}</skip>
+              <outputDirectory>${project.build.directory}/lint/tests</outputDirectory>
               <compilerArgs combine.children="append">
+                <arg>-Xlint:${lint.warnings}</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-J-XX:VMOptionsFile=${project.basedir}/.mvn/jvm.config</arg>
+                <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                 <!-- Tests get Error Prone's errors (a test that asserts nothing, say) but not its
                      advice, and may pass null on purpose. -->
-                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings</arg>
               </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+              </annotationProcessorPaths>
             </configuration>
           </execution>
         </executions>
@@ -579,29 +593,52 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>${test.jvm.options}</argLine>
-          <!-- One JVM that runs two test classes at a time. With several JVMs Surefire would load the
-               test classes in Maven's own, which may be too old for them. -->
+          <!-- With several JVMs, Surefire would load the test classes in Maven's own, which may be too
+               old for them. -->
           <forkCount>1</forkCount>
-          <properties>
-            <configurationParameters>${test.parallel}</configurationParameters>
-          </properties>
-          <!-- what takes as long as it is told to runs only in the profile of its name -->
-          <excludedGroups>${test.excluded}</excludedGroups>
+          <printSummary>${test.progress}</printSummary>
+          <!-- Logs go to target/surefire-reports. -->
+          <redirectTestOutputToFile>${test.logs.to-file}</redirectTestOutputToFile>
           <environmentVariables>
             <!-- Selenium downloads no browser. -->
             <SE_OFFLINE>true</SE_OFFLINE>
           </environmentVariables>
           <systemPropertyVariables>
-            <!-- Tests speak only when something is wrong. -->
+            <test.full>${test.full}</test.full>
             <memdi.log.level>WARN</memdi.log.level>
             <logback.configurationFile>dev/memdi/logback.xml</logback.configurationFile>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <!-- Cores, actors and simulations. They keep both cores busy, so no real node runs beside them. -->
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <argLine>${test.jvm.options}</argLine>
+              <excludedGroups>cluster, ${test.excluded}</excludedGroups>
+              <properties>
+                <configurationParameters>${test.parallel}</configurationParameters>
+              </properties>
+            </configuration>
+          </execution>
+          <!-- Real nodes in the JVM of the tests, one class at a time. The optimising compiler would take
+               more CPU time from them than it saves. -->
+          <execution>
+            <id>cluster-tests</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <argLine>${test.jvm.options} ${test.jvm.c1}</argLine>
+              <groups>cluster</groups>
+              <excludedGroups>${test.excluded}</excludedGroups>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
 
-      <!-- The *IT classes of multi-jvm-tests: they start real node processes, from the jar that was
-           packed and with a cache for faster starts, which they make when there is none. -->
+      <!-- The *IT classes of multi-jvm-tests, one at a time. They start real node processes from the
+           packed jar, with the start cache if there is one. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -610,11 +647,12 @@
           <forkCount>1</forkCount>
           <!-- The tests' own JVM does little but ask: optimising it takes more than it brings, from
                the nodes. -->
-          <argLine>${test.jvm.options} -XX:TieredStopAtLevel=1</argLine>
-          <properties>
-            <configurationParameters>${test.parallel}</configurationParameters>
-          </properties>
+          <argLine>${test.jvm.options} ${test.jvm.c1}</argLine>
+          <excludedGroups>${test.excluded}</excludedGroups>
+          <printSummary>${test.progress}</printSummary>
+          <redirectTestOutputToFile>${test.logs.to-file}</redirectTestOutputToFile>
           <systemPropertyVariables>
+            <test.full>${test.full}</test.full>
             <logback.configurationFile>dev/memdi/logback.xml</logback.configurationFile>
             <memdi.jar>${project.build.directory}/${project.build.finalName}.jar</memdi.jar>
             <memdi.version>${project.version}</memdi.version>
@@ -676,34 +714,50 @@
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
         <version>${japicmp.version}</version>
+        <configuration>
+          <skip>${maven.test.skip}</skip>
+          <newVersion>
+            <file>
+              <path>${project.build.directory}/${project.build.finalName}.jar</path>
+            </file>
+          </newVersion>
+          <parameter>
+            <onlyModified>true</onlyModified>
+            <ignoreMissingClasses>true</ignoreMissingClasses>
+            <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+            <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+            <skipHtmlReport>true</skipHtmlReport>
+            <skipXmlReport>true</skipXmlReport>
+            <skipDiffReport>true</skipDiffReport>
+          </parameter>
+        </configuration>
         <executions>
           <execution>
-            <id>released-API</id>
+            <id>API-of-f9b4c77</id>
             <phase>package</phase>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
-              <skip>${packaging.skip}</skip>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/test/compat/released-api.jar</path>
+                  <path>${project.basedir}/src/test/compat/api-f9b4c77.jar</path>
                 </file>
               </oldVersion>
-              <newVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>API-of-0.1.0</id>
+            <phase>package</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
                 <file>
-                  <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                  <path>${project.basedir}/src/test/compat/api-0.1.0.jar</path>
                 </file>
-              </newVersion>
-              <parameter>
-                <onlyModified>true</onlyModified>
-                <ignoreMissingClasses>true</ignoreMissingClasses>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <skipHtmlReport>true</skipHtmlReport>
-                <skipXmlReport>true</skipXmlReport>
-                <skipDiffReport>true</skipDiffReport>
-              </parameter>
+              </oldVersion>
             </configuration>
           </execution>
         </executions>
@@ -723,7 +777,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${packaging.skip}</skip>
+              <skip>${start-cache.skip}</skip>
               <executable>${project.basedir}/src/packaging/start-cache</executable>
               <arguments>
                 <argument>${project.build.directory}</argument>
@@ -828,6 +882,73 @@
   </build>
 
   <profiles>
+    <!-- javac's warnings, Error Prone, NullAway and the format: mvn test -Plint -DskipTests -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <lint.skip>false</lint.skip>
+      </properties>
+    </profile>
+    <!-- The archive, the Debian package and the start cache. -->
+    <profile>
+      <id>release</id>
+      <properties>
+        <packaging.skip>false</packaging.skip>
+      </properties>
+    </profile>
+    <!-- Everything: the linters, the long tests, all seeds and the packages. A skipped test fails. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <lint.skip>false</lint.skip>
+        <packaging.skip>false</packaging.skip>
+        <test.excluded>soak</test.excluded>
+        <test.full>true</test.full>
+        <test.progress>true</test.progress>
+      </properties>
+    </profile>
+    <!-- One slice of the long tests, as slices.txt lists them: mvn verify -Dslice=3 -->
+    <profile>
+      <id>slice</id>
+      <activation>
+        <property>
+          <name>slice</name>
+        </property>
+      </activation>
+      <properties>
+        <start-cache.skip>false</start-cache.skip>
+        <test.excluded>soak</test.excluded>
+        <test.full>true</test.full>
+        <test.progress>true</test.progress>
+      </properties>
+    </profile>
+    <!-- The first slice has the tests of the packages. -->
+    <profile>
+      <id>slice-of-packages</id>
+      <activation>
+        <property>
+          <name>slice</name>
+          <value>1</value>
+        </property>
+      </activation>
+      <properties>
+        <packaging.skip>false</packaging.skip>
+      </properties>
+    </profile>
+    <!-- A test that is named with -Dtest runs also if it is long, and prints its output. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded>soak</test.excluded>
+        <test.progress>true</test.progress>
+        <test.logs.to-file>false</test.logs.to-file>
+      </properties>
+    </profile>
     <!-- What is installed is made by a shell script, and for systems that have a shell. -->
     <profile>
       <id>windows</id>
@@ -845,7 +966,9 @@
       <id>soak</id>
       <properties>
         <test>SoakTest</test>
-        <test.excluded/>
+        <test.excluded>long</test.excluded>
+        <test.progress>true</test.progress>
+        <test.logs.to-file>false</test.logs.to-file>
       </properties>
     </profile>
     <!-- Fetches what bench/peers.py needs into target/peers: mvn -Ppeers validate -->
@@ -893,10 +1016,13 @@
             <executions>
               <execution>
                 <id>formatting</id>
-                <phase>verify</phase>
+                <phase>process-test-classes</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
+                <configuration>
+                  <skip>${lint.skip}</skip>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -6,7 +6,7 @@ public final class TestProfile {
 
   /** Returns whether this run belongs to {@code -Pfull}, or to a slice of it. */
   public static boolean isFull() {
-    return Boolean.getBoolean("memdi.test.full");
+    return Boolean.getBoolean("test.full");
   }
 
   /** Returns the number of seeds, examples or rounds for this profile. */
@@ -16,9 +16,9 @@ public final class TestProfile {
 
   /**
    * Returns the first seed of simulations that must pass with every seed. It is 1, unless {@code
-   * -Dmemdi.test.seed} names another. CI derives one from the commit.
+   * -Dtest.seed} names another. CI derives one from the commit.
    */
   public static long firstSeed() {
-    return Long.getLong("memdi.test.seed", 1);
+    return Long.getLong("test.seed", 1);
   }
 }
