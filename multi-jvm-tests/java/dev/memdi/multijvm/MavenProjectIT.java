@@ -24,7 +24,7 @@ class MavenProjectIT {
   private static final Path MAVEN =
       Path.of(System.getProperty("memdi.maven", "/usr/share/maven"), "bin", "mvn");
 
-  private static final String VERSION = System.getProperty("memdi.version", "0.1.0-SNAPSHOT");
+  private static final String VERSION = System.getProperty("memdi.version", "0.2.0-SNAPSHOT");
 
   @TempDir private Path folder;
 
