@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The archive runs for whoever unpacks it: in any folder, without the right to write there, and
  * with a Java that has no compiler.
  */
+@Tag("long")
 class ArchiveIT {
   private static final String NOBODY = "65534";
 

@@ -8,10 +8,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that keep their copy of the catalog on disk. */
+@Tag("long")
 class CatalogFileIT {
   private static final String SETTING = "/cluster/settings/memdi.limits.value";
 

@@ -11,6 +11,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Two of the three nodes with the catalog are lost, and are found again later. They have a keyspace
  * that was created while the third one was away.
  */
+@Tag("long")
 class CatalogRebuildIT {
   private static final String SETTINGS = "/cluster/settings";
   private static final String VALUE = SETTINGS + "/memdi.limits.value";

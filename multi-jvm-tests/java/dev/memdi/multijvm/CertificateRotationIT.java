@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes and clients use TLS while all certificates are replaced, and then their CA. */
+@Tag("long")
 class CertificateRotationIT {
   private static final TestCertificates USED = TestCertificates.create();
   private static final TestCertificates NEXT = TestCertificates.create();

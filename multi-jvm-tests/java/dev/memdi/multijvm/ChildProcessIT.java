@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ground of every multi-JVM test: a child process finds memdi's classes. */
+@Tag("long")
 class ChildProcessIT {
   @Test
   void aChildProcessRunsMain() throws Exception {

@@ -21,10 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Keyspaces are created and dropped while clients read and write, and while nodes are away. */
+@Tag("long")
 class CreatedKeyspacesIT {
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(1).on(new PlainDisks());
 

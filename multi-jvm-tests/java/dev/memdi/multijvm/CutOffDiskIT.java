@@ -11,6 +11,7 @@ import dev.memdi.durable.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The power goes right after a start, and file systems lose what they may lose: a data directory
  * says whose it is all the same, and the first user keeps its secret.
  */
+@Tag("long")
 class CutOffDiskIT {
   private static final KeyspaceLayout ONE = KeyspaceLayout.parse("default:8:sync").orElseThrow();
   private static final KeyspaceLayout OTHER = KeyspaceLayout.parse("default:4:sync").orElseThrow();

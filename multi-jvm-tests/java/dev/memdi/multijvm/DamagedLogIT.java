@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Bits turn in what a node wrote long ago. It says so, and the others make good for it. */
+@Tag("long")
 class DamagedLogIT {
   private static final int SEGMENTS = 4;
 

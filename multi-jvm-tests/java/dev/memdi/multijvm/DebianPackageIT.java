@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Debian package is installed, serves, keeps its data and is removed. */
+@Tag("long")
 class DebianPackageIT {
   private static final int NOT_POSSIBLE_HERE = 77;
 

@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that know nothing of each other but a registry. */
+@Tag("long")
 class DiscoveryIT {
   private static final Path LOGS = Path.of("target", "multi-jvm", "DiscoveryIT");
 

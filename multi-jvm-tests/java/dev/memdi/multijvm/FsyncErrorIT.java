@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The disk of a node says that it could not force what was written. The node may not count it as
  * held, nor trust that a later force makes it so.
  */
+@Tag("long")
 class FsyncErrorIT {
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(2).on(new PlainDisks());
 

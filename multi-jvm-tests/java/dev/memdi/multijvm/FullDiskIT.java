@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node whose disk is full acknowledges nothing, stands in nobody's way, and comes back. */
+@Tag("long")
 class FullDiskIT {
   private static final SmallDisks DISKS = new SmallDisks();
 

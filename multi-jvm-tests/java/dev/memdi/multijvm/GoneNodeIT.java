@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.testing.Await;
 import java.net.http.HttpResponse;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A machine does not answer at all, and nothing proves that it is dead. */
+@Tag("long")
 class GoneNodeIT {
   private static final CuttableWiring WIRING = new CuttableWiring();
 

@@ -126,6 +126,23 @@ final class HttpClients implements AutoCloseable {
     Await.until(node + " serves", () -> Await.unless(node.isReady(), "not ready"));
   }
 
+  /** Kills a node, and returns when the others have a leader for each shard and serve. */
+  void goOnWithout(Node node) {
+    node.kill();
+    List<Node> others = cluster.without(node);
+    for (int shard = 0; shard < cluster.shards(); shard++) {
+      cluster.awaitLeader(shard, others);
+    }
+    awaitProgressAt(others);
+  }
+
+  /** Starts a killed node, and returns when the cluster is whole and serves. */
+  void goOnWith(Node node) throws IOException {
+    node.start();
+    cluster.awaitWhole();
+    awaitProgress();
+  }
+
   /** Returns when some hundred operations more were done. */
   void awaitProgress() {
     awaitProgressAt(nodes);

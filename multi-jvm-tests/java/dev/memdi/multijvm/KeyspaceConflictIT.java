@@ -3,10 +3,12 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpRequest.BodyPublishers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A keyspace that was created at run time is added to the configuration too. */
+@Tag("long")
 class KeyspaceConflictIT {
   private static final String KEYSPACES = "memdi.keyspaces";
   private static final String KEY = "/kv/alice?timeout=20s&keyspace=carts";

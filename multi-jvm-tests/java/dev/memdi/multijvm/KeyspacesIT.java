@@ -3,10 +3,12 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A keyspace on disk and one in memory, in the same nodes. */
+@Tag("long")
 class KeyspacesIT {
   private static final String CACHE = "{name=default},{name=cache,shards=2,durability=memory}";
 

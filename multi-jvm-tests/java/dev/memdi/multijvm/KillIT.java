@@ -1,9 +1,11 @@
 package dev.memdi.multijvm;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A process that is gone at once, without a word. */
+/** Nodes without disks are killed, and return without data. {@link SmokeIT} has disks. */
+@Tag("long")
 class KillIT {
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(2);
 
@@ -21,14 +23,8 @@ class KillIT {
 
   private static void killUnderLoad(Node node) throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      node.kill();
-      clients.awaitProgress();
-      CLUSTER.awaitLeader(0, CLUSTER.without(node));
-      clients.awaitProgress();
-
-      node.start();
-      CLUSTER.awaitWhole();
-      clients.awaitProgress();
+      clients.goOnWithout(node);
+      clients.goOnWith(node);
       clients.judge();
     }
   }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
@@ -32,6 +33,7 @@ import org.yaml.snakeyaml.Yaml;
  * them, which only ready pods have unless it says otherwise. Each pod is a process, at a loopback
  * address of its own.
  */
+@Tag("long")
 class KubernetesIT {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String PORT = "25521";

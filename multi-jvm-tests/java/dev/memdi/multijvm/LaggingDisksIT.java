@@ -2,22 +2,22 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that acknowledge writes before they are on disk. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class LaggingDisksIT {
   /** Logs long enough that nothing is compacted: no node needs more than a tail. */
   @RegisterExtension
@@ -31,7 +31,7 @@ class LaggingDisksIT {
   @Test
   @Order(1)
   void oneAfterTheOtherIsKilledAndComesBackWithItsOwnLog() throws Exception {
-    List<JsonNode> before = members(CLUSTER.nodes().getFirst());
+    List<String> before = CLUSTER.members(CLUSTER.nodes().getFirst());
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       for (Node node : CLUSTER.nodes()) {
         node.kill();
@@ -44,7 +44,7 @@ class LaggingDisksIT {
       }
       clients.judge();
     }
-    assertThat(members(CLUSTER.nodes().getFirst())).isEqualTo(before);
+    assertThat(CLUSTER.members(CLUSTER.nodes().getFirst())).isEqualTo(before);
   }
 
   @Test
@@ -135,14 +135,5 @@ class LaggingDisksIT {
           }
           return Optional.empty();
         });
-  }
-
-  /** Who is a member of which shard, lives included. */
-  private static List<JsonNode> members(Node witness) throws Exception {
-    return witness.cluster().path("shards").findValues("replicas").stream()
-        .flatMap(JsonNode::valueStream)
-        .map(replica -> replica.path("incarnation"))
-        .sorted(Comparator.comparing(JsonNode::asText))
-        .toList();
   }
 }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.testing.Await;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Keyspaces without leaders that keep their data on disk, in nodes that all end at once. */
+@Tag("long")
 class LeaderlessDiskIT {
   @RegisterExtension
   static final RealCluster CLUSTER =

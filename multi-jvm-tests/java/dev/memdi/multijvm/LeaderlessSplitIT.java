@@ -6,6 +6,7 @@ import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Leaderless keyspaces on nodes that live and do not hear each other. Each test has keys of its
  * own.
  */
+@Tag("long")
 class LeaderlessSplitIT {
   private static final CuttableWiring WIRING = new CuttableWiring();
 

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
 import java.net.http.HttpRequest.BodyPublishers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An operator changes settings while the nodes run. */
+@Tag("long")
 class LiveSettingsIT {
   private static final String LARGEST = "/cluster/settings/memdi.limits.value";
   private static final String TIMEOUT = "/cluster/settings/memdi.requests.timeout";

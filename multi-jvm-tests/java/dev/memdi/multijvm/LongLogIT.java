@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.testing.Await;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Restarts with logs so long that the stores replay them beside the data path. */
+@Tag("long")
 class LongLogIT {
   private static final int KEYS = 200;
   private static final int VALUE_BYTES = 40_000; // 4 MB in the log of each shard

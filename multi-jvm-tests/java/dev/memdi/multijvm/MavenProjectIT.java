@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Applications that get memdi from the local repository are built and run as their authors would.
  */
+@Tag("long")
 class MavenProjectIT {
   private static final Path REPOSITORY =
       Path.of(

@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.testing.Await;
 import java.net.http.HttpResponse;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that come and go for good. */
+@Tag("long")
 class MembershipIT {
   @RegisterExtension
   static final RealCluster CLUSTER = RealCluster.direct(2).with("memdi.cluster.replicas", 5);

@@ -5,6 +5,7 @@ import dev.memdi.testing.Await;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Replicas move between four nodes while these are killed and cut off, one at a time, and clients
  * read and write all the while.
  */
+@Tag("long")
 class MovesAndFaultsIT {
   private static final CuttableWiring WIRING = new CuttableWiring("d");
   private static final int SHARDS = 2;

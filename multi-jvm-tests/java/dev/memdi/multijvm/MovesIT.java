@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.testing.Await;
 import java.net.http.HttpResponse;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An operator moves replicas to a node that has none, and back, while clients read and write. */
+@Tag("long")
 class MovesIT {
   private static final int SHARDS = 2;
 

@@ -112,6 +112,13 @@ final class Node {
                 .start());
   }
 
+  /** Starts all of them, and waits for none. */
+  static void startAtOnce(List<Node> nodes) throws IOException {
+    for (Node node : nodes) {
+      node.start();
+    }
+  }
+
   private Path log() {
     return logs.resolve("%s-%d.log".formatted(name, lives));
   }

@@ -14,10 +14,12 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that connect and do nothing leave a node the files that its log needs. */
+@Tag("long")
 class OpenFilesIT {
   private static final int MOST_FILES = 300;
   private static final String LARGE = "v".repeat(50_000);

@@ -7,10 +7,12 @@ import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An operator replaces a node with commands, as on a terminal. */
+@Tag("long")
 class OperatorCommandsIT {
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(1);
 

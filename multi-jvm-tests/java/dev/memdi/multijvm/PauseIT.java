@@ -17,10 +17,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A process that stands still, for longer than its lease, and goes on as if nothing had been. */
+@Tag("long")
 class PauseIT {
   private static final int SHARDS = 2;
   private static final int READERS = 8;

@@ -7,10 +7,12 @@ import dev.memdi.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What clients see that are at work on the connections of a node that is told to stop. */
+@Tag("long")
 class PlannedStopIT {
   private static final int WRITERS = 8;
   private static final int ANSWERS_FIRST = 50;

@@ -12,10 +12,12 @@ import dev.memdi.testing.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The test of these tests: nodes that acknowledge before a quorum has it must be found out. */
+@Tag("long")
 class PlantedBugIT {
   private static final CuttableWiring WIRING = new CuttableWiring();
 

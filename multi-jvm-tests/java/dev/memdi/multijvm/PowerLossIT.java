@@ -1,14 +1,12 @@
 package dev.memdi.multijvm;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>{@code -Dpowerloss.rounds=50} does it more often.
  */
+@Tag("long")
 class PowerLossIT {
   private static final int ROUNDS = Integer.getInteger("powerloss.rounds", 5);
 
@@ -31,7 +30,7 @@ class PowerLossIT {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       for (int round = 0; round < ROUNDS; round++) {
         clients.awaitProgress();
-        killAndStart(CLUSTER.nodes());
+        CLUSTER.killAndStart(CLUSTER.nodes());
       }
       clients.awaitProgress();
       clients.judge();
@@ -52,55 +51,10 @@ class PowerLossIT {
   void twoOfThreeAtOnceTheLeaderAmongThem() throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
-      killAndStart(List.of(leader, CLUSTER.without(leader).getFirst()));
+      CLUSTER.killAndStart(List.of(leader, CLUSTER.without(leader).getFirst()));
       clients.awaitProgress();
       clients.judge();
     }
-  }
-
-  @Test
-  void theLeaderAloneWhichComesBackAsWhoItWas() throws Exception {
-    Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
-    List<String> before = members(leader);
-    try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      leader.kill();
-      CLUSTER.awaitLeader(0, CLUSTER.without(leader));
-      clients.awaitProgress();
-
-      leader.start();
-      CLUSTER.awaitWhole();
-      clients.awaitProgress();
-      clients.judge();
-    }
-    assertThat(members(leader)).isEqualTo(before);
-  }
-
-  private static void killAndStart(List<Node> nodes) throws IOException {
-    Node.killAtOnce(nodes);
-    for (Node node : nodes) {
-      node.start();
-    }
-    CLUSTER.awaitWhole();
-  }
-
-  /** Who is a member of which shard, lives included. */
-  private static List<String> members(Node witness) throws Exception {
-    List<String> members = new ArrayList<>();
-    witness
-        .cluster()
-        .path("shards")
-        .forEach(shard ->
-            shard
-                .path("replicas")
-                .forEach(replica ->
-                    members.add(
-                        "%s: %s/%s"
-                            .formatted(
-                                shard.path("shard"),
-                                replica.path("node").asText(),
-                                replica.path("incarnation").asText()))));
-    members.sort(String::compareTo);
-    return members;
   }
 
   private static List<String> files(Node node) throws IOException {

@@ -195,6 +195,30 @@ final class RealCluster
     return node;
   }
 
+  /** Kills these nodes at once, starts them again, and returns when the cluster is whole. */
+  void killAndStart(List<Node> some) throws IOException {
+    Node.killAtOnce(some);
+    Node.startAtOnce(some);
+    awaitWhole();
+  }
+
+  /** Returns the replicas of all shards with their incarnations, as {@code witness} sees them. */
+  List<String> members(Node witness) throws IOException, InterruptedException {
+    List<String> members = new ArrayList<>();
+    for (JsonNode shard : witness.cluster().path("shards")) {
+      for (JsonNode replica : shard.path("replicas")) {
+        members.add(
+            "%s: %s/%s"
+                .formatted(
+                    shard.path("shard"),
+                    replica.path("node").asText(),
+                    replica.path("incarnation").asText()));
+      }
+    }
+    members.sort(String::compareTo);
+    return members;
+  }
+
   void forget(Node node) {
     nodes.remove(node);
   }

@@ -2,6 +2,7 @@ package dev.memdi.multijvm;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Kills one leader after the other, in a cluster whose nodes have restarted one by one, all at
  * once, and one of them late.
  */
+@Tag("long")
 class RepeatedFailoverIT {
   private static final int FAILOVERS = 10;
 

@@ -14,10 +14,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Leaders follow a client that uses one node only. */
+@Tag("long")
 class RequestsMoveIT {
   private static final int SHARDS = 8;
   private static final int CLIENTS = 16;

@@ -2,10 +2,12 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The planned stop, which is to cost clients nothing but a moment. */
+@Tag("long")
 class RollingRestartIT {
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(3);
 

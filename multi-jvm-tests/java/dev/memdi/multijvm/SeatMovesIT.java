@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The keys of a leaderless keyspace, of which there is one copy, move from node to node. */
+@Tag("long")
 class SeatMovesIT {
   private static final int KEYS = 200; // some in each partition
 

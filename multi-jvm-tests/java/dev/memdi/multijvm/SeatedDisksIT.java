@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Leaderless keyspaces on disk with three copies of each key on four nodes. Clients write all the
  * while.
  */
+@Tag("long")
 class SeatedDisksIT {
   private static final List<String> KEYSPACES = List.of("sync", "async");
   private static final int ENOUGH = 30;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes with disks are stopped one after the other. When they return, two of them find each
  * other, and the third finds nobody.
  */
+@Tag("long")
 class SplitOutageIT {
   private static final Path LOGS = Path.of("target", "multi-jvm", "SplitOutageIT");
 

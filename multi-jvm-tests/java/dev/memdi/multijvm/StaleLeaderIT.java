@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * that it comes back with is longer than that of the others besides, with entries at the end that
  * nobody acknowledged.
  */
+@Tag("long")
 class StaleLeaderIT {
   private static final int STALE_WRITES = 300;
   private static final int WRITES = 20;

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import dev.memdi.documents.ShellPage;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands that new users type, and compares the output with the page. */
+@Tag("long")
 class TourIT {
   @BeforeAll
   static void commandsAreInstalled() throws Exception {

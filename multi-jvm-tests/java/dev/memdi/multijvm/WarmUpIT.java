@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that rehearses requests before it starts. */
+@Tag("long")
 class WarmUpIT {
   private final int http = Ports.free();
   private @Nullable Process node;
