@@ -19,9 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -129,22 +128,22 @@ class BackupFileTest {
   }
 
   @Test
-  @DisabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
   void itIsReadAsEver() throws IOException {
     byte[] golden = HexFormat.of().parseHex(Files.readString(GOLDEN).strip());
     assertThat(keys(file(golden))).isEqualTo(keys(sample()));
   }
 
   @Test
-  @DisabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
   void itIsWrittenAsEver() throws IOException {
     assertThat(HexFormat.of().formatHex(Files.readAllBytes(sample())))
         .isEqualTo(Files.readString(GOLDEN).strip());
   }
 
-  @Test
-  @EnabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
-  void rewrite() throws IOException {
+  @BeforeEach
+  void rewriteOnRequest() throws IOException {
+    if (!"rewrite".equals(System.getProperty("memdi.golden"))) {
+      return;
+    }
     Files.createDirectories(GOLDEN.getParent());
     Files.writeString(GOLDEN, HexFormat.of().formatHex(Files.readAllBytes(sample())) + "\n");
   }

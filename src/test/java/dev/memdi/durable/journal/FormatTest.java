@@ -7,9 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * The bytes of a segment are those of {@code segment-v1.txt}, so that a newer memdi reads what an
@@ -22,13 +21,11 @@ class FormatTest {
   private static final int LINE = 32;
 
   @Test
-  @DisabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
   void aSegmentIsWrittenAsEver() throws IOException {
     assertThat(lines(segment())).isEqualTo(Files.readAllLines(FILE));
   }
 
   @Test
-  @DisabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
   void whatWasWrittenInVersionOneIsRead() throws IOException {
     FragileDisk disk = new FragileDisk();
     byte[] bytes = bytes(Files.readAllLines(FILE));
@@ -39,9 +36,11 @@ class FormatTest {
     assertThat(log.warnings).isEmpty();
   }
 
-  @Test
-  @EnabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
-  void rewrite() throws IOException {
+  @BeforeEach
+  void rewriteOnRequest() throws IOException {
+    if (!"rewrite".equals(System.getProperty("memdi.golden"))) {
+      return;
+    }
     Files.createDirectories(FILE.getParent());
     Files.write(FILE, lines(segment()));
   }

@@ -18,9 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Snapshots that some version of memdi wrote are read by this one, and those without compression
@@ -82,7 +81,6 @@ class SnapshotGoldenBytesTest {
   }
 
   @Test
-  @DisabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
   void whateverWasEverWrittenIsRead() throws IOException {
     Map<String, Sample> samples = samples();
     assertThat(stored()).hasSizeGreaterThanOrEqualTo(samples.size());
@@ -107,7 +105,6 @@ class SnapshotGoldenBytesTest {
   }
 
   @Test
-  @DisabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
   void everySnapshotIsWrittenAsEver() throws IOException {
     assertThat(stored())
         .containsAll(
@@ -116,9 +113,11 @@ class SnapshotGoldenBytesTest {
                 .toList());
   }
 
-  @Test
-  @EnabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
-  void rewrite() throws IOException {
+  @BeforeEach
+  void rewriteOnRequest() throws IOException {
+    if (!"rewrite".equals(System.getProperty("memdi.golden"))) {
+      return;
+    }
     Map<String, Golden> lines = new LinkedHashMap<>();
     if (Files.exists(FILE)) {
       stored().forEach(golden -> lines.put(golden.key(), golden));

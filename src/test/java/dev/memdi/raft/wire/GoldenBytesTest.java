@@ -13,9 +13,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * The bytes of every message are those of {@code golden-bytes.txt}, so that nodes of different
@@ -63,13 +62,11 @@ class GoldenBytesTest {
   }
 
   @Test
-  @DisabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
   void everyMessageIsWrittenAsEver() throws IOException {
     assertThat(stored()).containsAll(current());
   }
 
   @Test
-  @DisabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
   void whateverWasEverWrittenIsRead() throws IOException {
     Map<String, Object> samples = WireSamples.all(system);
     assertThat(stored())
@@ -86,9 +83,11 @@ class GoldenBytesTest {
     assertThat(current()).extracting(Golden::manifest).contains(manifests());
   }
 
-  @Test
-  @EnabledIfSystemProperty(named = "memdi.golden", matches = "rewrite")
-  void rewrite() throws IOException {
+  @BeforeEach
+  void rewriteOnRequest() throws IOException {
+    if (!"rewrite".equals(System.getProperty("memdi.golden"))) {
+      return;
+    }
     Map<String, Golden> lines = new LinkedHashMap<>();
     if (Files.exists(FILE)) {
       stored().forEach(golden -> lines.put(golden.key(), golden));
