@@ -1,5 +1,6 @@
 package dev.memdi.cli;
 
+import com.typesafe.config.ConfigUtil;
 import dev.memdi.access.FirstAdmin;
 import dev.memdi.tls.CertificateAuthority;
 import java.io.IOException;
@@ -46,9 +47,9 @@ record LocalSecurity(Path directory) {
     Path draft = Files.createTempFile(directory, "curl", ".new"); // only the owner can read it
     Files.writeString(
         draft,
-        "cacert = \"%s\"\nuser = \"%s:%s\"\n"
+        "cacert = %s\nuser = \"%s:%s\"\n"
             .formatted(
-                ca().toAbsolutePath().normalize(),
+                ConfigUtil.quoteString(ca().toAbsolutePath().normalize().toString()),
                 FirstAdmin.NAME,
                 Files.readString(secret()).strip()));
     Files.move(draft, curl(), StandardCopyOption.REPLACE_EXISTING);
@@ -100,6 +101,8 @@ record LocalSecurity(Path directory) {
   }
 
   private static void set(List<String> options, String key, Path file) {
-    options.addAll(List.of("--set", key + "=" + file));
+    String path = file.toString();
+    boolean plain = path.matches("[A-Za-z./][A-Za-z0-9_./-]*"); // the value is read as HOCON
+    options.addAll(List.of("--set", key + "=" + (plain ? path : ConfigUtil.quoteString(path))));
   }
 }

@@ -3,6 +3,8 @@ package dev.memdi.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Secrets;
 import dev.memdi.access.UserFileEditor;
 import dev.memdi.tls.CertificateAuthority;
@@ -41,6 +43,17 @@ class LocalSecurityTest {
           assertThat(user.roles()).containsExactly("admin");
         });
     assertThat(security.curl()).content().contains("user = \"admin:" + secret + "\"");
+  }
+
+  /** Each path on Windows has such characters. */
+  @Test
+  void nodesAndCurlGetPathsWithColonsAndBackslashes() throws IOException {
+    Path odd = directory.resolve("C:\\temp #1");
+    LocalSecurity security = LocalSecurity.in(odd, List.of("node-1"));
+
+    Config read = ConfigFactory.parseString(security.options("node-1").getLast());
+    assertThat(Path.of(read.getString("memdi.access.file"))).isEqualTo(odd.resolve("users.conf"));
+    assertThat(security.curl()).content().contains("C:\\\\temp #1/ca.crt\"");
   }
 
   @Test
