@@ -141,9 +141,13 @@ final class Repl {
   private static Path kept(Path history) throws IOException {
     if (!Files.exists(history)) {
       Files.createDirectories(history.toAbsolutePath().getParent());
-      var owner =
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-      Files.createFile(history, owner);
+      if (history.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        var owner =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+        Files.createFile(history, owner);
+      } else {
+        Files.createFile(history); // on Windows, it inherits the rights of the home directory
+      }
     }
     return history;
   }

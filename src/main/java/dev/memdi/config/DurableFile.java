@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 
 /**
  * Writes secrets, certificates and lists of users so that a power failure does not lose them. File
@@ -28,13 +30,21 @@ public final class DurableFile {
     }
   }
 
-  /** Makes the name of a file durable, if its file system lets directories be opened for that. */
+  /** Makes the name of a file durable, by {@link #forceNames} of its directory. */
   public static void forceName(Path file) throws IOException {
+    forceNames(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+  }
+
+  /**
+   * Fsyncs a directory, which makes the names in it durable. Does nothing if the system denies
+   * opening the directory, as Windows always does: Java has no other way to fsync it.
+   */
+  public static void forceNames(Path directory) throws IOException {
     FileChannel names;
     try {
-      names = FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ);
-    } catch (IOException e) {
-      return; // as on Windows
+      names = FileChannel.open(directory, StandardOpenOption.READ);
+    } catch (AccessDeniedException e) {
+      return;
     }
     try (names) {
       names.force(true);

@@ -57,6 +57,7 @@ record PackageImports(String name, List<String> mayImport) {
               "api",
               "access", // the file of users, which nodes read and the command writes
               "compression",
+              "config", // a backup is fsynced like the other files that must last
               "client",
               "tls"), // the REPL speaks through the Java client
           room("client", "api", "client.protocol"),

@@ -3,6 +3,7 @@ package dev.memdi.cli.backup;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Result;
 import dev.memdi.compression.Zstandard;
+import dev.memdi.config.DurableFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -136,9 +137,7 @@ public final class BackupWriter implements Closeable {
     } catch (AtomicMoveNotSupportedException e) {
       Files.move(partial, file, StandardCopyOption.REPLACE_EXISTING);
     }
-    try (FileChannel names = FileChannel.open(partial.getParent(), StandardOpenOption.READ)) {
-      names.force(true); // without this, a power failure can lose the name
-    }
+    DurableFile.forceName(file); // without this, a power failure can lose the name
   }
 
   @Override

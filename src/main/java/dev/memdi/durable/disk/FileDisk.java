@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.memdi.config.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -103,7 +104,7 @@ public final class FileDisk implements Disk {
     if (parent != null && !Files.isDirectory(directory)) {
       make(parent);
       Files.createDirectories(directory);
-      force(parent);
+      DurableFile.forceNames(parent);
     }
   }
 
@@ -173,7 +174,7 @@ public final class FileDisk implements Disk {
     for (String name : names) {
       Files.createLink(unfinished.resolve(name), directory.resolve(name));
     }
-    force(unfinished);
+    DurableFile.forceNames(unfinished);
     Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
   }
 
@@ -208,16 +209,10 @@ public final class FileDisk implements Disk {
   @Override
   public CompletionStage<Void> forceNames() {
     try {
-      force(directory);
+      DurableFile.forceNames(directory);
       return CompletableFuture.completedFuture(null);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  private static void force(Path directory) throws IOException {
-    try (FileChannel names = FileChannel.open(directory, READ)) {
-      names.force(true);
     }
   }
 
