@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -18,15 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class MavenProjectIT {
-  private static final Path REPOSITORY =
-      Path.of(
-          System.getProperty(
-              "memdi.repository", System.getProperty("user.home") + "/.m2/repository"));
-
-  private static final Path MAVEN =
-      Path.of(System.getProperty("memdi.maven", "/usr/share/maven"), "bin", "mvn");
-
-  private static final String VERSION = System.getProperty("memdi.version", "0.2.0-SNAPSHOT");
+  private static final String VERSION = System.getProperty("memdi.version");
 
   @TempDir private Path folder;
 
@@ -65,14 +56,9 @@ class MavenProjectIT {
   private Path maven(String project, String... goals) throws Exception {
     Path copy = folder.resolve(project);
     copy(Path.of("multi-jvm-tests/projects", project), copy);
-    List<String> command = new ArrayList<>();
-    command.addAll(List.of(MAVEN.toString(), "-B", "-ntp", "-Dmemdi.version=" + VERSION));
-    command.add("-Dmaven.repo.local=" + repository());
-    command.addAll(List.of(goals));
-    ProcessBuilder builder = new ProcessBuilder(command).directory(copy.toFile());
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    builder.environment().put("MAVEN_OPTS", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1");
-    TestCommand.run(builder);
+    ProcessBuilder maven = Maven.in(copy, repository(), goals);
+    maven.command().add("-Dmemdi.version=" + VERSION);
+    TestCommand.run(maven);
     return copy;
   }
 
@@ -81,9 +67,9 @@ class MavenProjectIT {
    */
   private Path repository() throws IOException {
     Path repository = Files.createDirectories(folder.resolve("repository"));
-    link(REPOSITORY, repository, "dev");
+    link(Maven.REPOSITORY, repository, "dev");
     Path dev = Files.createDirectories(repository.resolve("dev"));
-    link(REPOSITORY.resolve("dev"), dev, "memdi");
+    link(Maven.REPOSITORY.resolve("dev"), dev, "memdi");
     Path memdi = Files.createDirectories(dev.resolve("memdi/memdi").resolve(VERSION));
     Files.copy(MemdiProcess.JAR, memdi.resolve("memdi-" + VERSION + ".jar"));
     Files.copy(Path.of("pom.xml"), memdi.resolve("memdi-" + VERSION + ".pom"));

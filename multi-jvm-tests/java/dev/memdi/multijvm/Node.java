@@ -37,6 +37,7 @@ final class Node {
   private final Path logs;
   private Optional<Path> data = Optional.empty();
   private Optional<Process> process = Optional.empty();
+  private Optional<Release> release = Optional.empty();
   private HttpClient http = WITHOUT_TLS;
   private int lives;
 
@@ -89,6 +90,11 @@ final class Node {
     arguments.addAll(List.of("--set", key + "=" + value));
   }
 
+  /** From its next start on it runs this release, or without one the present build. */
+  void install(Optional<Release> earlier) {
+    release = earlier;
+  }
+
   /** Where it keeps its log. */
   Path data() {
     return data.orElseThrow();
@@ -105,11 +111,11 @@ final class Node {
 
   void start() throws IOException {
     lives++;
-    process =
-        Optional.of(
-            MemdiProcess.of(mainClass, jvmOptions, arguments)
-                .redirectOutput(log().toFile())
-                .start());
+    ProcessBuilder command =
+        release.isPresent()
+            ? release.get().memdi(arguments)
+            : MemdiProcess.of(mainClass, jvmOptions, arguments);
+    process = Optional.of(command.redirectOutput(log().toFile()).start());
   }
 
   /** Starts all of them, and waits for none. */

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -46,6 +47,7 @@ final class RealCluster
   private Optional<String> orders = Optional.empty();
   private Optional<Disks> disks = Optional.empty();
   private Optional<SSLContext> tls = Optional.empty();
+  private Consumer<Node> preparation = _ -> {};
 
   private RealCluster(Wiring wiring, int shards) {
     this.wiring = wiring;
@@ -72,6 +74,12 @@ final class RealCluster
   /** The same with nodes whose settings are for TLS, and with clients that use this context. */
   RealCluster withTls(SSLContext clients) {
     tls = Optional.of(clients);
+    return this;
+  }
+
+  /** Lets {@code each} change every node before its first start. */
+  RealCluster preparing(Consumer<Node> each) {
+    preparation = each;
     return this;
   }
 
@@ -191,6 +199,7 @@ final class RealCluster
     Node node = new Node(name, wiring.address(name), seeds, all, mainClass, options, logs);
     disks.ifPresent(disk -> node.keepIn(disk.of(name)));
     tls.ifPresent(node::useTls);
+    preparation.accept(node);
     nodes.add(node);
     return node;
   }
