@@ -1,12 +1,10 @@
 package dev.memdi.catalog;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeUsage;
@@ -14,8 +12,9 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplicaMove;
-import dev.memdi.api.Request;
 import dev.memdi.api.Status;
+import dev.memdi.config.ClusterSettings;
+import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Router;
@@ -25,51 +24,71 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** An administration that records operations in the catalog and reads them there. */
 public final class CatalogAdministration implements Administration {
-  private static final Duration CATALOG_ANSWERS_IN = Duration.ofSeconds(4);
-
-  private final Administration administration;
-  private final Supplier<ClusterCatalog> catalog;
-  private final ActorRef<Generations.Command> generations;
-  private final ActorRef<CatalogWriter.Command> writer;
-  private final Router router;
-  private final SettingOrders settings;
-  private final KeyspaceOrders keyspaces;
-  private final Clock clock;
-  private final NewOrders orders = new NewOrders();
-  private final NodeDrains drains;
-  private final NodeRemovals removals;
+  /** As long as the command line lets its orders wait. */
+  private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(15);
 
   /**
-   * @param catalog this node's copy
+   * This node's part in the catalog.
+   *
    * @param generations can rebuild the catalog
    * @param router of the catalog's keyspace
-   * @param settings changes those of the cluster
-   * @param keyspaces creates and drops keyspaces
+   * @param live checks the values of settings
+   * @param createsLeaderless whether all nodes can have created keyspaces without leaders
    */
-  public CatalogAdministration(
-      Administration administration,
-      Supplier<ClusterCatalog> catalog,
+  public record Parts(
+      CatalogCopy copy,
       ActorRef<Generations.Command> generations,
       ActorRef<CatalogWriter.Command> writer,
       Router router,
-      SettingOrders settings,
-      KeyspaceOrders keyspaces,
-      Clock clock) {
+      LiveSettings live,
+      ClusterSettings cluster,
+      BooleanSupplier createsLeaderless,
+      Clock clock) {}
+
+  private final Administration administration;
+  private final Parts parts;
+  private final Supplier<ClusterCatalog> catalog;
+  private final Clock clock;
+  private final NewOrders orders;
+  private final Duration timeout;
+
+  public CatalogAdministration(Administration administration, Parts parts) {
+    this(administration, parts, new NewOrders(), USUAL_TIMEOUT);
+  }
+
+  private CatalogAdministration(
+      Administration administration, Parts parts, NewOrders orders, Duration timeout) {
     this.administration = administration;
-    this.catalog = catalog;
-    this.generations = generations;
-    this.writer = writer;
-    this.router = router;
-    this.settings = settings;
-    this.keyspaces = keyspaces;
-    this.clock = clock;
-    this.drains = new NodeDrains(administration::cluster, catalog, router, clock, orders);
-    this.removals = new NodeRemovals(administration, catalog, router, clock, orders);
+    this.parts = parts;
+    this.catalog = parts.copy();
+    this.clock = parts.clock();
+    this.orders = orders;
+    this.timeout = timeout;
+  }
+
+  @Override
+  public Administration within(Duration other) {
+    return new CatalogAdministration(administration, parts, orders, other);
+  }
+
+  /** Begins an order: its time runs from now. */
+  private OrderRouter begin() {
+    return new OrderRouter(parts.router(), parts.copy(), Deadline.after(timeout, clock));
+  }
+
+  private KeyspaceOrders keyspaces() {
+    return new KeyspaceOrders(
+        administration, this::catalogState, begin(), parts.cluster(), parts.createsLeaderless());
+  }
+
+  private NodeDrains drains() {
+    return new NodeDrains(administration::cluster, begin(), clock, orders);
   }
 
   @Override
@@ -80,22 +99,20 @@ public final class CatalogAdministration implements Administration {
   /** This node's copy. A node that has just started has none yet, and reads the catalog itself. */
   private CompletionStage<ClusterCatalog> known() {
     ClusterCatalog copy = catalog.get();
-    return copy.isKnown()
-        ? CompletableFuture.completedFuture(copy)
-        : CurrentEntries.in(copy, "", router, CATALOG_ANSWERS_IN);
+    return copy.isKnown() ? CompletableFuture.completedFuture(copy) : begin().read("");
   }
 
   @Override
   public CompletionStage<CatalogState> catalogState() {
     CompletableFuture<CatalogState> state = new CompletableFuture<>();
-    generations.tell(new Generations.TellState(state::complete));
+    parts.generations().tell(new Generations.TellState(state::complete));
     return state;
   }
 
   @Override
   public CompletionStage<Verdict> rebuildCatalog() {
     CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-    generations.tell(new Generations.Rebuild(verdict::complete));
+    parts.generations().tell(new Generations.Rebuild(verdict::complete));
     return verdict;
   }
 
@@ -119,7 +136,8 @@ public final class CatalogAdministration implements Administration {
    */
   @Override
   public CompletionStage<List<ReplicaMove>> moves() {
-    return CurrentEntries.in(catalog.get(), ClusterCatalog.SHARD, router, CATALOG_ANSWERS_IN)
+    return begin()
+        .read(ClusterCatalog.SHARD)
         .thenCompose(this::openMoves)
         .exceptionallyCompose(failure ->
             openMoves(catalog.get())
@@ -151,18 +169,18 @@ public final class CatalogAdministration implements Administration {
   /** Fails if nobody can tell whether it was done. */
   private CompletionStage<Verdict> write(
       BiFunction<ClusterCatalog, Status.Cluster, ReplicaMoves.Plan> planner) {
-    return CurrentEntries.in(catalog.get(), "", router, CATALOG_ANSWERS_IN)
-        .thenCombine(administration.cluster(), planner)
+    OrderRouter router = begin();
+    return router
+        .read("")
+        .thenCompose(
+            seats -> administration.cluster().thenApply(cluster -> planner.apply(seats, cluster)))
         .exceptionally(CatalogAdministration::notWritten)
         .thenCompose(plan -> {
           CompletableFuture<Verdict> verdict = new CompletableFuture<>();
           if (plan.write().isEmpty()) {
             verdict.complete(plan.verdict());
           } else {
-            router.submit(
-                new Request(
-                    plan.write().get(), Ack.QUORUM, Consistency.LINEARIZABLE, CATALOG_ANSWERS_IN),
-                outcome -> answer(plan, outcome, verdict));
+            router.write(plan.write().get(), outcome -> answer(plan, outcome, verdict));
           }
           return verdict;
         });
@@ -191,12 +209,12 @@ public final class CatalogAdministration implements Administration {
 
   @Override
   public CompletionStage<Verdict> drainNode(String node) {
-    return drains.drain(node);
+    return drains().drain(node);
   }
 
   @Override
   public CompletionStage<Verdict> takeBackDrain(String node) {
-    return drains.takeBack(node);
+    return drains().takeBack(node);
   }
 
   @Override
@@ -206,33 +224,33 @@ public final class CatalogAdministration implements Administration {
 
   @Override
   public CompletionStage<Verdict> changeSetting(String key, Optional<String> value) {
-    return settings.change(key, value);
+    return new SettingOrders(parts.live(), begin()).change(key, value);
   }
 
   @Override
   public CompletionStage<Verdict> createKeyspace(Keyspace wanted) {
-    return keyspaces.create(wanted);
+    return keyspaces().create(wanted);
   }
 
   @Override
   public CompletionStage<Verdict> createKeyspace(LeaderlessKeyspace wanted) {
-    return keyspaces.create(wanted);
+    return keyspaces().create(wanted);
   }
 
   @Override
   public CompletionStage<Verdict> limitKeyspace(String name, Quota quota) {
-    return keyspaces.limit(name, quota);
+    return keyspaces().limit(name, quota);
   }
 
   @Override
   public CompletionStage<Verdict> dropKeyspace(String name) {
-    return keyspaces.drop(name);
+    return keyspaces().drop(name);
   }
 
   @Override
   public void record(String user, String action, String target) {
     if (orders.take(action, target)) {
-      writer.tell(new CatalogWriter.RecordOperation(user, action, target));
+      parts.writer().tell(new CatalogWriter.RecordOperation(user, action, target));
     }
   }
 
@@ -284,7 +302,7 @@ public final class CatalogAdministration implements Administration {
 
   @Override
   public CompletionStage<Verdict> removeNode(String node) {
-    return removals.remove(node);
+    return new NodeRemovals(administration, begin(), clock, orders).remove(node);
   }
 
   @Override

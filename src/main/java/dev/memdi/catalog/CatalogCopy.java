@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -13,16 +12,11 @@ import java.util.function.Supplier;
 public final class CatalogCopy implements Supplier<ClusterCatalog> {
   private record Waiting(long revision, Runnable whenCopied) {}
 
-  private final Executor later;
   private final List<Waiting> waiting = new ArrayList<>();
   private ClusterCatalog latest;
 
-  /**
-   * @param patience how long anybody waits at most
-   */
-  public CatalogCopy(ClusterCatalog first, Duration patience) {
+  public CatalogCopy(ClusterCatalog first) {
     this.latest = first;
-    this.later = CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -47,7 +41,7 @@ public final class CatalogCopy implements Supplier<ClusterCatalog> {
   }
 
   /** Runs {@code whenCopied} when the copy has that revision, or after the patience. */
-  void await(long revision, Runnable whenCopied) {
+  void await(long revision, Duration patience, Runnable whenCopied) {
     Waiting added = new Waiting(revision, whenCopied);
     boolean hasIt;
     synchronized (this) {
@@ -59,7 +53,8 @@ public final class CatalogCopy implements Supplier<ClusterCatalog> {
     if (hasIt) {
       whenCopied.run();
     } else {
-      later.execute(() -> giveUp(added));
+      CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS)
+          .execute(() -> giveUp(added));
     }
   }
 

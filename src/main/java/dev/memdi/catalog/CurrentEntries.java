@@ -1,20 +1,16 @@
 package dev.memdi.catalog;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
-import dev.memdi.routing.Router;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Reads the entries of nodes or of shards from the catalog's keyspace. A node's copy of the catalog
@@ -24,17 +20,16 @@ final class CurrentEntries {
   private static final int PAGE = 1_000;
 
   private final String prefix;
-  private final Router router;
-  private final Duration timeout;
+  private final Function<Operation, CompletionStage<Outcome>> reads;
   private final TreeMap<Key, ClusterCatalog.Stored> entries;
   private final ClusterCatalog copy;
   private final CompletableFuture<ClusterCatalog> answer = new CompletableFuture<>();
 
-  private CurrentEntries(ClusterCatalog copy, String prefix, Router router, Duration timeout) {
+  private CurrentEntries(
+      ClusterCatalog copy, String prefix, Function<Operation, CompletionStage<Outcome>> reads) {
     this.prefix = prefix;
     this.copy = copy;
-    this.router = router;
-    this.timeout = timeout;
+    this.reads = reads;
     this.entries = new TreeMap<>(copy.entries());
     entries.keySet().removeAll(copy.startingWith(prefix).keySet());
   }
@@ -44,20 +39,15 @@ final class CurrentEntries {
    * the catalog can't be read.
    */
   static CompletionStage<ClusterCatalog> in(
-      ClusterCatalog copy, String prefix, Router router, Duration timeout) {
-    CurrentEntries current = new CurrentEntries(copy, prefix, router, timeout);
+      ClusterCatalog copy, String prefix, Function<Operation, CompletionStage<Outcome>> reads) {
+    CurrentEntries current = new CurrentEntries(copy, prefix, reads);
     current.readPage(Optional.empty());
     return current.answer;
   }
 
   private void readPage(Optional<Key> after) {
-    router.submit(
-        new Request(
-            new Operation.Scan(Bytes.utf8(prefix), after, PAGE),
-            Ack.QUORUM,
-            Consistency.LINEARIZABLE,
-            timeout),
-        this::answered);
+    var _ =
+        reads.apply(new Operation.Scan(Bytes.utf8(prefix), after, PAGE)).thenAccept(this::answered);
   }
 
   private void answered(Outcome outcome) {

@@ -1,24 +1,18 @@
 package dev.memdi.catalog;
 
-import dev.memdi.api.Ack;
-import dev.memdi.api.Consistency;
+import dev.memdi.api.CatalogState;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.Status;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.Router;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -28,40 +22,32 @@ import java.util.function.Supplier;
  * Carries out the orders of operators to create and drop keyspaces. It reads the catalog's shard
  * itself, and decides again if somebody else has changed the keyspaces in between.
  */
-public final class KeyspaceOrders {
-  private static final Duration CATALOG_ANSWERS_IN = Duration.ofSeconds(4);
-
+final class KeyspaceOrders {
   /** The start of the keys of all entries about keyspaces. */
   private static final String ENTRIES = "keyspace";
 
   /** So many orders may come in between. */
   private static final int ATTEMPTS = 20;
 
-  /** How often, and at which interval, it looks whether a created keyspace has its leaders. */
-  private static final int LOOKS = 30;
-
-  private static final Executor AFTER_A_WHILE =
-      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
-
   private final Administration administration;
-  private final Supplier<ClusterCatalog> copy;
-  private final Router router;
+  private final Supplier<CompletionStage<CatalogState>> copies;
+  private final OrderRouter router;
   private final ClusterSettings settings;
   private final BooleanSupplier createsLeaderless;
 
   /**
-   * @param copy this node's copy of the catalog
-   * @param router of the catalog's keyspace
+   * @param copies asks the reachable nodes for their copies of the catalog
    * @param createsLeaderless whether all nodes can have keyspaces without leaders that are created
    */
-  public KeyspaceOrders(
+  KeyspaceOrders(
       Administration administration,
-      Supplier<ClusterCatalog> copy,
-      Router router,
+      Supplier<CompletionStage<CatalogState>> copies,
+      OrderRouter router,
       ClusterSettings settings,
       BooleanSupplier createsLeaderless) {
     this.administration = administration;
-    this.copy = copy;
+
+    this.copies = copies;
     this.router = router;
     this.settings = settings;
     this.createsLeaderless = createsLeaderless;
@@ -101,12 +87,12 @@ public final class KeyspaceOrders {
       String name, BiFunction<KeyspacePlan, Status.Cluster, KeyspacePlan.Step> planner) {
     return settings.hasKeyspace(name)
         ? impossible("keyspace %s is in memdi.keyspaces already".formatted(name))
-        : administration
-            .cluster()
-            .thenCompose(cluster -> decide(plan -> planner.apply(plan, cluster), ATTEMPTS))
+        : decide(
+                plan -> administration.cluster().thenApply(cluster -> planner.apply(plan, cluster)),
+                ATTEMPTS)
             .thenCompose(verdict ->
                 verdict instanceof Verdict.Accepted accepted
-                    ? untilServing(name, accepted, LOOKS)
+                    ? untilUsable(name, accepted)
                     : CompletableFuture.completedFuture(verdict));
   }
 
@@ -117,7 +103,7 @@ public final class KeyspaceOrders {
     }
     return isLeaderless(name)
         ? impossible("keyspace %s is in memdi.keyspaces, and can't be dropped".formatted(name))
-        : decide(plan -> plan.drop(name), ATTEMPTS);
+        : decide(plan -> plan.drop(name));
   }
 
   /** See {@link Administration#limitKeyspace}. */
@@ -127,7 +113,7 @@ public final class KeyspaceOrders {
     }
     return isLeaderless(name)
         ? impossible("keyspace %s has no leaders, and so no quota".formatted(name))
-        : decide(plan -> plan.limit(name, quota), ATTEMPTS);
+        : decide(plan -> plan.limit(name, quota));
   }
 
   private boolean isLeaderless(String name) {
@@ -138,11 +124,16 @@ public final class KeyspaceOrders {
     return CompletableFuture.completedFuture(new Verdict.Impossible(why));
   }
 
+  private CompletionStage<Verdict> decide(Function<KeyspacePlan, KeyspacePlan.Step> planner) {
+    return decide(planner.andThen(CompletableFuture::completedFuture), ATTEMPTS);
+  }
+
   /** Fails if nobody can tell whether it was done. */
   private CompletionStage<Verdict> decide(
-      Function<KeyspacePlan, KeyspacePlan.Step> planner, int attempts) {
-    return CurrentEntries.in(copy.get(), ENTRIES, router, CATALOG_ANSWERS_IN)
-        .thenApply(catalog -> planner.apply(new KeyspacePlan(catalog, settings.keyspaces())))
+      Function<KeyspacePlan, CompletionStage<KeyspacePlan.Step>> planner, int attempts) {
+    return router
+        .read(ENTRIES)
+        .thenCompose(catalog -> planner.apply(new KeyspacePlan(catalog, settings.keyspaces())))
         .exceptionally(KeyspaceOrders::notRead)
         .thenCompose(step -> write(step, () -> decide(planner, attempts - 1), attempts));
   }
@@ -158,9 +149,7 @@ public final class KeyspaceOrders {
       return CompletableFuture.completedFuture(step.verdict());
     }
     CompletableFuture<Outcome> written = new CompletableFuture<>();
-    router.submit(
-        new Request(step.write().get(), Ack.QUORUM, Consistency.LINEARIZABLE, CATALOG_ANSWERS_IN),
-        written::complete);
+    router.write(step.write().get(), written::complete);
     return written.thenCompose(outcome ->
         switch (outcome) {
           case Outcome.Done done -> CompletableFuture.completedFuture(step.verdict());
@@ -175,29 +164,19 @@ public final class KeyspaceOrders {
         });
   }
 
-  private CompletionStage<Verdict> untilServing(String name, Verdict.Accepted created, int looks) {
-    return isServing(name)
-        .thenCompose(serving -> {
-          if (serving) {
-            return CompletableFuture.completedFuture(created);
-          }
-          return looks == 0
-              ? CompletableFuture.completedFuture(
-                  new Verdict.Accepted(created.message() + "; not all nodes can use all of it yet"))
-              : CompletableFuture.runAsync(() -> {}, AFTER_A_WHILE)
-                  .thenCompose(later -> untilServing(name, created, looks - 1));
-        });
-  }
-
-  /** Without leaders, it is enough that this node knows it. */
-  private CompletionStage<Boolean> isServing(String name) {
-    return copy.get()
-        .keyspaces()
-        .named(name)
-        .map(created ->
-            created.leaderless().isPresent()
-                ? CompletableFuture.completedFuture(true)
-                : administration.isServing(created.keyspace()))
-        .orElse(CompletableFuture.completedFuture(false));
+  /**
+   * It reads the catalog again, since this node's copy may have an earlier keyspace of the name.
+   */
+  private CompletionStage<Verdict> untilUsable(String name, Verdict.Accepted accepted) {
+    return router
+        .read(ENTRIES)
+        .thenCompose(catalog ->
+            catalog
+                .keyspaces()
+                .named(name)
+                .map(created ->
+                    new KeyspaceArrival(administration, copies, router.deadline(), catalog, created)
+                        .await(accepted))
+                .orElseGet(() -> CompletableFuture.completedFuture(accepted))); // dropped since
   }
 }

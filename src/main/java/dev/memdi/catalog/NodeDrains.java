@@ -5,7 +5,6 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Status;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,25 +25,21 @@ final class NodeDrains {
   private static final Duration BALANCER_ANSWERS_IN = Duration.ofSeconds(3);
 
   private final Supplier<CompletionStage<Status.Cluster>> cluster;
-  private final Supplier<ClusterCatalog> copy;
-  private final Router router;
+  private final OrderRouter router;
   private final Clock clock;
   private final NodeWrites writes;
   private final NewOrders orders;
 
   /**
    * @param cluster asks for the state of the cluster
-   * @param copy this node's copy of the catalog
-   * @param router of the catalog's keyspace
    */
   NodeDrains(
       Supplier<CompletionStage<Status.Cluster>> cluster,
-      Supplier<ClusterCatalog> copy,
-      Router router,
+      OrderRouter router,
       Clock clock,
       NewOrders orders) {
     this.cluster = cluster;
-    this.copy = copy;
+
     this.router = router;
     this.clock = clock;
     this.writes = new NodeWrites(router);
@@ -63,16 +58,17 @@ final class NodeDrains {
 
   private CompletionStage<Verdict> change(
       String node, BiFunction<ClusterCatalog, Status.Cluster, CompletionStage<Verdict>> decision) {
-    return CurrentEntries.in(copy.get(), ClusterCatalog.NODE, router, NodeWrites.TIMEOUT)
-        .thenCombine(
-            cluster.get(),
-            (catalog, state) -> {
-              CatalogEntry entry = catalog.entry(ClusterCatalog.keyOfNode(node));
-              return entry.fields().isEmpty() || NodeEntries.isGone(entry)
-                  ? NodeWrites.verdict(new Verdict.NotFound("there is no node " + node))
-                  : decision.apply(catalog, state);
-            })
-        .thenCompose(verdict -> verdict);
+    return router
+        .read(ClusterCatalog.NODE)
+        .thenCompose(catalog ->
+            cluster
+                .get()
+                .thenCompose(state -> {
+                  CatalogEntry entry = catalog.entry(ClusterCatalog.keyOfNode(node));
+                  return entry.fields().isEmpty() || NodeEntries.isGone(entry)
+                      ? NodeWrites.verdict(new Verdict.NotFound("there is no node " + node))
+                      : decision.apply(catalog, state);
+                }));
   }
 
   private CompletionStage<Verdict> drain(
@@ -88,7 +84,8 @@ final class NodeDrains {
             : "%d of %d shards still have %s".formatted(replicas, state.shards().size(), node);
     CatalogEntry before = catalog.entry(ClusterCatalog.keyOfNode(node));
     if (NodeEntries.isDraining(before)) {
-      return NodeWrites.verdict(new Verdict.Accepted(message, PlacementView.obstacles(copy.get())));
+      return NodeWrites.verdict(
+          new Verdict.Accepted(message, PlacementView.obstacles(router.copy().get())));
     }
     return writes.write(
         node,
@@ -100,7 +97,8 @@ final class NodeDrains {
               ? NodeWrites.verdict(new Verdict.Accepted(message))
               : obstacles(revision)
                   .thenApply(obstacles -> new Verdict.Accepted(message, obstacles));
-        });
+        },
+        () -> drain(node)); // a node reports its memory now and then
   }
 
   private CompletionStage<Verdict> takeBack(
@@ -121,19 +119,24 @@ final class NodeDrains {
         NodeEntries.kept(before, clock.epochMillis()),
         _ ->
             NodeWrites.verdict(
-                new Verdict.Accepted(node + " keeps its replicas, and may get others")));
+                new Verdict.Accepted(node + " keeps its replicas, and may get others")),
+        () -> takeBack(node));
   }
 
   /** What the balancer can't move, as it writes after that revision; empty if it is late. */
   private CompletionStage<List<String>> obstacles(long revision) {
     CompletableFuture<List<String>> obstacles = new CompletableFuture<>();
-    router.changes(
-        0,
-        Bytes.utf8(PlacementView.BALANCER),
-        revision + 1,
-        changes -> obstacles.complete(obstacles(changes)));
+    router
+        .router()
+        .changes(
+            0,
+            Bytes.utf8(PlacementView.BALANCER),
+            revision + 1,
+            changes -> obstacles.complete(obstacles(changes)));
     return obstacles.completeOnTimeout(
-        List.of(), BALANCER_ANSWERS_IN.toMillis(), TimeUnit.MILLISECONDS);
+        List.of(),
+        router.deadline().leftUpTo(BALANCER_ANSWERS_IN).toMillis(),
+        TimeUnit.MILLISECONDS);
   }
 
   private static List<String> obstacles(Changes changes) {

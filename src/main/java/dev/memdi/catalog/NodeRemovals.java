@@ -4,11 +4,9 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Status;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 /**
  * Removes nodes when an operator wants that. The order stands in the catalog, so it survives the
@@ -29,25 +27,17 @@ final class NodeRemovals {
   private static final long BALANCER_SAYS_SO_MILLIS = 60_000;
 
   private final Administration administration;
-  private final Supplier<ClusterCatalog> copy;
-  private final Router router;
+  private final OrderRouter router;
   private final Clock clock;
   private final NodeWrites writes;
   private final NewOrders orders;
 
   /**
    * @param administration removes nodes at once
-   * @param copy this node's copy of the catalog
-   * @param router of the catalog's keyspace
    */
-  NodeRemovals(
-      Administration administration,
-      Supplier<ClusterCatalog> copy,
-      Router router,
-      Clock clock,
-      NewOrders orders) {
+  NodeRemovals(Administration administration, OrderRouter router, Clock clock, NewOrders orders) {
     this.administration = administration;
-    this.copy = copy;
+
     this.router = router;
     this.clock = clock;
     this.writes = new NodeWrites(router);
@@ -55,7 +45,9 @@ final class NodeRemovals {
   }
 
   CompletionStage<Verdict> remove(String node) {
-    return CurrentEntries.in(copy.get(), ClusterCatalog.NODE, router, CATALOG_ANSWERS_IN)
+    return router
+        .upTo(CATALOG_ANSWERS_IN)
+        .read(ClusterCatalog.NODE)
         .handle((catalog, failure) ->
             administration
                 .cluster() // not before: a node that has just started sees the others late
@@ -69,7 +61,10 @@ final class NodeRemovals {
    * once: the replicas of others would not be copied before.
    */
   private CompletionStage<Verdict> withoutAnswer(String node, Status.Cluster state) {
-    boolean canMove = copy.get().isKnown() && NodeHoldings.isReachable(node, state);
+    boolean canMove = router.copy().get().isKnown() && NodeHoldings.isReachable(node, state);
+    if (canMove && !router.deadline().isNear()) {
+      return Deadline.again(() -> remove(node));
+    }
     return canMove
         ? NodeWrites.verdict(
             new Verdict.Impossible(
@@ -145,7 +140,7 @@ final class NodeRemovals {
 
   /** What the balancer can't move away from that node. */
   private List<String> obstacles(String node) {
-    return PlacementView.obstacles(copy.get()).stream()
+    return PlacementView.obstacles(router.copy().get()).stream()
         .filter(obstacle -> obstacle.contains(" on " + node + ":"))
         .toList();
   }

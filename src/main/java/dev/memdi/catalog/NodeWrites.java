@@ -1,32 +1,21 @@
 package dev.memdi.catalog;
 
-import dev.memdi.api.Ack;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.Router;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Changes the entries of nodes at an operator's order. */
 final class NodeWrites {
-  /** How long the catalog may take to answer. */
-  static final Duration TIMEOUT = Duration.ofSeconds(4);
+  private final OrderRouter router;
 
-  private final Router router;
-
-  /**
-   * @param router of the catalog's keyspace
-   */
-  NodeWrites(Router router) {
+  NodeWrites(OrderRouter router) {
     this.router = router;
   }
 
@@ -38,21 +27,7 @@ final class NodeWrites {
   /**
    * Writes an entry, unless it has changed since {@code catalog}. Fails if nobody can tell whether
    * it was done.
-   */
-  CompletionStage<Verdict> write(
-      String node, ClusterCatalog catalog, CatalogEntry entry, Next next) {
-    return write(
-        node,
-        catalog,
-        entry,
-        next,
-        () ->
-            verdict(
-                new Verdict.Impossible(
-                    "the state of %s has just changed: try again".formatted(node))));
-  }
-
-  /**
+   *
    * @param changed what is done if the entry has changed since
    */
   CompletionStage<Verdict> write(
@@ -65,13 +40,17 @@ final class NodeWrites {
     Operation.Write write =
         new Operation.Set(key, entry.toBytes(), Expiry.NEVER, catalog.unchanged(key));
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
-    router.submit(
-        new Request(write, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT), answer::complete);
+    router.write(write, answer::complete);
     return answer.thenCompose(outcome ->
         switch (outcome) {
           case Outcome.Done(Result result, var _) ->
               next.after(ClusterCatalog.revision(result).index());
-          case Outcome.Refused(Refusal.ConditionFailed _) -> changed.get();
+          case Outcome.Refused(Refusal.ConditionFailed _) ->
+              router.deadline().isNear()
+                  ? verdict(
+                      new Verdict.Impossible(
+                          "the state of %s has just changed: try again".formatted(node)))
+                  : changed.get();
           case Outcome.Refused(Refusal refusal) ->
               verdict(new Verdict.Impossible("the catalog can't be written: " + refusal.message()));
           case Outcome.Unknown(String why) ->

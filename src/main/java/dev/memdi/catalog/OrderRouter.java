@@ -1,34 +1,78 @@
 package dev.memdi.catalog;
 
-import dev.memdi.api.Bytes;
-import dev.memdi.api.Changes;
-import dev.memdi.api.Key;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.config.RequestDefaults;
+import dev.memdi.routing.CreatedRouter;
 import dev.memdi.routing.Router;
-import dev.memdi.routing.ShardCopy;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * The catalog's router for the orders of operators. It answers a write when this node's copy has it
- * too. So whoever gave an order sees its effect at once, at the same node.
+ * Reads and writes the catalog for one order of an operator. It waits for the catalog's leader
+ * until the order's deadline. It answers a write when this node's copy has it too, so the operator
+ * sees the effect at once, at the same node.
+ *
+ * @param router of the catalog's keyspace
  */
-public record OrderRouter(Router router, CatalogCopy copy) implements Router {
-  @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
-    boolean writes = request.operation() instanceof Operation.Write;
+record OrderRouter(Router router, CatalogCopy copy, Deadline deadline) {
+  /** See {@link CurrentEntries#in}. */
+  CompletionStage<ClusterCatalog> read(String prefix) {
+    return CurrentEntries.in(copy.get(), prefix, this::submit);
+  }
+
+  /** For an order that can go on without the catalog after {@code most}. */
+  OrderRouter upTo(Duration most) {
+    return new OrderRouter(router, copy, Deadline.after(deadline.leftUpTo(most), deadline.clock()));
+  }
+
+  void write(Operation.Write write, Consumer<Outcome> whenDone) {
+    var _ =
+        submit(write)
+            .thenAccept(outcome -> {
+              if (outcome instanceof Outcome.Done(Result result, var _)) {
+                copy.await(revision(result), deadline.left(), () -> whenDone.accept(outcome));
+              } else {
+                whenDone.accept(outcome);
+              }
+            });
+  }
+
+  /** A session waits for a leader itself, but a node has none while it joins a rebuilt catalog. */
+  private CompletionStage<Outcome> submit(Operation operation) {
+    CompletableFuture<Outcome> answer = new CompletableFuture<>();
+    Duration timeout = deadline.leftUpTo(RequestDefaults.LONGEST);
     router.submit(
-        request,
-        outcome -> {
-          if (writes && outcome instanceof Outcome.Done(Result result, var _)) {
-            copy.await(revision(result), () -> whenDone.accept(outcome));
-          } else {
-            whenDone.accept(outcome);
-          }
-        });
+        new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout), answer::complete);
+    return answer.thenCompose(outcome ->
+        isBetweenCatalogs(outcome) && suitsAnyCatalog(operation) && !deadline.isNear()
+            ? Deadline.again(() -> submit(operation))
+            : CompletableFuture.completedFuture(outcome));
+  }
+
+  private static boolean isBetweenCatalogs(Outcome outcome) {
+    return outcome instanceof Outcome.Refused(Refusal refusal)
+        && (refusal.equals(CreatedRouter.NO_CATALOG)
+            || refusal.equals(Refusal.Invalid.noKeyspace(Keyspace.SYSTEM)));
+  }
+
+  /** A condition names a revision of the catalog that was read before. */
+  private static boolean suitsAnyCatalog(Operation operation) {
+    return switch (operation) {
+      case Operation.Scan scan -> scan.after().isEmpty();
+      case Operation.Set set -> set.condition().equals(Condition.ALWAYS);
+      case Operation.Delete delete -> delete.condition().equals(Condition.ALWAYS);
+      default -> false;
+    };
   }
 
   /** The last one that the write has made; 0 if it has changed nothing. */
@@ -41,25 +85,5 @@ public record OrderRouter(Router router, CatalogCopy copy) implements Router {
           many.results().stream().mapToLong(OrderRouter::revision).max().orElse(0);
       default -> 0;
     };
-  }
-
-  @Override
-  public Keyspace keyspace() {
-    return router.keyspace();
-  }
-
-  @Override
-  public int shardOf(Key key) {
-    return router.shardOf(key);
-  }
-
-  @Override
-  public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
-    router.changes(shard, prefix, from, whenDone);
-  }
-
-  @Override
-  public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
-    router.copy(shard, whenDone);
   }
 }

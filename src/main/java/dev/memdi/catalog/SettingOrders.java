@@ -1,16 +1,11 @@
 package dev.memdi.catalog;
 
-import dev.memdi.api.Ack;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.Router;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,10 +14,8 @@ import java.util.concurrent.CompletionStage;
  * Changes settings of the cluster, when an operator orders it. All nodes follow the catalog.
  *
  * @param settings of this node, which checks the values
- * @param router of the catalog's keyspace
  */
-public record SettingOrders(LiveSettings settings, Router router) {
-  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+record SettingOrders(LiveSettings settings, OrderRouter router) {
 
   /** Fails if nobody can tell whether it was done. */
   CompletionStage<Verdict> change(String key, Optional<String> value) {
@@ -36,9 +29,7 @@ public record SettingOrders(LiveSettings settings, Router router) {
             ? Operation.Set.of(entry, SettingEntries.entry(value.get()).toBytes())
             : Operation.Delete.of(entry);
     CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-    router.submit(
-        new Request(write, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT),
-        outcome -> answer(key, value, outcome, verdict));
+    router.write(write, outcome -> answer(key, value, outcome, verdict));
     return verdict;
   }
 

@@ -54,7 +54,10 @@ public final class DrainCommand extends ClusterCommand {
       throw wrong("--undo is done at once: leave out --wait");
     }
     String answer =
-        order(node, undo ? "DELETE" : "POST", "/cluster/nodes/%s/drain".formatted(escape(name)));
+        order(
+            node,
+            undo ? "DELETE" : "POST",
+            "/cluster/nodes/%s/drain?timeout=15s".formatted(escape(name)));
     if (!undo && !wait && !wantsJson() && parse(answer).path("obstacles").isEmpty()) {
       printLateAnswer(node);
     }

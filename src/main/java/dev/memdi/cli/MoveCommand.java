@@ -59,12 +59,13 @@ public final class MoveCommand extends ClusterCommand {
       throw wrong("name the shard and two nodes, as in: memdi move 3 node-1 node-4");
     }
     if (undo) {
-      order(node, "DELETE", "/cluster/moves/" + shard);
+      order(node, "DELETE", "/cluster/moves/" + shard + "?timeout=15s");
     } else {
       order(
           node,
           "POST",
-          "/cluster/moves?shard=%d&from=%s&to=%s".formatted(shard, escape(from), escape(to)));
+          "/cluster/moves?shard=%d&from=%s&to=%s&timeout=15s"
+              .formatted(shard, escape(from), escape(to)));
     }
   }
 }

@@ -41,7 +41,10 @@ public final class RemoveCommand extends ClusterCommand {
   @Override
   void run(NodeClient node) throws IOException {
     confirmation.ask("Remove " + name + " from the cluster for good?", err());
-    order(node, "DELETE", "/cluster/nodes/" + escape(name) + (gone ? "?gone=true" : ""));
+    order(
+        node,
+        "DELETE",
+        "/cluster/nodes/" + escape(name) + "?timeout=15s" + (gone ? "&gone=true" : ""));
   }
 
   @Override

@@ -51,6 +51,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   private final MeterRegistry registry;
   private final Shard catalog;
   private final LoadMeter load;
+  private volatile boolean hasCatalog;
 
   private record Shard(Keyspace keyspace, ReplicaBoard replica, ShardMeters meters) {
     long disk() {
@@ -270,6 +271,24 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   @Override
   public boolean knowsAllKeyspaces() {
     return false;
+  }
+
+  @Override
+  public void catalogCopied() {
+    hasCatalog = true;
+  }
+
+  @Override
+  public boolean hasCatalog() {
+    return hasCatalog;
+  }
+
+  @Override
+  public boolean votesInCatalog() {
+    return replica(Keyspaces.SYSTEM_SHARD)
+        .map(Status.Replica::role)
+        .filter(role -> role != Status.Role.UNBORN && role != Status.Role.LEARNER)
+        .isPresent();
   }
 
   @Override

@@ -14,10 +14,7 @@ import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.ClusterCatalog;
 import dev.memdi.catalog.GenerationNote;
 import dev.memdi.catalog.Generations;
-import dev.memdi.catalog.KeyspaceOrders;
-import dev.memdi.catalog.OrderRouter;
 import dev.memdi.catalog.RemovalStarter;
-import dev.memdi.catalog.SettingOrders;
 import dev.memdi.catalog.SettingsFollower;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.LiveSettings;
@@ -28,8 +25,8 @@ import dev.memdi.placement.core.PlacementSettings;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClusterLimits;
+import dev.memdi.routing.NodeReport;
 import dev.memdi.routing.Router;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +46,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * @param live the settings that can change while the node runs
  * @param copy this node's copy of it
  * @param limits what not all nodes can do
+ * @param board learns when the node has the catalog
  */
 public record CatalogActors(
     CatalogReplica shard,
@@ -61,9 +59,8 @@ public record CatalogActors(
     Router router,
     LiveSettings live,
     CatalogCopy copy,
-    ClusterLimits limits) {
-  /** The copy follows within milliseconds, unless this node is cut off. */
-  private static final Duration COPIED_IN = Duration.ofSeconds(2);
+    ClusterLimits limits,
+    NodeReport board) {
 
   /**
    * @param administration removes nodes at once
@@ -124,8 +121,9 @@ public record CatalogActors(
         keeper(context, parts, router),
         router,
         parts.live(),
-        new CatalogCopy(copy, COPIED_IN),
-        parts.limits());
+        new CatalogCopy(copy),
+        parts.limits(),
+        parts.board());
   }
 
   private static Optional<ActorRef<Balancer.Command>> balancer(
@@ -164,12 +162,18 @@ public record CatalogActors(
           guardian.tell(new NodeGuardian.CatalogEvent(new CatalogReplica.Followed(catalog)));
         }
       }
-      case CatalogReplica.Followed(ClusterCatalog catalog) -> copy.changed(catalog);
+      case CatalogReplica.Followed(ClusterCatalog catalog) -> {
+        // only now: other nodes conclude from its answers that this node serves a new keyspace
+        generations.tell(new Generations.CatalogChanged(catalog));
+        copy.changed(catalog);
+        if (catalog.has(self)) {
+          board.catalogCopied();
+        }
+      }
     }
   }
 
   private void changed(ClusterCatalog catalog) {
-    generations.tell(new Generations.CatalogChanged(catalog));
     writer.tell(new CatalogWriter.CatalogChanged(catalog));
     removals.tell(new RemovalStarter.CatalogChanged(catalog));
     follower.tell(new SettingsFollower.CatalogChanged(catalog));
@@ -225,15 +229,9 @@ public record CatalogActors(
 
   /** Adds the catalog's operations to an administration. */
   public Administration addTo(Administration administration, ClusterSettings cluster, Clock clock) {
-    Router orders = new OrderRouter(router, copy);
     return new CatalogAdministration(
         administration,
-        copy,
-        generations,
-        writer,
-        orders,
-        new SettingOrders(live, orders),
-        new KeyspaceOrders(administration, copy, orders, cluster, limits::createsLeaderless),
-        clock);
+        new CatalogAdministration.Parts(
+            copy, generations, writer, router, live, cluster, limits::createsLeaderless, clock));
   }
 }

@@ -10,6 +10,7 @@ import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Quota;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,14 @@ import java.util.stream.IntStream;
 
 /** What an operator can see of the cluster and do to it. */
 public interface Administration {
+  /**
+   * Returns an administration whose orders wait for the catalog up to {@code timeout} each. An
+   * order that creates a keyspace also waits for the other nodes within this time.
+   */
+  default Administration within(Duration timeout) {
+    return this;
+  }
+
   CompletionStage<Status.Node> node();
 
   CompletionStage<Status.Cluster> cluster();
@@ -141,7 +150,7 @@ public interface Administration {
 
   /**
    * Creates a keyspace while the cluster runs. It gets other numbers for its shards than {@code
-   * wanted} has.
+   * wanted} has. The order is accepted only when all reachable nodes know the keyspace.
    */
   default CompletionStage<Verdict> createKeyspace(Keyspace wanted) {
     return CompletableFuture.completedFuture(new Verdict.Impossible("there is no catalog"));

@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * keep it: it refuses requests while there is no such keyspace.
  */
 public final class CreatedRouter implements Router {
+  /** The refusal of the catalog's router while the node changes over to a rebuilt catalog. */
+  public static final Refusal NO_CATALOG =
+      new Refusal.Unavailable("this node has no copy of the rebuilt catalog yet");
+
   private record Present(Keyspace keyspace, @Nullable Router router) {}
 
   private volatile Present present;
@@ -65,7 +69,7 @@ public final class CreatedRouter implements Router {
   private Refusal refusal() {
     String name = keyspace().name();
     if (name.equals(Keyspace.SYSTEM)) {
-      return new Refusal.Unavailable("this node has no copy of the rebuilt catalog yet");
+      return NO_CATALOG;
     }
     return replaced
         ? Refusal.Invalid.otherKeyspace(name, shards())

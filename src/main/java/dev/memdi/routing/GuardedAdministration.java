@@ -18,6 +18,7 @@ import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +84,11 @@ public final class GuardedAdministration implements Administration {
                     administration.record(operator.user().name(), action, target);
                   }
                 }));
+  }
+
+  @Override
+  public Administration within(Duration timeout) {
+    return new GuardedAdministration(administration.within(timeout), keyspaces, caller, audit);
   }
 
   @Override

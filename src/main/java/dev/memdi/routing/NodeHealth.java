@@ -25,6 +25,7 @@ final class NodeHealth {
   private final Clock clock;
   private final ClusterSettings settings;
   private final NodeReport board;
+  private final CatalogWait catalogWait;
   private Optional<ClusterReport> latest = Optional.empty();
   private ClusterView latestView = ClusterView.EMPTY;
   private long latestAt;
@@ -37,6 +38,7 @@ final class NodeHealth {
     this.clock = clock;
     this.settings = settings;
     this.board = board;
+    this.catalogWait = new CatalogWait(board, clock, settings.replicas());
     this.complete = board.knowsAllKeyspaces();
   }
 
@@ -53,9 +55,13 @@ final class NodeHealth {
    * removed.
    */
   Status.Node node(ClusterView view, SortedSet<NodeId> unwanted) {
-    return unwanted.contains(self)
-        ? unready(board.node(), "an operator is removing this node")
-        : judged(view);
+    if (unwanted.contains(self)) {
+      return unready(board.node(), "an operator is removing this node");
+    }
+    Status.Node node = judged(view);
+    return node.ready() && catalogWait.goesOn(view)
+        ? unready(node, "waiting for the catalog")
+        : node;
   }
 
   /** An unusable log is reported first, since it causes whatever else this node waits for. */

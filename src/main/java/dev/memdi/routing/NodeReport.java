@@ -28,6 +28,19 @@ public interface NodeReport {
     return true;
   }
 
+  /** The node has got a copy of the catalog that lists its present incarnation. */
+  default void catalogCopied() {}
+
+  /** Whether {@link #catalogCopied} has happened, or the node takes no part in a catalog. */
+  default boolean hasCatalog() {
+    return true;
+  }
+
+  /** Whether the node is a voter of the catalog's shard, or takes no part in a catalog. */
+  default boolean votesInCatalog() {
+    return true;
+  }
+
   /** A partition of a leaderless keyspace begins to get data that it lacks, or has all. */
   default void catchesUp(String keyspace, boolean catchesUp) {}
 

@@ -69,7 +69,9 @@ public final class MemdiTestKit implements AutoCloseable {
     }
   }
 
-  /** Starts a cluster of {@code nodes} nodes, and returns when all of them are ready. */
+  /**
+   * Starts a cluster of {@code nodes} nodes, and returns when all are ready and have the catalog.
+   */
   public static MemdiTestKit start(int nodes) {
     return start(nodes, ConfigFactory.empty());
   }

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,16 +47,36 @@ class CatalogAdministrationTest {
   }
 
   private Administration administration(ClusterCatalog copy) {
-    OneReplica cluster = new OneReplica();
     return new CatalogAdministration(
-        cluster,
-        () -> copy,
-        TestInbox.<Generations.Command>create().getRef(),
-        TestInbox.<CatalogWriter.Command>create().getRef(),
-        router,
-        new SettingOrders(LiveSettings.of(ConfigFactory.empty()), router),
-        new KeyspaceOrders(cluster, () -> copy, router, Settings.load().cluster(), () -> true),
-        new MachineClock());
+        new OneReplica(),
+        new CatalogAdministration.Parts(
+            new CatalogCopy(copy),
+            TestInbox.<Generations.Command>create().getRef(),
+            TestInbox.<CatalogWriter.Command>create().getRef(),
+            router,
+            LiveSettings.of(ConfigFactory.empty()),
+            Settings.load().cluster(),
+            () -> true,
+            new MachineClock()));
+  }
+
+  @Test
+  void everyOrderWaitsForTheCatalogsLeaderUntilItsTimeout() {
+    Administration patient = administration(OrderRouters.AHEAD).within(Duration.ofSeconds(60));
+    List<Supplier<CompletionStage<?>>> orders =
+        List.of(
+            () -> patient.changeSetting("memdi.requests.timeout", Optional.of("9s")),
+            () -> patient.moveReplica(0, "a", "b"),
+            () -> patient.takeBackMove(0),
+            () -> patient.drainNode("b"),
+            () -> patient.takeBackDrain("b"),
+            () -> patient.dropKeyspace("none"),
+            patient::moves);
+
+    for (Supplier<CompletionStage<?>> order : orders) {
+      order.get().toCompletableFuture().join();
+      assertThat(router.lastTimeout()).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(60));
+    }
   }
 
   @Test
@@ -63,9 +84,7 @@ class CatalogAdministrationTest {
     router.loseAnswers(1);
 
     CompletableFuture<Administration.Verdict> answer =
-        administration(new ClusterCatalog(1, new TreeMap<>()))
-            .moveReplica(0, "a", "b")
-            .toCompletableFuture();
+        administration(OrderRouters.AHEAD).moveReplica(0, "a", "b").toCompletableFuture();
 
     assertThat(answer).isCompletedExceptionally();
   }
@@ -73,7 +92,7 @@ class CatalogAdministrationTest {
   /** Whoever waits for the end of a move has to see it begin. */
   @Test
   void aMoveIsListedAndTakenBackAlsoWhereTheCopyLacksIt() {
-    Administration late = administration(new ClusterCatalog(1, new TreeMap<>()));
+    Administration late = administration(OrderRouters.AHEAD);
 
     assertThat(late.moveReplica(0, "a", "b").toCompletableFuture().join())
         .isInstanceOf(Administration.Verdict.Accepted.class);
@@ -87,7 +106,7 @@ class CatalogAdministrationTest {
 
   @Test
   void anOrderIsRefusedWhileTheCatalogCanNotBeRead() {
-    Administration administration = administration(new ClusterCatalog(1, new TreeMap<>()));
+    Administration administration = administration(OrderRouters.AHEAD);
     router.refuseReads();
 
     assertThat(administration.moveReplica(0, "a", "b").toCompletableFuture().join())
@@ -111,7 +130,8 @@ class CatalogAdministrationTest {
 
   @Test
   void aNodeThatHasNoCopyYetReadsTheCatalogItself() {
-    Administration administration = administration(ClusterCatalog.NONE);
+    Administration administration =
+        administration(ClusterCatalog.NONE).within(Duration.ofMillis(1));
 
     assertThat(administration.operations(0).toCompletableFuture().join()).isEmpty();
     assertThat(administration.moveReplica(0, "a", "b").toCompletableFuture().join())

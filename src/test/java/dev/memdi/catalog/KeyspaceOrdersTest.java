@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CatalogState;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,8 @@ class KeyspaceOrdersTest {
   private final OneShardRouter router = new OneShardRouter();
   private final FourNodes cluster = new FourNodes();
 
+  private volatile Supplier<CompletionStage<CatalogState>> copies = () -> copyOfB(Long.MAX_VALUE);
+  private Duration timeout = Duration.ofMinutes(1);
   private boolean newest = true; // whether all nodes have this release
 
   private KeyspaceOrders orders(String durability) {
@@ -61,10 +65,17 @@ class KeyspaceOrdersTest {
                     """
                         .formatted(durability, keyspaces)))
             .cluster();
-    return new KeyspaceOrders(cluster, this::catalog, router, settings, () -> newest);
+    return new KeyspaceOrders(
+        cluster,
+        () -> copies.get(),
+        OrderRouters.of(router, OrderRouters.ahead(catalog().entries()), timeout),
+        settings,
+        () -> newest);
   }
 
-  private final KeyspaceOrders orders = orders("sync");
+  private KeyspaceOrders orders() {
+    return orders("sync");
+  }
 
   private static Keyspace wanted(String name, int shards, Durability durability) {
     return new Keyspace(
@@ -82,11 +93,11 @@ class KeyspaceOrdersTest {
   }
 
   private Verdict create(Keyspace wanted) {
-    return orders.create(wanted).toCompletableFuture().join();
+    return orders().create(wanted).toCompletableFuture().join();
   }
 
   private Verdict drop(String name) {
-    return orders.drop(name).toCompletableFuture().join();
+    return orders().drop(name).toCompletableFuture().join();
   }
 
   private Outcome submit(Operation operation) {
@@ -127,6 +138,44 @@ class KeyspaceOrdersTest {
     assertThat(created.founders())
         .extracting(CreatedKeyspace.Founder::toString)
         .containsExactly("b#2@b:1", "c#2@c:1", "d#2@d:1");
+  }
+
+  private static CompletionStage<CatalogState> copyOfB(long revision) {
+    return CompletableFuture.completedFuture(
+        new CatalogState(
+            true,
+            0,
+            List.of(
+                new CatalogState.Copy("a", 0, Long.MAX_VALUE),
+                new CatalogState.Copy("b", 0, revision)),
+            List.of("unreachable")));
+  }
+
+  private long revisionOf(String keyspace) {
+    return catalog().entries().get(ClusterCatalog.keyOfKeyspace(keyspace)).revision().index();
+  }
+
+  @Test
+  void aCreationIsNotAcceptedWhileANodeLacksTheKeyspace() {
+    copies = () -> copyOfB(revisionOf("carts"));
+
+    CompletableFuture<Verdict> verdict = orders().create(CARTS).toCompletableFuture();
+    assertThat(verdict).isNotDone();
+    assertThat(orders().create(CARTS)).as("a repeated order").isNotDone();
+    copies = () -> copyOfB(revisionOf("carts") + 1);
+
+    assertThat(verdict.join()).isEqualTo(new Verdict.Accepted("keyspace carts is created"));
+  }
+
+  @Test
+  void aCreationFailsAtItsTimeoutIfAReachableNodeIsSilent() {
+    copies = CompletableFuture::new;
+    timeout = Duration.ofMillis(1);
+
+    assertThat(orders("sync").create(wanted("cache", 4)))
+        .failsWithin(Duration.ofSeconds(30))
+        .withThrowableThat()
+        .withMessageContaining("keyspace cache is created, but some nodes may not have it yet");
   }
 
   @Test
@@ -292,7 +341,8 @@ class KeyspaceOrdersTest {
   void anOrderWithoutAnAnswerIsNotCalledRefused() {
     router.loseAnswers(1);
 
-    assertThat(orders.create(wanted("cache", 2)).toCompletableFuture()).isCompletedExceptionally();
+    assertThat(orders().create(wanted("cache", 2)).toCompletableFuture())
+        .isCompletedExceptionally();
   }
 
   @Test
@@ -315,7 +365,7 @@ class KeyspaceOrdersTest {
           3);
 
   private Verdict create(LeaderlessKeyspace wanted) {
-    return orders.create(wanted).toCompletableFuture().join();
+    return orders().create(wanted).toCompletableFuture().join();
   }
 
   @Test
@@ -332,7 +382,7 @@ class KeyspaceOrdersTest {
     isImpossible("exists already with other settings", create(wanted("carts", 1)));
     isImpossible(
         "has no leaders, and so no quota",
-        orders.limit("carts", new Quota(1, 0, 0)).toCompletableFuture().join());
+        orders().limit("carts", new Quota(1, 0, 0)).toCompletableFuture().join());
 
     assertThat(drop("carts")).isEqualTo(new Verdict.Accepted("keyspace carts is dropped"));
     create(CARTS);

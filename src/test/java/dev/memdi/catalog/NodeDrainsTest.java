@@ -17,7 +17,6 @@ import dev.memdi.routing.Administration.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -42,8 +41,7 @@ class NodeDrainsTest {
   private final NodeDrains drains =
       new NodeDrains(
           () -> CompletableFuture.completedFuture(cluster()),
-          () -> new ClusterCatalog(1, new TreeMap<>()),
-          router,
+          OrderRouters.of(router, OrderRouters.AHEAD, Duration.ofMinutes(1)),
           FIVE,
           orders);
 
@@ -158,7 +156,7 @@ class NodeDrainsTest {
     write("node/b", "state=in\n");
     router.beforeNextWrite(() -> write("node/b", "state=gone\n"));
 
-    assertThat(result(drains.drain("b"))).isInstanceOf(Verdict.Impossible.class);
+    assertThat(result(drains.drain("b"))).isEqualTo(new Verdict.NotFound("there is no node b"));
     assertThat(read("node/b")).isEqualTo("state=gone\n");
   }
 
@@ -168,5 +166,14 @@ class NodeDrainsTest {
     return new Status.Cluster(
         List.of(new Status.Member(new NodeId("c", 1), "", Optional.empty(), "removing", true)),
         List.of(new Status.Shard(0, Optional.of(a), 1, 1, List.of(replica))));
+  }
+
+  @Test
+  void anotherChangeOfTheEntryDoesNotStopTheDrain() {
+    write("node/b", "state=in\n");
+    router.beforeNextWrite(() -> write("node/b", "state=in\nzone=x\n"));
+
+    assertThat(result(drains.drain("b"))).isInstanceOf(Verdict.Accepted.class);
+    assertThat(read("node/b")).contains("state=draining", "zone=x");
   }
 }

@@ -37,8 +37,7 @@ class NodeRemovalsTest {
   private Verdict answer = new Verdict.Accepted("1 of 1 shards still have a");
   private ClusterCatalog copy = new ClusterCatalog(1, new TreeMap<>());
 
-  private final NodeRemovals removals =
-      new NodeRemovals(new Cluster(), () -> copy, router, new MachineClock(), orders);
+  private Duration timeout = Duration.ofMinutes(1);
 
   /** Removes nodes at once, as it did before there was a catalog. */
   private final class Cluster implements Administration {
@@ -112,7 +111,15 @@ class NodeRemovalsTest {
   }
 
   private Verdict remove() {
-    return removals.remove("a").toCompletableFuture().join();
+    return order().join();
+  }
+
+  private CompletableFuture<Verdict> order() {
+    ClusterCatalog seen = copy.isKnown() ? OrderRouters.ahead(copy.entries()) : copy;
+    return new NodeRemovals(
+            new Cluster(), OrderRouters.of(router, seen, timeout), new MachineClock(), orders)
+        .remove("a")
+        .toCompletableFuture();
   }
 
   @Test
@@ -169,6 +176,7 @@ class NodeRemovalsTest {
   void aNodeWhoseReplicasCouldMoveStaysWhileTheCatalogDoesNotAnswer() {
     join("a", "b", "c", "d");
     router.refuseReads();
+    timeout = Duration.ofMillis(1);
 
     assertThat(remove()).isInstanceOf(Verdict.Impossible.class);
     assertThat(removedAtOnce).isEmpty();
@@ -185,6 +193,7 @@ class NodeRemovalsTest {
     Set<String> all = Set.copyOf(nodes);
     nodes.clear();
     router.refuseReadsAfter(() -> nodes.addAll(all));
+    timeout = Duration.ofMillis(1);
 
     assertThat(remove()).isInstanceOf(Verdict.Impossible.class);
     assertThat(removedAtOnce).isEmpty();
@@ -223,5 +232,18 @@ class NodeRemovalsTest {
     assertThat(remove())
         .isEqualTo(new Verdict.Accepted("1 of 1 shards still have a", List.of(full)));
     assertThat(orders.take(NodeRemovals.ACTION, "a")).isFalse();
+  }
+
+  @Test
+  void aRemovalWaitsForTheCatalogsLeader() {
+    join("a", "b", "c", "d");
+    router.refuseReads();
+
+    CompletableFuture<Verdict> verdict = order();
+    assertThat(verdict).isNotDone();
+    router.answerReads();
+
+    assertThat(verdict.join()).isInstanceOf(Verdict.Accepted.class);
+    assertThat(removedAtOnce).isEmpty();
   }
 }

@@ -11,6 +11,7 @@ import dev.memdi.api.Request;
 import dev.memdi.routing.PlainRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 final class OneShardRouter implements Router {
   private final PlainRouter plain = new PlainRouter();
   private final List<Runnable> waiting = new ArrayList<>();
+  private volatile Duration lastTimeout = Duration.ZERO;
   private int lostAnswers;
   private Runnable inBetween = () -> {};
   private Optional<Runnable> beforeRefusal = Optional.empty();
@@ -40,8 +42,17 @@ final class OneShardRouter implements Router {
     return work;
   }
 
+  /** How long the last request would have waited for a leader. */
+  Duration lastTimeout() {
+    return lastTimeout;
+  }
+
   void refuseReads() {
     refuseReadsAfter(() -> {});
+  }
+
+  synchronized void answerReads() {
+    beforeRefusal = Optional.empty();
   }
 
   /** Each read is refused after that has happened. */
@@ -51,6 +62,7 @@ final class OneShardRouter implements Router {
 
   @Override
   public void submit(Request request, Consumer<Outcome> whenDone) {
+    lastTimeout = request.timeout();
     if (request.operation() instanceof Operation.Write) {
       takeInBetween().run();
     }

@@ -2,14 +2,15 @@ package dev.memdi.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Consistency;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
-import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.routing.CreatedRouter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,39 +25,59 @@ class OrderRouterTest {
   private final OneShardRouter router = new OneShardRouter();
   private final List<Outcome> answers = new ArrayList<>();
 
-  private static Request request(Operation operation) {
-    return new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(1));
-  }
-
   private static ClusterCatalog catalog(long epoch) {
     return new ClusterCatalog(epoch, new TreeMap<>());
   }
 
   @Test
   void orderIsAnsweredWhenThisNodesCopyHasIt() {
-    CatalogCopy copy = new CatalogCopy(catalog(1), Duration.ofHours(1));
-    OrderRouter orders = new OrderRouter(router, copy);
-    orders.submit(request(Operation.Set.of(KEY, Bytes.utf8("state=up"))), answers::add);
+    OrderRouter orders = OrderRouters.of(router, catalog(1), Duration.ofHours(1));
+
+    orders.write(Operation.Set.of(KEY, Bytes.utf8("state=up")), answers::add);
     assertThat(answers).isEmpty();
-
-    orders.submit(request(new Operation.Get(KEY)), answers::add);
-    assertThat(answers).hasSize(1);
+    assertThat(orders.read("")).isCompleted();
     long revision =
-        ((Result.Found) ((Outcome.Done) answers.getFirst()).result()).revision().index();
-    copy.changed(catalog(revision));
-    assertThat(answers).hasSize(1);
-    copy.changed(catalog(revision + 1));
-    assertThat(answers).hasSize(2);
+        orders.read("").toCompletableFuture().join().entries().get(KEY).revision().index();
 
-    orders.submit(request(Operation.Delete.of(Key.utf8("none"))), answers::add);
-    assertThat(answers).as("nothing has changed").hasSize(3);
+    orders.copy().changed(catalog(revision));
+    assertThat(answers).isEmpty();
+    orders.copy().changed(catalog(revision + 1));
+    assertThat(answers).hasSize(1);
+
+    orders.write(Operation.Delete.of(Key.utf8("none")), answers::add);
+    assertThat(answers).as("nothing has changed").hasSize(2);
   }
 
   @Test
   void orderIsAnsweredAlsoIfTheCopyDoesNotFollow() throws Exception {
-    OrderRouter orders = new OrderRouter(router, new CatalogCopy(catalog(1), Duration.ofMillis(1)));
+    OrderRouter orders = OrderRouters.of(router, catalog(1), Duration.ofMillis(1));
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
-    orders.submit(request(Operation.Set.of(KEY, Bytes.utf8("state=up"))), answer::complete);
+
+    orders.write(Operation.Set.of(KEY, Bytes.utf8("state=up")), answer::complete);
+
     assertThat(answer.get(30, TimeUnit.SECONDS)).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void orderWaitsUntilTheNodeHasTheRebuiltCatalog() throws Exception {
+    CreatedRouter changing = new CreatedRouter(router);
+    changing.changed(Keyspaces.single(1, Durability.MEMORY).system());
+    changing.drop();
+    OrderRouter orders = OrderRouters.of(changing, OrderRouters.AHEAD, Duration.ofHours(1));
+    CompletableFuture<Outcome> written = new CompletableFuture<>();
+
+    CompletableFuture<ClusterCatalog> read = orders.read("").toCompletableFuture();
+    orders.write(Operation.Set.of(KEY, Bytes.utf8("state=up")), written::complete);
+    orders.write(
+        new Operation.Delete(KEY, new Condition.AtRevision(new Revision(1))), answers::add);
+
+    assertThat(read).isNotDone();
+    assertThat(written).isNotDone();
+    assertThat(answers)
+        .as("its revision is of the lost catalog")
+        .containsExactly(new Outcome.Refused(CreatedRouter.NO_CATALOG));
+    assertThat(changing.serve(router)).isTrue();
+    assertThat(read).succeedsWithin(30, TimeUnit.SECONDS);
+    assertThat(written.get(30, TimeUnit.SECONDS)).isInstanceOf(Outcome.Done.class);
   }
 }

@@ -13,6 +13,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -152,6 +153,102 @@ class NodeHealthTest {
 
     assertThat(health.node(view("a", "b", "c"), new TreeSet<>()).readiness())
         .isEqualTo("waiting for shard 1024 to add this node");
+  }
+
+  /** A node whose shards are well, and which has no catalog at first. */
+  private static final class Starting implements NodeReport, Clock {
+    private final NodeHealth health = new NodeHealth(Reports.id("b"), this, Reports.SETTINGS, this);
+    private boolean hasCatalog;
+    private boolean votes;
+    private long nanos = Duration.ofHours(1).toNanos();
+
+    @Override
+    public Status.Node node() {
+      return Reports.node("b", follower(0, 1, "a", "a", "b"), follower(1, 1, "a", "a", "b"));
+    }
+
+    @Override
+    public boolean hasCatalog() {
+      return hasCatalog;
+    }
+
+    @Override
+    public boolean votesInCatalog() {
+      return votes;
+    }
+
+    @Override
+    public long nanos() {
+      return nanos;
+    }
+
+    @Override
+    public long epochMillis() {
+      return 0;
+    }
+
+    String readiness(ClusterView view) {
+      return health.node(view, new TreeSet<>()).readiness();
+    }
+  }
+
+  @Test
+  void startingNodeIsReadyWhenItHasTheCatalogAndStaysReadyWithoutIt() {
+    Starting node = new Starting();
+    ClusterView two = upgraded("a", "b");
+
+    assertThat(node.readiness(two)).isEqualTo("waiting for the catalog");
+    node.hasCatalog = true;
+    assertThat(node.readiness(two)).as("no voter yet").isEqualTo("waiting for the catalog");
+    node.votes = true;
+    assertThat(node.readiness(two)).isEqualTo("serving");
+    node.votes = false;
+    assertThat(node.readiness(two)).isEqualTo("serving");
+  }
+
+  @Test
+  void spareNodeNeedsOnlyACopyOfTheCatalog() {
+    Starting node = new Starting();
+    ClusterView four = upgraded("a", "b", "c", "d");
+
+    assertThat(node.readiness(four)).isEqualTo("waiting for the catalog");
+    node.hasCatalog = true;
+    assertThat(node.readiness(four)).isEqualTo("serving");
+  }
+
+  @Test
+  void startingNodeGetsReadyWithoutALostCatalog() {
+    Starting node = new Starting();
+    ClusterView two = upgraded("a", "b");
+    node.readiness(two);
+
+    node.nanos += CatalogWait.LONGEST.toNanos() - 1;
+    assertThat(node.readiness(two)).isEqualTo("waiting for the catalog");
+    node.nanos++;
+    assertThat(node.readiness(two)).isEqualTo("serving");
+  }
+
+  @Test
+  void startingNodeDoesNotWaitForTheCatalogBesideAReleaseThatHasNone() {
+    assertThat(new Starting().readiness(view("a", "b"))).isEqualTo("serving");
+  }
+
+  /** Nodes of this release. */
+  private static ClusterView upgraded(String... names) {
+    return new ClusterView(
+        view(names).nodes().stream()
+            .map(node ->
+                new ClusterView.Node(
+                    node.id(),
+                    node.address(),
+                    node.http(),
+                    node.resp(),
+                    true,
+                    false,
+                    node.memory(),
+                    false,
+                    ClusterView.Node.LATEST))
+            .toList());
   }
 
   private static ClusterReport report(ClusterView view, Status.Node node) {

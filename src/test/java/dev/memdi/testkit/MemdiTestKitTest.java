@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.KeyValues;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.routing.Administration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,5 +76,19 @@ class MemdiTestKitTest {
 
   private static <T> T join(CompletionStage<T> stage) {
     return stage.toCompletableFuture().join();
+  }
+
+  @Test
+  void nodesHaveTheCatalogWhenStartReturns() {
+    try (MemdiTestKit cluster =
+        MemdiTestKit.start(2, ConfigFactory.parseString("memdi.cluster.shards = 1"))) {
+      Administration administration = cluster.node(0).administration();
+
+      assertThat(join(administration.catalogState()).copies())
+          .hasSize(2)
+          .allMatch(copy -> copy.revision() > 0);
+      assertThat(join(administration.drainNode("node-1")))
+          .isInstanceOf(Administration.Verdict.Accepted.class);
+    }
   }
 }

@@ -140,7 +140,7 @@ final class ClusterRoutes {
     long from = context.integer("from").orElse(0L);
     return context
         .sending()
-        .await(context.node().administration().operations(from), ProblemType.UNAVAILABLE)
+        .await(context.orders().operations(from), ProblemType.UNAVAILABLE)
         .thenApplyAsync(
             operations -> Responses.json(200, json -> OperationsJson.write(json, operations, from)),
             context.backend().executor());
@@ -200,7 +200,7 @@ final class ClusterRoutes {
   private static CompletionStage<HttpResponse> moves(RequestContext context) {
     return context
         .sending()
-        .await(context.node().administration().moves(), ProblemType.UNAVAILABLE)
+        .await(context.orders().moves(), ProblemType.UNAVAILABLE)
         .thenApplyAsync(
             moves -> Responses.json(200, json -> json(context).moves(json, moves)),
             context.backend().executor());
@@ -217,7 +217,7 @@ final class ClusterRoutes {
     String to = node(context, "to", "that gets it");
     return context
         .sending()
-        .await(context.node().administration().moveReplica(shard, from, to), ProblemType.UNKNOWN)
+        .await(context.orders().moveReplica(shard, from, to), ProblemType.UNKNOWN)
         .thenApply(ClusterRoutes::answer);
   }
 
@@ -234,7 +234,7 @@ final class ClusterRoutes {
     int shard = context.path().shard();
     return context
         .sending()
-        .await(context.node().administration().takeBackMove(shard), ProblemType.UNKNOWN)
+        .await(context.orders().takeBackMove(shard), ProblemType.UNKNOWN)
         .thenApply(ClusterRoutes::answer);
   }
 
@@ -246,7 +246,7 @@ final class ClusterRoutes {
         .await(
             gone
                 ? context.node().administration().removeGoneNode(name)
-                : context.node().administration().removeNode(name),
+                : context.orders().removeNode(name),
             ProblemType.UNKNOWN)
         .thenApply(ClusterRoutes::answer);
   }
@@ -256,7 +256,7 @@ final class ClusterRoutes {
     String name = context.path().text();
     return context
         .sending()
-        .await(order.apply(context.node().administration(), name), ProblemType.UNKNOWN)
+        .await(order.apply(context.orders(), name), ProblemType.UNKNOWN)
         .thenApply(ClusterRoutes::answer);
   }
 

@@ -70,7 +70,7 @@ final class KeyspaceRoutes {
   }
 
   private static CompletionStage<HttpResponse> create(RequestContext context) {
-    Administration administration = context.node().administration();
+    Administration administration = context.orders();
     return context
         .sending()
         .await(
@@ -193,18 +193,14 @@ final class KeyspaceRoutes {
   private static CompletionStage<HttpResponse> limit(RequestContext context, Quota quota) {
     return context
         .sending()
-        .await(
-            context.node().administration().limitKeyspace(context.path().text(), quota),
-            ProblemType.UNKNOWN)
+        .await(context.orders().limitKeyspace(context.path().text(), quota), ProblemType.UNKNOWN)
         .thenApply(ClusterRoutes::answer);
   }
 
   private static CompletionStage<HttpResponse> drop(RequestContext context) {
     return context
         .sending()
-        .await(
-            context.node().administration().dropKeyspace(context.path().text()),
-            ProblemType.UNKNOWN)
+        .await(context.orders().dropKeyspace(context.path().text()), ProblemType.UNKNOWN)
         .thenApply(ClusterRoutes::answer);
   }
 }

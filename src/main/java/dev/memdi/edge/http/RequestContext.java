@@ -11,9 +11,12 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
+import dev.memdi.routing.Administration;
 import dev.memdi.routing.GuardedAdministration.DeniedException;
 import dev.memdi.routing.Router;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +32,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  */
 final class RequestContext {
   private static final Duration LEAST_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration LONGEST_MARGIN = Duration.ofSeconds(1);
 
   private final HttpRequest request;
   private final RequestTarget target;
@@ -204,6 +208,16 @@ final class RequestContext {
 
   static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * The administration for orders that need the catalog. They end a little before the request's
+   * timeout, so that the client learns what they have waited for.
+   */
+  Administration orders() {
+    Duration patience = sending().patience;
+    Duration margin = Collections.min(List.of(patience.dividedBy(5), LONGEST_MARGIN));
+    return node.administration().within(patience.minus(margin));
   }
 
   /** Reads the parameters that all operations share; rejects the request if one is invalid. */

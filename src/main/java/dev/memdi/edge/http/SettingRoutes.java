@@ -41,7 +41,7 @@ final class SettingRoutes {
   private static CompletionStage<HttpResponse> list(RequestContext context) {
     return context
         .sending()
-        .await(context.node().administration().settings(), ProblemType.UNAVAILABLE)
+        .await(context.orders().settings(), ProblemType.UNAVAILABLE)
         .thenApplyAsync(
             settings -> Responses.json(200, json -> write(json, settings)),
             context.backend().executor());
@@ -91,8 +91,7 @@ final class SettingRoutes {
 
   private static CompletionStage<HttpResponse> order(
       RequestContext context, Optional<String> value) {
-    CompletionStage<Verdict> verdict =
-        context.node().administration().changeSetting(context.path().text(), value);
+    CompletionStage<Verdict> verdict = context.orders().changeSetting(context.path().text(), value);
     return context.sending().await(verdict, ProblemType.UNKNOWN).thenApply(ClusterRoutes::answer);
   }
 }
