@@ -51,12 +51,12 @@ class CreatedKeyspacesTest extends OperatedCluster {
   }
 
   private KeyValues store(int node, String name) {
-    return eventually(() -> cluster.node(node).keyspace(name));
+    return cluster.node(node).keyspace(name);
   }
 
   @Test
   void everyNodeServesAKeyspaceThatWasJustCreated() throws Exception {
-    assertThat(create(0, "cache", 2)).isInstanceOf(Verdict.Accepted.class);
+    assertThat(create(0, "cache", 2)).isEqualTo(new Verdict.Accepted("keyspace cache is created"));
 
     get(store(1, "cache").set(KEY, VALUE));
     assertThat(get(store(2, "cache").get(KEY)).orElseThrow().value()).isEqualTo(VALUE);
@@ -128,14 +128,13 @@ class CreatedKeyspacesTest extends OperatedCluster {
     assertThat(drop(2, "brief")).isInstanceOf(Verdict.NotFound.class);
 
     create(0, "brief", 2);
-    eventually(() -> assertThat(get(kept.get(KEY))).isEmpty());
+    assertThat(get(kept.get(KEY))).isEmpty();
 
     drop(2, "brief");
     create(0, "brief", 1);
-    eventually(() ->
-        assertThatThrownBy(() -> get(kept.get(KEY)))
-            .hasRootCauseMessage(
-                "there is no keyspace 'brief' with 2 shards any more: select the new one"));
+    assertThatThrownBy(() -> get(kept.get(KEY)))
+        .hasRootCauseMessage(
+            "there is no keyspace 'brief' with 2 shards any more: select the new one");
     assertThat(get(store(1, "brief").get(KEY))).isEmpty();
   }
 }

@@ -36,7 +36,7 @@ class CreatedLeaderlessTest extends OperatedCluster {
   }
 
   private KeyValues store(int node, String name) {
-    return eventually(() -> cluster.node(node).keyspace(name));
+    return cluster.node(node).keyspace(name);
   }
 
   private void awaitValue(int node, String name, Key key, Bytes value) {
@@ -54,7 +54,7 @@ class CreatedLeaderlessTest extends OperatedCluster {
   }
 
   @Test
-  void theNodeThatCreatesItServesItAtOnceAndTheOthersSoon() throws Exception {
+  void everyNodeServesItAtOnce() throws Exception {
     create(1, wanted("carts", LeaderlessKeyspace.EVERYWHERE));
     KeyValues carts = cluster.node(1).keyspace("carts");
     get(carts.with(Ack.ONE).set(KEY, VALUE));
@@ -86,7 +86,7 @@ class CreatedLeaderlessTest extends OperatedCluster {
             .hasRootCauseMessage("there is no keyspace 'brief'"));
 
     create(2, wanted("brief", LeaderlessKeyspace.EVERYWHERE));
-    eventually(() -> assertThat(get(kept.get(KEY))).isEmpty());
+    assertThat(get(kept.get(KEY))).isEmpty();
     drop(2, "brief");
   }
 
@@ -140,7 +140,7 @@ class CreatedLeaderlessTest extends OperatedCluster {
     for (int i = 0; i < 30; i++) {
       Key key = Key.utf8("k" + i);
       int node = i % 3;
-      eventually(() -> get(store(node, "few").set(key, VALUE)));
+      get(store(node, "few").set(key, VALUE));
       awaitValue((node + 1) % 3, "few", key, VALUE);
     }
     drop(1, "few");

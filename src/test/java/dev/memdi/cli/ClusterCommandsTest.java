@@ -8,6 +8,7 @@ import dev.memdi.Ports;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +43,9 @@ class ClusterCommandsTest {
         new FixedAccess().with("alice", "s3cret", "status", "operate").with("bob", "b0b", "status");
     first = HttpOf.url(cluster.node(0), access);
     last = HttpOf.url(cluster.node(3), access);
-    while (!hasWholeCatalog(first) || !hasWholeCatalog(last)) {
-      Thread.sleep(50);
-    }
+    Await.until(
+        "all nodes in both copies",
+        () -> Await.unless(hasWholeCatalog(first) && hasWholeCatalog(last), "one is missing"));
   }
 
   /** Whether a node's copy of the catalog has all nodes. */
@@ -105,11 +106,11 @@ class ClusterCommandsTest {
     Ended order = run(new MoveCommand(ALICE), first, "0", from, to);
     assertThat(order)
         .isEqualTo(new Ended(0, "shard 0 moves from %s to %s\n".formatted(from, to), ""));
-    do { // the other node may not have heard of the order yet
-      Ended wait = run(new MovesCommand(ALICE), last, "--wait");
-      assertThat(wait.code()).as(wait.err()).isZero();
-      assertThat(wait.out()).isEqualTo("All moves have ended.\n");
-    } while (members().equals(before));
+
+    Ended wait = run(new MovesCommand(ALICE), last, "--wait");
+    assertThat(wait.code()).as(wait.err()).isZero();
+    assertThat(wait.out()).isEqualTo("All moves have ended.\n");
+
     assertThat(members()).contains(to).doesNotContain(from).hasSize(3);
     assertThat(run(new OperationsCommand(ALICE), first).out().lines())
         .anyMatch(line ->
@@ -185,19 +186,12 @@ class ClusterCommandsTest {
 
     assertThat(run(new DrainCommand(ALICE), first, spare))
         .isEqualTo(new Ended(0, spare + " has no replicas, and gets none\n", ""));
-    awaitDraining(List.of(spare));
+    assertThat(draining()).containsExactly(spare);
     assertThat(run(new DrainCommand(ALICE), first, "--undo", spare).out())
         .isEqualTo(spare + " keeps its replicas, and may get others\n");
-    awaitDraining(List.of());
+    assertThat(draining()).isEmpty();
     assertThat(run(new DrainCommand(ALICE), first, "--undo", spare))
         .isEqualTo(new Ended(1, "", "memdi: %s is not draining\n".formatted(spare)));
-  }
-
-  /** The first node hears of an order a little later. */
-  private void awaitDraining(List<String> expected) throws InterruptedException {
-    while (!draining().equals(expected)) {
-      Thread.sleep(20);
-    }
   }
 
   private List<String> draining() {
@@ -221,11 +215,13 @@ class ClusterCommandsTest {
         .isEqualTo("No setting was changed for the cluster.\n");
     assertThat(run(new ChangeSettingCommand(ALICE), first, timeout, "9s"))
         .isEqualTo(new Ended(0, timeout + " = 9s for the cluster\n", ""));
-    while (!run(new SettingsCommand(ALICE), last)
-        .out()
-        .equals("SETTING                 VALUE  DIFFERS\n" + timeout + "  9s     -\n")) {
-      Thread.onSpinWait(); // until that node has heard of it
-    }
+    String table = "SETTING                 VALUE  DIFFERS\n" + timeout + "  9s     -\n";
+    Await.until(
+        "the setting at another node",
+        () -> {
+          String shown = run(new SettingsCommand(ALICE), last).out();
+          return Await.unless(shown.equals(table), shown);
+        });
     assertThat(cluster.node(3).administration().settings().toCompletableFuture().join())
         .containsExactly(new ClusterSetting(timeout, "9s", new TreeMap<>()));
 
@@ -237,9 +233,7 @@ class ClusterCommandsTest {
     assertThat(run(new ChangeSettingCommand(ALICE), first, timeout).code()).isEqualTo(2);
 
     assertThat(run(new ChangeSettingCommand(ALICE), last, timeout, "--default").code()).isZero();
-    while (!run(new SettingsCommand(ALICE), last).out().startsWith("No setting was changed")) {
-      Thread.onSpinWait(); // until that node has heard of it
-    }
+    assertThat(run(new SettingsCommand(ALICE), last).out()).startsWith("No setting was changed");
     assertThat(run(new ChangeSettingCommand(ALICE), last, timeout, "--default").err())
         .isEqualTo("memdi: " + timeout + " is not set for the cluster\n");
   }

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.KeyValues;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,9 +46,6 @@ class KeyspaceCommandTest {
                 """));
     set(cluster.node(0).keyspace("presence"), "hello");
     url = HttpOf.url(cluster.node(0));
-    while (run(new MovesCommand(Map.of())).code() != 0) {
-      Thread.sleep(50); // until the node has a copy of the catalog
-    }
   }
 
   @AfterAll
@@ -70,15 +68,12 @@ class KeyspaceCommandTest {
 
   private void create(String... arguments) {
     assertThat(orders(new CreateKeyspaceCommand(Map.of()), arguments))
-        .startsWith("keyspace %s is created".formatted(arguments[0])); // perhaps not served yet
+        .isEqualTo("keyspace %s is created\n".formatted(arguments[0]));
   }
 
-  /** The node hears of the order a little later. */
-  private void awaitQuota(String name, String expected) throws InterruptedException {
-    while (!orders(new QuotaCommand(Map.of()), name)
-        .equals("keyspace %s has %s\n".formatted(name, expected))) {
-      Thread.sleep(20);
-    }
+  private void assertQuota(String name, String expected) {
+    assertThat(orders(new QuotaCommand(Map.of()), name))
+        .isEqualTo("keyspace %s has %s\n".formatted(name, expected));
   }
 
   private void drop(String name) {
@@ -89,12 +84,13 @@ class KeyspaceCommandTest {
   @Test
   void theListShowsWhatWasOrdered() throws Exception {
     create("carts", "--shards", "2", "--ack", "leader", "--read", "local", "--bytes", "1MiB");
-    String list = orders(new ListKeyspacesCommand(Map.of()));
-    while (!list.matches("(?s).*carts .* 0     0 B\n.*")) {
-      Thread.sleep(20); // the nodes tell their sizes a little later
-      list = orders(new ListKeyspacesCommand(Map.of()));
-    }
-    assertThat(list)
+    Await.until(
+        "the sizes, which leaders report",
+        () -> {
+          String list = orders(new ListKeyspacesCommand(Map.of()));
+          return Await.unless(list.matches("(?s).*carts .* 0     0 B\n.*"), list);
+        });
+    assertThat(orders(new ListKeyspacesCommand(Map.of())))
         .isEqualTo(
             """
             KEYSPACE  MODE        SHARDS  COPIES  DURABILITY  ACK     READ          MERGE  QUOTA    KEYS  SIZE
@@ -106,7 +102,7 @@ class KeyspaceCommandTest {
     assertThat(
             orders(new QuotaCommand(Map.of()), "carts", "--keys", "9", "--writes-per-second", "5"))
         .isEqualTo("keyspace carts has a quota of 9 keys, 5 writes per second\n");
-    awaitQuota("carts", "a quota of 9 keys, 5 writes/s");
+    assertQuota("carts", "a quota of 9 keys, 5 writes/s");
     String limits = "keyspace carts has a quota of 9 keys, 5 writes/s\n";
     assertThat(orders(new QuotaCommand(Map.of()), "carts"))
         .as("it is only shown")
@@ -114,7 +110,7 @@ class KeyspaceCommandTest {
 
     assertThat(orders(new QuotaCommand(Map.of()), "carts", "--none"))
         .isEqualTo("keyspace carts has no quota\n");
-    awaitQuota("carts", "no quota");
+    assertQuota("carts", "no quota");
     drop("carts");
   }
 

@@ -130,9 +130,8 @@ class LeaderlessBackupTest {
   private static void create(String url, String... arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of("--at", url));
     all.addAll(List.of(arguments));
-    while (Ended.run(new CreateKeyspaceCommand(Map.of()), all.toArray(String[]::new)).code() != 0) {
-      Thread.sleep(50); // until the node has a copy of the catalog
-    }
+    Ended ended = Ended.run(new CreateKeyspaceCommand(Map.of()), all.toArray(String[]::new));
+    assertThat(ended.code()).as(ended.err()).isZero();
   }
 
   @Test

@@ -63,9 +63,7 @@ class LimitedKeyspaceTest {
               new FixedAccess()
                   .with("alice", "s3cret", "status", "operate", "read", "write")
                   .with("bob", "b0b", "read,write carts/b:"));
-      while (Ended.run(new MovesCommand(ALICE), "--at", url).code() != 0) {
-        Thread.sleep(50); // until the node has a copy of the catalog
-      }
+
       assertThat(ask("PUT", "b:1", "carts").body()).contains("there is no keyspace 'carts'");
 
       create("carts");

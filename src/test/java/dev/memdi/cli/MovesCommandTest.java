@@ -10,6 +10,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
 import dev.memdi.routing.Administration;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,19 +53,18 @@ class MovesCommandTest {
       String to = NODES.stream().filter(node -> !holders.contains(node)).findFirst().orElseThrow();
       String url = HttpOf.url(cluster.node(0), new FixedAccess().with("alice", "s3cret", "status"));
 
-      while (!(now(administration.moveReplica(0, holders.first(), to))
-          instanceof Administration.Verdict.Accepted)) {
-        Thread.sleep(50); // the catalog is not there yet
-      }
+      assertThat(now(administration.moveReplica(0, holders.first(), to)))
+          .isInstanceOf(Administration.Verdict.Accepted.class);
       List<Integer> percents = new ArrayList<>();
       List<String> shown = new ArrayList<>();
-      for (List<ReplicaMove> moves = now(administration.moves());
-          !moves.isEmpty();
-          moves = now(administration.moves())) {
-        moves.getFirst().copy().ifPresent(copy -> percents.add(copy.percent()));
-        shown.add(Ended.run(new MovesCommand(ALICE), "--at", url).out());
-        Thread.sleep(50);
-      }
+      Await.until(
+          "the end of the move",
+          () -> {
+            List<ReplicaMove> moves = now(administration.moves());
+            moves.forEach(move -> move.copy().ifPresent(copy -> percents.add(copy.percent())));
+            shown.add(Ended.run(new MovesCommand(ALICE), "--at", url).out());
+            return Await.unless(moves.isEmpty(), moves.toString());
+          });
 
       assertThat(percents).isSorted();
       assertThat(new TreeSet<>(percents)).hasSizeGreaterThan(1).anyMatch(each -> each < 100);

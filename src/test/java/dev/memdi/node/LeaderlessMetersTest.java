@@ -56,12 +56,7 @@ class LeaderlessMetersTest {
       meters.look();
       assertThat(values(registry, "memdi.leaderless.keys")).isEqualTo(Map.of("presence", 0.0));
 
-      while (!(now(administration.createKeyspace(CARTS)) instanceof Verdict.Accepted)) {
-        Thread.sleep(50); // the catalog is not there yet
-      }
-      while (cluster.node(0).routers().leaderless().size() < 2) {
-        Thread.sleep(20); // the node hears of it a little later
-      }
+      assertThat(now(administration.createKeyspace(CARTS))).isInstanceOf(Verdict.Accepted.class);
       meters.look();
       now(cluster.node(0).keyspace("carts").set(Key.utf8("k"), Bytes.utf8("12")));
       assertThat(values(registry, "memdi.leaderless.keys"))
@@ -69,9 +64,7 @@ class LeaderlessMetersTest {
       assertThat(values(registry, "memdi.leaderless.bytes")).containsEntry("carts", 3.0);
 
       now(administration.dropKeyspace("carts"));
-      while (cluster.node(0).routers().leaderless().size() > 1) {
-        Thread.sleep(20);
-      }
+
       meters.look();
       assertThat(values(registry, "memdi.leaderless.keys")).containsOnlyKeys("presence");
     }
