@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Keyspaces without leaders that come and go while three nodes with data in memory run. */
 @Tag("cluster")
+@Tag("long")
 class CreatedLeaderlessTest extends OperatedCluster {
   private static LeaderlessKeyspace wanted(String name, int copies) {
     return new LeaderlessKeyspace(name, 0, Ack.QUORUM, Consistency.ONE, Siblings.HIDDEN, copies);

@@ -14,18 +14,17 @@ import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Status;
 import dev.memdi.catalog.CreatedKeyspaces;
 import dev.memdi.routing.Administration;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,13 +95,9 @@ class InterruptedDropTest {
       cluster.restart(0);
 
       Memdi node = cluster.node(0);
-      TestProbe.create(node.system())
-          .awaitAssert(
-              Duration.ofSeconds(30),
-              () -> {
-                assertThat(shards(node)).doesNotContain(Keyspaces.FIRST_CREATED);
-                return true;
-              });
+      Await.success(
+          "the old shard is gone",
+          () -> assertThat(shards(node)).doesNotContain(Keyspaces.FIRST_CREATED));
       assertThat(get(node.keyspace("carts").get(KEY)).orElseThrow().value())
           .isEqualTo(Bytes.utf8("new"));
     }

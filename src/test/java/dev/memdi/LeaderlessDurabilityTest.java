@@ -7,16 +7,15 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,13 +68,7 @@ class LeaderlessDurabilityTest {
     }
     try (MemdiTestKit cluster = start("durability = memory")) {
       assertThat(get(carts(cluster).get(KEY))).isEmpty();
-      TestProbe.create(cluster.node(0).system())
-          .awaitAssert(
-              Duration.ofSeconds(30),
-              () -> {
-                assertThat(notedOnDisk()).isEmpty();
-                return true;
-              });
+      Await.value("the note is gone", this::notedOnDisk, String::isEmpty);
     }
     try (MemdiTestKit cluster = start("durability = sync")) {
       assertThat(get(carts(cluster).get(KEY))).isEmpty();

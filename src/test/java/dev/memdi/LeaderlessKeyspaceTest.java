@@ -7,13 +7,12 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -68,13 +67,7 @@ class LeaderlessKeyspaceTest {
   }
 
   private void awaitLevel(int node, int other) {
-    TestProbe.create(cluster.node(node).system())
-        .awaitAssert(
-            Duration.ofSeconds(30),
-            () -> {
-              assertThat(all(node)).isEqualTo(all(other));
-              return true;
-            });
+    Await.success("equal copies", () -> assertThat(all(node)).isEqualTo(all(other)));
   }
 
   @Test

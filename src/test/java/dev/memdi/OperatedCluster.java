@@ -3,12 +3,11 @@ package dev.memdi;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -34,16 +33,7 @@ abstract class OperatedCluster {
 
   /** Repeats it until it neither fails nor throws. */
   <T> T eventually(Callable<T> look) {
-    return TestProbe.create(cluster.node(0).system())
-        .awaitAssert(
-            Duration.ofSeconds(30),
-            () -> {
-              try {
-                return look.call();
-              } catch (Exception e) {
-                throw new AssertionError(e);
-              }
-            });
+    return Await.success("the cluster's state", look);
   }
 
   static <T> T get(CompletionStage<T> stage) throws Exception {

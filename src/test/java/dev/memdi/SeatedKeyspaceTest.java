@@ -7,10 +7,9 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
-import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,16 +48,15 @@ class SeatedKeyspaceTest {
   }
 
   private void expectAll(int node) {
-    TestProbe.create(cluster.node(node).system())
-        .awaitAssert(
-            Duration.ofSeconds(30),
-            () -> {
-              assertThat(join(carts(node).count(Bytes.EMPTY))).isEqualTo(100);
-              for (int i = 0; i < 100; i++) {
-                assertThat(join(carts(node).get(key(i)))).isPresent();
-              }
-              return true;
-            });
+    Await.success(
+        "all keys",
+        () -> {
+          assertThat(join(carts(node).count(Bytes.EMPTY))).isEqualTo(100);
+          for (int i = 0; i < 100; i++) {
+            assertThat(join(carts(node).get(key(i)))).isPresent();
+          }
+          return true;
+        });
   }
 
   @Test

@@ -71,11 +71,10 @@ class ClusterCommandsTest {
 
   /** Asks again while the cluster is not well: a busy node may report too late. */
   private static Ended whenWell(ClusterCommand command, String url) {
-    Ended ended = run(command, url);
-    while (ended.out().startsWith("Not well")) {
-      ended = run(command, url);
-    }
-    return ended;
+    return Await.value(
+        "the cluster is well",
+        () -> run(command, url),
+        ended -> !ended.out().startsWith("Not well"));
   }
 
   private Set<String> members() {

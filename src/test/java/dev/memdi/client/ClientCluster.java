@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Real nodes in this JVM that serve clients over the network, each through a {@link Relay}. */
-record ClientCluster(MemdiTestKit nodes, List<Integer> ports, List<Relay> relays)
+public record ClientCluster(MemdiTestKit nodes, List<Integer> ports, List<Relay> relays)
     implements AutoCloseable {
   private static final String SETTINGS =
       """
@@ -26,7 +26,7 @@ record ClientCluster(MemdiTestKit nodes, List<Integer> ports, List<Relay> relays
   }
 
   /** Starts nodes with further settings. */
-  static ClientCluster start(int count, String more) {
+  public static ClientCluster start(int count, String more) {
     List<Integer> inner = Stream.generate(Ports::free).limit(count).toList();
     List<Integer> ports = Stream.generate(Ports::free).limit(count).toList();
     MemdiTestKit nodes =

@@ -9,6 +9,9 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes fail while a client works: its callers wait a little longer, and see no errors. */
 @Tag("cluster")
+@SharesClusters
 class ClientFailoverTest {
   private static final int CALLERS = 8;
   private static final Key KEY = Key.utf8("{one}read");
@@ -150,8 +154,8 @@ class ClientFailoverTest {
   /** It may be cut off, or stopped by its machine: the connection does not end. */
   @Test
   void silentLeaderCostsTimeAndNoErrors() throws Exception {
-    try (ClientCluster cluster = ClientCluster.start(3);
-        MemdiClient client = cluster.client();
+    ClientCluster cluster = SharedClusters.threeNodes();
+    try (MemdiClient client = cluster.client();
         Callers callers = new Callers()) {
       KeyValues store = client.keyValues();
       await(store.set(KEY, Bytes.utf8("there")));
@@ -206,9 +210,8 @@ class ClientFailoverTest {
       KeyValues presence = client.keyspace("presence");
       await(presence.set(KEY, Bytes.utf8("there")));
       for (int node = 0; node < 3; node++) {
-        while (await(cluster.nodes().node(node).keyspace("presence").get(KEY)).isEmpty()) {
-          Thread.onSpinWait(); // it arrives within milliseconds
-        }
+        KeyValues copy = cluster.nodes().node(node).keyspace("presence");
+        Await.that("each node has the key", () -> await(copy.get(KEY)).isPresent());
       }
       int used = cluster.used(presence);
       for (int i = 0; i < CALLERS; i++) {

@@ -6,21 +6,24 @@ import dev.memdi.MemdiClient;
 import dev.memdi.Texts;
 import dev.memdi.api.Key;
 import dev.memdi.routing.Administration;
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SharesClusters
 @Tag("cluster")
-@Tag("long")
 class ClientRoutingTest {
   private static final String KEY = "followed";
 
   @Test
   void requestsFollowTheLeaderOfTheirKey() {
-    try (ClientCluster cluster = ClientCluster.start(3);
-        MemdiClient client = cluster.client(0)) {
+    ClientCluster cluster = SharedClusters.threeNodes();
+    try (MemdiClient client = cluster.client(0)) {
       Texts store = client.keyValues().texts();
       int first = cluster.nodes().leaderOf(Key.utf8(KEY));
       awaitRequestsOnlyAt(first, cluster, store);
@@ -54,8 +57,15 @@ class ClientRoutingTest {
   private static void handOver(ClientCluster cluster, int to) {
     Administration administration = cluster.nodes().node(to).administration();
     int shard = cluster.nodes().node(to).routers().byDefault().shardOf(Key.utf8(KEY));
-    while (cluster.nodes().leaderOf(Key.utf8(KEY)) != to) {
-      var _ = administration.transferLeadership(shard, "node-" + to).toCompletableFuture().join();
-    }
+    Await.that(
+        "node-" + to + " leads",
+        () -> {
+          if (cluster.nodes().leaderOf(Key.utf8(KEY)) == to) {
+            return true;
+          }
+          var _ =
+              administration.transferLeadership(shard, "node-" + to).toCompletableFuture().join();
+          return false;
+        });
   }
 }

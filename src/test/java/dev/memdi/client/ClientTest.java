@@ -13,6 +13,8 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -29,20 +31,20 @@ import org.junit.jupiter.api.Test;
 
 /** A client of a cluster in which nothing fails. */
 @Tag("cluster")
+@SharesClusters
 class ClientTest {
   private static ClientCluster cluster;
   private static MemdiClient client;
 
   @BeforeAll
   static void start() {
-    cluster = ClientCluster.start(3);
+    cluster = SharedClusters.threeNodes();
     client = cluster.client(0);
   }
 
   @AfterAll
   static void stop() {
     client.close();
-    cluster.close();
   }
 
   private static <T> T await(CompletionStage<T> stage) {

@@ -13,6 +13,9 @@ import dev.memdi.Watch;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")
+@SharesClusters
 class ClientWatchTest {
   private static final int KEYS = 12;
 
@@ -83,10 +87,10 @@ class ClientWatchTest {
 
   private static void awaitWrites(Texts store) {
     Map<String, Long> before = numbers(store);
-    while (numbers(store).entrySet().stream()
-        .anyMatch(now -> now.getValue() < before.get(now.getKey()) + 20)) {
-      Thread.onSpinWait();
-    }
+    Await.value(
+        "more writes",
+        () -> numbers(store),
+        now -> now.keySet().stream().allMatch(key -> now.get(key) >= before.get(key) + 20));
   }
 
   private interface Trouble {
@@ -94,8 +98,14 @@ class ClientWatchTest {
   }
 
   private static void allIsSeenOnceDespite(boolean embedded, Trouble trouble) throws Exception {
-    try (ClientCluster cluster = ClientCluster.start(3);
-        MemdiClient client = cluster.client()) {
+    try (ClientCluster cluster = ClientCluster.start(3)) {
+      allIsSeenOnceDespite(cluster, embedded, trouble);
+    }
+  }
+
+  private static void allIsSeenOnceDespite(ClientCluster cluster, boolean embedded, Trouble trouble)
+      throws Exception {
+    try (MemdiClient client = cluster.client()) {
       KeyValues store = client.keyValues();
       Texts texts = store.texts();
       Seen seen = new Seen();
@@ -155,13 +165,13 @@ class ClientWatchTest {
 
   @Test
   void closedClientEndsItsWatches() {
-    try (ClientCluster cluster = ClientCluster.start(1)) {
-      MemdiClient client = cluster.client();
-      Watch watch = client.watch("k", change -> {}, gap -> {});
-      client.close();
-      assertThatThrownBy(() -> watch.ended().toCompletableFuture().get())
-          .hasCauseInstanceOf(RefusedException.class);
-    }
+    MemdiClient client = SharedClusters.threeNodes().client();
+    Watch watch = client.watch("k", change -> {}, gap -> {});
+
+    client.close();
+
+    assertThatThrownBy(() -> watch.ended().toCompletableFuture().get())
+        .hasCauseInstanceOf(RefusedException.class);
   }
 
   @Test
@@ -189,6 +199,7 @@ class ClientWatchTest {
   @Test
   void silentNodeCostsNoChange() throws Exception {
     allIsSeenOnceDespite(
+        SharedClusters.threeNodes(),
         false,
         (cluster, store) -> {
           Relay relay = cluster.relays().get(leader(cluster));

@@ -13,6 +13,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,9 +41,7 @@ class CutOffNodeTest {
         FixedAnswerNode cutOff = new FixedAnswerNode("cut-off", REFUSED, well);
         MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + cutOff.port())) {
       KeyValues presence = client.keyspace("presence");
-      while (execute(presence).equals(REFUSED)) {
-        Thread.onSpinWait(); // the client still connects to the other node
-      }
+      Await.that("the client reaches the other node", () -> !execute(presence).equals(REFUSED));
       for (int i = 0; i < 10; i++) {
         assertThat(execute(presence)).isEqualTo(DONE);
       }

@@ -12,6 +12,9 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +23,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,15 +31,8 @@ import org.junit.jupiter.api.Timeout;
 /** A client uses a keyspace without leaders, on three real nodes. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
+@SharesClusters
 class LeaderlessClientTest {
-  private static final String SETTINGS =
-      """
-      memdi.keyspaces = [
-        { name = default, shards = 1 }
-        { name = presence, mode = leaderless }
-        { name = lists, mode = leaderless, merge = siblings }
-      ]
-      """;
 
   private static final Key KEY = Key.utf8("alice");
 
@@ -45,12 +40,7 @@ class LeaderlessClientTest {
 
   @BeforeAll
   static void start() {
-    cluster = ClientCluster.start(3, SETTINGS);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+    cluster = SharedClusters.threeNodes();
   }
 
   private static <T> T await(CompletionStage<T> stage) {
@@ -60,19 +50,19 @@ class LeaderlessClientTest {
   @Test
   void clientDoesWhatNeedsNoLeader() {
     try (MemdiClient client = cluster.client()) {
-      KeyValues presence = client.keyspace("presence");
+      KeyValues carts = client.keyspace("carts");
       Key key = Key.utf8("done:1");
-      assertThat(await(presence.set(key, Bytes.utf8("online"), Duration.ofHours(1))).created())
+      assertThat(await(carts.set(key, Bytes.utf8("online"), Duration.ofHours(1))).created())
           .isTrue();
-      assertThat(await(presence.get(key)).flatMap(Result.Found::ttl)).isPresent();
+      assertThat(await(carts.get(key)).flatMap(Result.Found::ttl)).isPresent();
       Map<Key, Bytes> more =
           Map.of(Key.utf8("done:2"), Bytes.utf8("a"), Key.utf8("done:3"), Bytes.utf8("b"));
-      await(presence.setAll(more));
-      assertThat(await(presence.getMany(List.copyOf(more.keySet())))).allMatch(Optional::isPresent);
-      assertThat(await(presence.delete(Key.utf8("done:3")))).isTrue();
-      assertThat(await(presence.contains(Key.utf8("done:3")))).isFalse();
-      assertThat(await(presence.count(Bytes.utf8("done:")))).isEqualTo(2);
-      assertThat(await(presence.scan(Bytes.utf8("done:"), Optional.empty(), 10)).entries())
+      await(carts.setAll(more));
+      assertThat(await(carts.getMany(List.copyOf(more.keySet())))).allMatch(Optional::isPresent);
+      assertThat(await(carts.delete(Key.utf8("done:3")))).isTrue();
+      assertThat(await(carts.contains(Key.utf8("done:3")))).isFalse();
+      assertThat(await(carts.count(Bytes.utf8("done:")))).isEqualTo(2);
+      assertThat(await(carts.scan(Bytes.utf8("done:"), Optional.empty(), 10)).entries())
           .extracting(entry -> entry.key().toString())
           .containsExactly("done:1", "done:2");
       assertThat(client.keyValues().texts().get("done:1")).as("in another keyspace").isEmpty();
@@ -100,11 +90,11 @@ class LeaderlessClientTest {
   void applicationReadsItsOwnWrites() {
     try (MemdiClient client = cluster.client()) {
       await(client.keyValues().set(KEY, Bytes.EMPTY)); // opens more connections
-      KeyValues presence = client.keyspace("presence").with(Ack.ONE);
+      KeyValues carts = client.keyspace("carts").with(Ack.ONE);
       for (int i = 0; i < 200; i++) {
         Bytes value = Bytes.utf8("own " + i);
-        await(presence.set(KEY, value));
-        assertThat(await(presence.get(KEY)).map(Result.Found::value)).contains(value);
+        await(carts.set(KEY, value));
+        assertThat(await(carts.get(KEY)).map(Result.Found::value)).contains(value);
       }
     }
   }
@@ -127,12 +117,12 @@ class LeaderlessClientTest {
 
   @Test
   void whatNeedsALeaderFailsAsInAnEmbeddedNode() {
-    KeyValues embedded = cluster.nodes().node(0).keyspace("presence");
+    KeyValues embedded = cluster.nodes().node(0).keyspace("carts");
     try (MemdiClient client = cluster.client()) {
-      KeyValues presence = client.keyspace("presence");
+      KeyValues carts = client.keyspace("carts");
       assertThat(NEED_LEADER)
           .allSatisfy(work ->
-              assertThat(refusal(work, presence))
+              assertThat(refusal(work, carts))
                   .isEqualTo(refusal(work, embedded))
                   .contains("needs a leader"));
     }
@@ -143,22 +133,21 @@ class LeaderlessClientTest {
   void writeWithoutAnswerIsNotRepeatedAtAnotherNode() {
     Key key = Key.utf8("late");
     try (MemdiClient client = cluster.client()) {
-      KeyValues presence = client.keyspace("presence");
-      int used = cluster.used(presence);
+      KeyValues carts = client.keyspace("carts");
+      int used = cluster.used(carts);
       cluster.relays().get(used).silence(true);
-      CompletionStage<?> write =
-          presence.within(Duration.ofSeconds(3)).set(key, Bytes.utf8("late"));
+      CompletionStage<?> write = carts.within(Duration.ofSeconds(3)).set(key, Bytes.utf8("late"));
       await(
           cluster
               .nodes()
               .node((used + 1) % 3)
-              .keyspace("presence")
+              .keyspace("carts")
               .set(key, Bytes.utf8("somebody else's")));
-      while (await(presence.within(Duration.ofMinutes(1)).get(key)).isEmpty()) {
-        Thread.onSpinWait(); // it arrives within milliseconds
-      }
+      Await.that(
+          "the other write arrives",
+          () -> await(carts.within(Duration.ofMinutes(1)).get(key)).isPresent());
       assertThatThrownBy(() -> await(write)).hasCauseInstanceOf(UnknownOutcomeException.class);
-      assertThat(await(presence.get(key)).map(Result.Found::value))
+      assertThat(await(carts.get(key)).map(Result.Found::value))
           .contains(Bytes.utf8("somebody else's"));
     } finally {
       cluster.relays().forEach(relay -> relay.silence(false));

@@ -8,6 +8,9 @@ import dev.memdi.Lock;
 import dev.memdi.MemdiClient;
 import dev.memdi.Texts;
 import dev.memdi.api.Key;
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
+@SharesClusters
 class LockTest {
   private static final Duration LEASE = Duration.ofSeconds(30);
 
@@ -31,7 +35,7 @@ class LockTest {
 
   @BeforeAll
   static void start() {
-    cluster = ClientCluster.start(3);
+    cluster = SharedClusters.threeNodes();
     client = cluster.client();
     store = client.keyValues().texts();
   }
@@ -39,7 +43,6 @@ class LockTest {
   @AfterAll
   static void stop() {
     client.close();
-    cluster.close();
   }
 
   @Test
@@ -68,14 +71,15 @@ class LockTest {
   }
 
   @Test
-  void lockIsRenewedUntilItIsClosed() throws Exception {
+  void lockIsRenewedUntilItIsClosed() {
     Key key = Key.utf8("renewed");
     KeyValues node = cluster.nodes().keyValues(0);
     try (Lock lock = store.lock("renewed", Duration.ofSeconds(3))) {
       long first = lock.fence();
-      while (node.get(key).toCompletableFuture().get().orElseThrow().revision().index() == first) {
-        Thread.onSpinWait();
-      }
+      Await.that(
+          "the lock is renewed",
+          () ->
+              node.get(key).toCompletableFuture().join().orElseThrow().revision().index() != first);
       assertThat(lock.fence()).isEqualTo(first);
       assertThat(store.tryLock("renewed", LEASE)).isEmpty();
     }
@@ -87,9 +91,12 @@ class LockTest {
     Lock next;
     try (Lock lock = store.lock("lost", Duration.ofSeconds(1))) {
       assertThat(store.delete("lost")).isTrue();
-      while (lock.isHeld()) {
-        assertThat(store.get("lost")).isEmpty();
-      }
+      Await.that(
+          "the holder notices",
+          () -> {
+            assertThat(store.get("lost")).isEmpty();
+            return !lock.isHeld();
+          });
       next = store.lock("lost", LEASE);
       assertThat(next.fence()).isGreaterThan(lock.fence());
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Stands between clients and a node of the test, and can hold back what either of them says. */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
   private final ServerSocket listener;
   private final int target;
   private final ReentrantLock lock = new ReentrantLock();
@@ -38,7 +38,12 @@ final class Relay implements AutoCloseable {
     return received.sum();
   }
 
-  void silence(boolean on) {
+  /** The port of the node itself. */
+  public int target() {
+    return target;
+  }
+
+  public void silence(boolean on) {
     lock.lock();
     try {
       silent = on;

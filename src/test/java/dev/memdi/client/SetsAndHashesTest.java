@@ -18,6 +18,9 @@ import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -40,14 +43,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Sets and hashes are the same with and without leaders, over the network and in a node. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
+@SharesClusters
 class SetsAndHashesTest {
-  private static final String SETTINGS =
-      """
-      memdi.keyspaces = [
-        { name = default, shards = 2 }
-        { name = carts, mode = leaderless }
-      ]
-      """;
 
   private static ClientCluster cluster;
   private static MemdiClient client;
@@ -75,14 +72,13 @@ class SetsAndHashesTest {
 
   @BeforeAll
   static void start() {
-    cluster = ClientCluster.start(3, SETTINGS);
+    cluster = SharedClusters.threeNodes();
     client = cluster.client();
   }
 
   @AfterAll
   static void stop() {
     client.close();
-    cluster.close();
   }
 
   private static <T> T await(CompletionStage<T> stage) {
@@ -167,9 +163,7 @@ class SetsAndHashesTest {
     assertThat(await(store.ttl(hash))).isPresent();
     assertThat(await(store.hashes().setAll(hash, Map.of(field, field), Duration.ofMillis(1))))
         .isZero();
-    while (await(store.contains(hash))) {
-      Thread.sleep(1);
-    }
+    Await.that("the hash expires", () -> !await(store.contains(hash)));
     assertThat(await(store.hashes().getAll(hash))).isEmpty();
 
     Key value = place.key("immortal value");

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Texts;
 import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,24 +29,34 @@ class ConsoleClusterTest {
       return button && button.closest('tr').sectionRowIndex + 1;
       """;
 
-  private Browser browser;
+  private static Browser browser;
   private ConsoleCluster cluster;
 
+  @BeforeAll
+  static void startBrowser() {
+    browser = Browser.start();
+  }
+
+  @AfterAll
+  static void stopBrowser() {
+    if (browser != null) {
+      browser.close();
+    }
+  }
+
+  /** Most tests end a node. */
   @BeforeEach
   void start() throws Exception {
-    browser = Browser.start();
     cluster =
         new ConsoleCluster(
             "memdi.keyspaces = [ { name = default }, { name = presence, mode = leaderless } ]");
-    browser.open(cluster.console(0, ""));
+    browser.openTab(cluster.console(0, ""));
     browser.text("#sentence", text -> text.startsWith("All is well: 3 nodes, 4 shards;"));
   }
 
   @AfterEach
   void stop() {
-    if (browser != null) {
-      browser.close();
-    }
+    browser.closeTabs();
     if (cluster != null) {
       cluster.close();
     }

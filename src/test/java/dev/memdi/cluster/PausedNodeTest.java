@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -28,18 +29,12 @@ class PausedNodeTest {
 
   private final CountDownLatch resumed = new CountDownLatch(1);
   private final ServerSocket front = new ServerSocket(0, 50, LOOPBACK);
-  private final int back = freePort();
+  private final int back = Ports.free();
   private final ActorTestKit here = ActorTestKit.create("memdi", config(0, 0));
   private final ActorTestKit paused =
       ActorTestKit.create("memdi", config(front.getLocalPort(), back));
 
   PausedNodeTest() throws IOException {}
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, LOOPBACK)) {
-      return socket.getLocalPort();
-    }
-  }
 
   private static Config config(int port, int bindPort) {
     return ConfigFactory.parseString(

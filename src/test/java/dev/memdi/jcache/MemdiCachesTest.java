@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.memdi.KeyValues;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
 import dev.memdi.testkit.MemdiTestKit;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -23,24 +25,19 @@ import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.event.CacheEntryExpiredListener;
 import javax.cache.event.CacheEntryListener;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What memdi adds to the specification, with the nodes of a test kit. */
 @Tag("cluster")
+@SharesClusters
 class MemdiCachesTest {
   private static MemdiTestKit cluster;
 
   @BeforeAll
   static void start() {
-    cluster = MemdiTestKit.start(2);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+    cluster = SharedClusters.threeNodes().nodes();
   }
 
   private static <K, V> Cache<K, V> cache(int node, String name, Class<K> keys, Class<V> values) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** A client closes its side before it is listened to, and is answered all the same. */
 @Tag("cluster")
+@Tag("long")
 class HalfClosedChannelTest {
   /** More than the sockets' buffers take. */
   private static final int ANSWER = 16_000_000;

@@ -11,9 +11,12 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Links and offers go by TLS. */
+@Tag("cluster")
+@Tag("long")
 class PeerLinksOverTlsTest extends PeerLinksTest {
   private static final TestCertificates CERTIFICATES = TestCertificates.create();
 

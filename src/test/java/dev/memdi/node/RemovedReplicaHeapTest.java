@@ -11,14 +11,13 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -39,9 +38,6 @@ class RemovedReplicaHeapTest {
   private static final int KEYS = 64;
   private static final int VALUE_BYTES = 1 << 20;
   private static final long COPY_BYTES = (long) KEYS * VALUE_BYTES;
-  private static final Duration WITHIN = Duration.ofSeconds(60);
-
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   @TempDir Path directory;
 
@@ -95,26 +91,16 @@ class RemovedReplicaHeapTest {
   }
 
   private static Status.Node await(Memdi node, Predicate<Status.Replica> condition) {
-    long begun = System.nanoTime();
-    while (true) {
-      Status.Node status = node.administration().node().toCompletableFuture().join();
-      if (condition.test(status.replicas().getFirst())) {
-        return status;
-      }
-      assertThat(System.nanoTime() - begun).as("%s", status).isLessThan(WITHIN.toNanos());
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
+    return Await.value(
+        "the state of the replica",
+        () -> node.administration().node().toCompletableFuture().join(),
+        status -> condition.test(status.replicas().getFirst()));
   }
 
   /** The actors of the replica and their mailboxes are garbage a moment after it is blank. */
   private static void awaitFreed(long full) {
-    long begun = System.nanoTime();
-    for (long freed = 0; freed < COPY_BYTES * 9 / 10; freed = full - heap()) {
-      assertThat(System.nanoTime() - begun)
-          .as("freed %d of %d", freed, COPY_BYTES)
-          .isLessThan(WITHIN.toNanos());
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
+    Await.value(
+        "freed bytes of " + COPY_BYTES, () -> full - heap(), freed -> freed >= COPY_BYTES * 9 / 10);
   }
 
   private static long heap() {

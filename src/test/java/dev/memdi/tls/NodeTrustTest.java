@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Two ends of a connection with certificates of several kinds. */
 @Timeout(60)
 @Tag("cluster")
+@Tag("long")
 class NodeTrustTest {
   private static final TlsSettings SETTINGS = Settings.from(ConfigFactory.empty()).tls();
 

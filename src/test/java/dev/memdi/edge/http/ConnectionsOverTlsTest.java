@@ -10,11 +10,14 @@ import java.net.Socket;
 import java.net.http.HttpClient;
 import java.util.List;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Connections behave as they do without TLS. */
 @Timeout(120)
+@Tag("cluster")
+@Tag("long")
 class ConnectionsOverTlsTest extends ConnectionsTest {
   private static final TestCertificates CERTIFICATES = TestCertificates.create();
 

@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CopyStream;
+import dev.memdi.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,9 +29,7 @@ class CopyRouteTest extends HttpEdgeFixture {
 
   @AfterEach
   void everyCopyIsClosed() {
-    while (router.openCopies() > 0) {
-      Thread.onSpinWait();
-    }
+    Await.that("no copy is open", () -> router.openCopies() <= 0);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.access.Access;
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -248,9 +249,7 @@ class HttpSignInTest extends HttpEdgeFixture {
     CompletableFuture<Void> checked = access.hold();
     try (RawHttpClient slow = connection()) {
       slow.send(request("GET /kv/orders%3A1", SHOP));
-      while (access.signIns() == 0) {
-        Thread.onSpinWait(); // under the timeout of the class
-      }
+      Await.that("the check has begun", () -> access.signIns() > 0);
       for (int i = 0; i < 20; i++) { // more connections than there are threads
         try (RawHttpClient client = connection()) {
           client.send("GET /health/live HTTP/1.1\r\nHost: a\r\n\r\n");

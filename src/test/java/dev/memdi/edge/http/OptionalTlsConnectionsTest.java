@@ -6,11 +6,14 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.tls.TestCertificates;
 import java.net.Socket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Clients without TLS use a port that accepts both. */
 @Timeout(120)
+@Tag("cluster")
+@Tag("long")
 class OptionalTlsConnectionsTest extends ConnectionsTest {
   private static final TestCertificates CERTIFICATES = TestCertificates.create();
 

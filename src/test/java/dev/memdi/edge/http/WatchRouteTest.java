@@ -3,6 +3,7 @@ package dev.memdi.edge.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.edge.http.EventStreamReader.Frame;
+import dev.memdi.testing.Await;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -194,9 +195,7 @@ class WatchRouteTest extends HttpEdgeFixture {
     watch.next(Frame::hasId);
     assertThat(watches()).isPositive();
     watch.close();
-    while (watches() > 0) {
-      Thread.onSpinWait(); // under the timeout of the class
-    }
+    Await.that("no watch is open", () -> watches() <= 0);
   }
 
   private double watches() {

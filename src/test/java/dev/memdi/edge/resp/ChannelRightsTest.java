@@ -2,14 +2,15 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.SharesClusters;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("cluster")
+@SharesClusters
 class ChannelRightsTest {
-  @RegisterExtension static final GuardedRespNode node = new GuardedRespNode();
+  private static final GuardedRespNode node = new GuardedRespNode();
 
   @BeforeEach
   void prepare() {

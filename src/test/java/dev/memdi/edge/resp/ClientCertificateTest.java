@@ -18,22 +18,22 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("cluster")
 class ClientCertificateTest {
   private final TestCertificates certificates = TestCertificates.create();
+  private RespNode started;
   private GuardedRespNode node;
 
   @BeforeAll
   void start() throws Exception {
     certificates.authority().issueClient("shop", Duration.ofDays(1));
     certificates.authority().issueClient("stranger", Duration.ofDays(1));
-    node =
-        new GuardedRespNode(
-            RespNode.startWithTls(1, "memdi.tls.client-certificates = accepted", certificates));
+    started = RespNode.startWithTls(1, "memdi.tls.client-certificates = accepted", certificates);
+    node = new GuardedRespNode(started.cluster().node(0));
     node.access().with("shop", "s1", "read,write default/orders:").with("ada", "s2", "read");
     node.access().with(TestCertificates.NODE, "s3", "read,write");
   }
 
   @AfterAll
   void stop() {
-    node.close();
+    started.close();
   }
 
   private RawRespClient client(String name) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.api.Key;
+import dev.memdi.testing.Await;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
@@ -196,10 +197,11 @@ class ClusterClientsTest {
         RawRespClient client = nodes.raw(0)) {
       Key key = Key.utf8("key");
       nodes.handOver(key, 2);
-      String answer = client.call("SET", "key", "v");
-      while (answer.startsWith("-MOVED")) { // to the leader before this one
-        answer = client.call("SET", "key", "v");
-      }
+      String answer =
+          Await.value(
+              "the node forgets the earlier leader",
+              () -> client.call("SET", "key", "v"),
+              text -> !text.startsWith("-MOVED"));
       assertThat(answer).isEqualTo("+OK");
       assertThat(client.call("GET", "key")).isEqualTo("v");
       assertThat(client.call("CLUSTER", "INFO")).contains("cluster_state:fail");

@@ -18,10 +18,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("cluster")
 class CollectionCommandsTest extends CollectionExpectations {
-  @Override
-  RespNode startNode() {
-    return RespNode.start(1);
-  }
 
   @Test
   void randomMembersAreDifferentOnes() {

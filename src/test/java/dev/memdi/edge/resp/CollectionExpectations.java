@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.SharesClusters;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -14,11 +15,10 @@ import org.junit.jupiter.api.TestInstance;
 
 /** What holds for collections in any keyspace, also for large ones and in pipelines. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SharesClusters
 abstract class CollectionExpectations {
   private RespNode node;
   private RawRespClient client;
-
-  abstract RespNode startNode();
 
   /** The keyspace under test. */
   String keyspace() {
@@ -35,7 +35,7 @@ abstract class CollectionExpectations {
 
   @BeforeAll
   void start() {
-    node = startNode();
+    node = RespNode.sharedOne();
     client = node.raw(0);
     assertThat(client.call("CLIENT", "KEYSPACE", keyspace())).isEqualTo("+OK");
   }
@@ -43,7 +43,6 @@ abstract class CollectionExpectations {
   @AfterAll
   void stop() {
     client.close();
-    node.close();
   }
 
   @AfterEach

@@ -6,6 +6,7 @@ import dev.memdi.access.Need;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.command.StandardCommands;
+import dev.memdi.testing.SharesClusters;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,12 +16,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tries every command without a user, without the right that it needs, and with it. */
 @Tag("cluster")
+@SharesClusters
 class CommandNeedsTest {
   /** The words of a request for every command. A new command needs a line here. */
   private static final String REQUESTS =
@@ -213,7 +214,7 @@ class CommandNeedsTest {
 
   private static final CommandTable TABLE = StandardCommands.table();
 
-  @RegisterExtension static final GuardedRespNode node = new GuardedRespNode();
+  private static final GuardedRespNode node = new GuardedRespNode();
 
   @BeforeEach
   void prepare() {

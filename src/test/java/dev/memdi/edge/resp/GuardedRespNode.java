@@ -1,49 +1,21 @@
 package dev.memdi.edge.resp;
 
-import com.typesafe.config.ConfigFactory;
-import dev.memdi.MachineClock;
 import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
-import dev.memdi.config.LiveSettings;
-import dev.memdi.link.LoopExecutor;
-import dev.memdi.routing.LeaderDirectory;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
+import dev.memdi.testing.SharedClusters;
 
-/** A node whose users a test adds and removes. It may serve all tests of a class. */
-final class GuardedRespNode implements AutoCloseable, AfterAllCallback {
-  private final RespNode node;
+/** A server whose users a test adds and removes. It ends with its node. */
+final class GuardedRespNode {
   private final FixedAccess access = new FixedAccess();
   private final int port;
 
+  /** A server of the single node of {@link SharedClusters}. */
   GuardedRespNode() {
-    this(RespNode.start(1));
+    this(SharedClusters.oneNode().node(0));
   }
 
-  GuardedRespNode(RespNode started) {
-    node = started;
-    Memdi memdi = node.cluster().node(0);
-    port =
-        RespEdge.serve(
-                memdi.system(),
-                LoopExecutor.ownThreads(memdi.system()),
-                LiveSettings.of(
-                    ConfigFactory.parseString(
-                        "memdi { node.resp { enabled = on, port = 0 }, access.file = users.conf"
-                            + " }")),
-                memdi.id(),
-                "test",
-                memdi.routers(),
-                memdi.administration(),
-                access,
-                new LocalChannels(),
-                new LeaderDirectory(memdi.routers().keyspaces().shards()),
-                new MachineClock(),
-                new SimpleMeterRegistry())
-            .toCompletableFuture()
-            .join()
-            .getPort();
+  GuardedRespNode(Memdi node) {
+    port = RespNode.serve(node, "memdi.access.file = users.conf", node.routers(), access);
   }
 
   FixedAccess access() {
@@ -73,15 +45,5 @@ final class GuardedRespNode implements AutoCloseable, AfterAllCallback {
   /** A client of a user that may do everything. */
   RawRespClient admin() {
     return user("admin", "read,write", "publish,subscribe", "status,operate,manage");
-  }
-
-  @Override
-  public void afterAll(ExtensionContext ofClass) {
-    close();
-  }
-
-  @Override
-  public void close() {
-    node.close();
   }
 }

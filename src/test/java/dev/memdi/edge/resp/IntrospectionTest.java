@@ -2,18 +2,19 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharesClusters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node tells of its commands, keys and clients. */
 @Tag("cluster")
+@SharesClusters
 class IntrospectionTest {
   /** Those of Redis 7.2, in its order, and ours. */
   private static final List<String> FIELDS =
@@ -23,23 +24,12 @@ class IntrospectionTest {
                   + " lib-ver keyspace")
               .split(" "));
 
-  private static RespNode nodes;
+  private RespNode nodes;
 
-  @BeforeAll
-  static void start() {
-    nodes = RespNode.start(1);
-  }
-
-  @AfterAll
-  static void stop() {
-    nodes.close();
-  }
-
+  /** Each test has a new server, since it counts clients. */
   @BeforeEach
-  void empty() {
-    try (RawRespClient client = nodes.raw(0)) {
-      assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
-    }
+  void start() {
+    nodes = RespNode.sharedOne();
   }
 
   @Test
@@ -123,10 +113,11 @@ class IntrospectionTest {
       assertThat(other.call("SUBSCRIBE", "a", "b")).startsWith("[subscribe, a");
       assertThat(other.read()).startsWith("[subscribe, b");
       other.write("*2\r\n$4\r\nPING\r\n$5\r\nhel"); // the beginning of a request
-      String line = client.call("CLIENT", "LIST", "ID", id);
-      while (line.contains(" qbuf=0 ")) {
-        line = client.call("CLIENT", "LIST", "ID", id);
-      }
+      String line =
+          Await.value(
+              "the request has arrived",
+              () -> client.call("CLIENT", "LIST", "ID", id),
+              text -> !text.contains(" qbuf=0 "));
       assertThat(line)
           .contains(" flags=PeT ", " sub=2 ", " qbuf=3 ", " argv-mem=4 ", " cmd=subscribe ");
       other.write("lo\r\nRESET\r\nFOO\r\n");
@@ -150,9 +141,10 @@ class IntrospectionTest {
       String id = other.call("CLIENT", "ID").substring(1);
       assertThat(client.call("INFO", "clients")).contains("blocked_clients:0\r\n");
       other.send("WAIT", "1", "0"); // for a replica that there is not
-      while (!client.call("CLIENT", "LIST", "ID", id).contains(" flags=b ")) {
-        assertThat(client.call("PING")).isEqualTo("+PONG");
-      }
+      Await.value(
+          "the client waits",
+          () -> client.call("CLIENT", "LIST", "ID", id),
+          line -> line.contains(" flags=b "));
       assertThat(client.call("INFO", "clients")).contains("blocked_clients:1\r\n");
     }
   }
@@ -160,15 +152,16 @@ class IntrospectionTest {
   @Test
   void theNodeTellsOfItsMemoryAndKeys() {
     try (RawRespClient client = nodes.raw(0)) {
-      while (!client.call("INFO", "keyspace").equals("# Keyspace\r\n")) { // told soon, not at once
-        assertThat(client.call("DBSIZE")).isEqualTo(":0");
-      }
+      Await.value("no keys", () -> client.call("INFO", "keyspace"), "# Keyspace\r\n"::equals);
+      assertThat(client.call("DBSIZE")).isEqualTo(":0");
       for (int i = 0; i < 10; i++) {
         client.call("SET", "key" + i, "v");
       }
-      while (!client.call("INFO").endsWith("# Keyspace\r\ndb0:keys=10,expires=0,avg_ttl=0\r\n")) {
-        assertThat(client.call("DBSIZE")).isEqualTo(":10");
-      }
+      assertThat(client.call("DBSIZE")).isEqualTo(":10");
+      Await.value(
+          "ten keys",
+          () -> client.call("INFO"),
+          info -> info.endsWith("# Keyspace\r\ndb0:keys=10,expires=0,avg_ttl=0\r\n"));
       assertThat(client.call("INFO")).containsPattern("used_memory:[1-9][0-9]+\r\n");
       assertThat(client.call("INFO", "memory"))
           .contains("maxmemory_policy:noeviction\r\n")

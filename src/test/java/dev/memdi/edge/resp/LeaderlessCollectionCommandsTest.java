@@ -7,11 +7,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("cluster")
 class LeaderlessCollectionCommandsTest extends CollectionExpectations {
-  @Override
-  RespNode startNode() {
-    return RespNode.start(
-        1, "memdi.keyspaces = [ { name = default }, { name = carts, mode = leaderless } ]");
-  }
 
   @Override
   String keyspace() {

@@ -2,20 +2,19 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.SharesClusters;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hashes and sets of a keyspace without leaders, changed at several nodes. */
+@SharesClusters
 @Tag("cluster")
-@Tag("long")
 class LeaderlessCollectionsTest {
   @Test
   void changesAtAllNodesAddUpAndShowEverywhere() {
-    try (RespNode nodes =
-        RespNode.start(
-            3, "memdi.keyspaces = [ { name = default }, { name = carts, mode = leaderless } ]")) {
+    try (RespNode nodes = RespNode.sharedThree()) {
       List<RawRespClient> clients = IntStream.range(0, 3).mapToObj(nodes::raw).toList();
       for (RawRespClient client : clients) {
         assertThat(client.call("CLIENT", "KEYSPACE", "carts")).isEqualTo("+OK");
@@ -36,7 +35,7 @@ class LeaderlessCollectionsTest {
         assertThat(client.call("HGETALL", "h")).isEqualTo("[f0, v0, f1, v1, f2, v2, visits, 6]");
       }
       assertThat(clients.get(0).call("EXPIRE", "h", "100")).isEqualTo(":1");
-      assertThat(clients.get(1).call("TTL", "h")).isIn(":100", ":99");
+      clients.get(1).assertTtl("h", 100);
       assertThat(clients.get(1).call("SREM", "s", "all", "of0")).isEqualTo(":2");
       assertThat(clients.get(2).call("SMEMBERS", "s")).isEqualTo("[of1, of2]");
       assertThat(clients.get(2).call("DEL", "s", "h")).isEqualTo(":2");

@@ -2,10 +2,11 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.SharesClusters;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** The Redis protocol in a keyspace without leaders. */
 @Tag("cluster")
+@SharesClusters
 class LeaderlessCommandsTest {
   private static RespNode nodes;
 
@@ -20,23 +22,18 @@ class LeaderlessCommandsTest {
 
   @BeforeAll
   static void start() {
-    nodes =
-        RespNode.start(
-            1,
-            "memdi.keyspaces = [ { name = default }, { name = carts, mode = leaderless },"
-                + " { name = lists, mode = leaderless, merge = siblings } ]");
-  }
-
-  @AfterAll
-  static void stop() {
-    nodes.close();
+    nodes = RespNode.sharedOne();
   }
 
   @BeforeEach
   void connect() {
     client = nodes.raw(0);
     assertThat(client.call("CLIENT", "KEYSPACE", "carts")).isEqualTo("+OK");
-    assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
+  }
+
+  @AfterEach
+  void disconnect() {
+    client.close();
   }
 
   @Test
@@ -46,7 +43,7 @@ class LeaderlessCommandsTest {
     assertThat(client.call("MSET", "{x}1", "4", "{x}2", "5")).isEqualTo("+OK");
     assertThat(client.call("DEL", "{x}1", "{x}2")).isEqualTo(":2");
     assertThat(client.call("MGET", "a", "b", "x")).isEqualTo("[1, 2, nil]");
-    assertThat(client.call("TTL", "a")).isIn(":100", ":99");
+    client.assertTtl("a", 100);
     assertThat(client.call("PERSIST", "a")).isEqualTo(":1");
     assertThat(client.call("PERSIST", "a")).isEqualTo(":0");
     assertThat(client.call("EXPIRE", "b", "100")).isEqualTo(":1");
@@ -113,13 +110,13 @@ class LeaderlessCommandsTest {
     client.call("EXPIRE", "{a}h", "100");
     assertThat(client.call("EXEC")).isEqualTo("[:5, :1, :2, [x, y], [f, 5], :1]");
     assertThat(client.call("HGETALL", "{a}h")).isEqualTo("[f, 5]");
-    assertThat(client.call("TTL", "{a}h")).isIn(":100", ":99");
+    client.assertTtl("{a}h", 100);
     assertThat(client.call("EXPIRE", "{a}h", "50", "GT")).isEqualTo(":0");
     assertThat(client.call("TYPE", "{a}s")).isEqualTo("+none");
     assertThat(client.call("RENAME", "{a}h", "{a}i")).isEqualTo("+OK");
     assertThat(client.call("COPY", "{a}i", "{a}h")).isEqualTo(":1");
     assertThat(client.call("HGETALL", "{a}h")).isEqualTo("[f, 5]");
-    assertThat(client.call("TTL", "{a}h")).isIn(":100", ":99");
+    client.assertTtl("{a}h", 100);
     client.call("MULTI");
     client.call("DEL", "{a}h");
     client.call("SET", "{a}h", "1");
@@ -187,7 +184,7 @@ class LeaderlessCommandsTest {
     String context = both.substring(1, both.indexOf(','));
     assertThat(client.call("VSET", "a", context, "3", "EX", "100")).isEqualTo("+OK");
     assertThat(client.call("GET", "a")).isEqualTo("3");
-    assertThat(client.call("TTL", "a")).isIn(":100", ":99");
+    client.assertTtl("a", 100);
     assertThat(client.call("VSET", "a", context, "4")).isEqualTo("+OK");
     assertThat(client.call("VGET", "a")).as("3 was not seen").endsWith(", [4, 3]]");
     assertThat(client.call("VDEL", "a", context)).as("neither was 4").isEqualTo(":1");
@@ -284,7 +281,7 @@ class LeaderlessCommandsTest {
     assertThat(client.call("TTL", "h")).isEqualTo(":-1");
     assertThat(client.call("EXPIRE", "h", "100")).isEqualTo(":1");
     assertThat(client.call("HSET", "h", "g", "w")).isEqualTo(":1");
-    assertThat(client.call("TTL", "h")).isIn(":100", ":99");
+    client.assertTtl("h", 100);
     assertThat(client.call("PERSIST", "h")).isEqualTo(":1");
     assertThat(client.call("TTL", "h")).isEqualTo(":-1");
     assertThat(client.call("PEXPIRE", "h", "0")).isEqualTo(":1");

@@ -31,6 +31,7 @@ import dev.memdi.client.protocol.NodeAnswer;
 import dev.memdi.client.protocol.NumberedRequest;
 import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.client.protocol.UnknownSession;
+import dev.memdi.testing.SharesClusters;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -38,13 +39,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("cluster")
+@SharesClusters
 class MemdiCommandsTest {
   private static final Key KEY = Key.utf8("orders:1");
 
-  @RegisterExtension static final GuardedRespNode node = new GuardedRespNode();
+  private static final GuardedRespNode node = new GuardedRespNode();
 
   private RawRespClient client;
 
@@ -169,15 +170,16 @@ class MemdiCommandsTest {
 
   @Test
   void userWatchesOnlyWhatItMayRead() {
-    ChangesQuestion present = new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 0);
+    int shard = HashSlot.shardOf(HashSlot.of(KEY), 4);
+    ChangesQuestion present = new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 0);
     Changes begin = ((ChangesAnswer) watch(present)).changes();
     assertThat(begin.events()).isEmpty();
     try (RawRespClient admin = node.admin()) {
       assertThat(admin.call("SET", "{orders:1}secret", "x")).isEqualTo("+OK");
       assertThat(admin.call("SET", "orders:{orders:1}", "x")).isEqualTo("+OK");
     }
-    int shard = HashSlot.shardOf(HashSlot.of(KEY), 4);
-    ChangesQuestion all = new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 1);
+    ChangesQuestion all =
+        new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, Bytes.EMPTY, begin.next());
     assertThat(((ChangesAnswer) watch(all)).changes().events())
         .extracting(event -> event.key().toString())
         .contains("orders:{orders:1}")

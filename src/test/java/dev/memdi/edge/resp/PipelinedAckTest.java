@@ -2,8 +2,6 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
-import dev.memdi.MachineClock;
 import dev.memdi.Memdi;
 import dev.memdi.access.Access;
 import dev.memdi.api.Ack;
@@ -15,14 +13,9 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
-import dev.memdi.config.LiveSettings;
-import dev.memdi.config.Settings;
-import dev.memdi.link.LoopExecutor;
-import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.ShardCopy;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -39,8 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("long")
 class PipelinedAckTest {
-  private static final Settings SETTINGS =
-      Settings.from(ConfigFactory.parseString("memdi.node.resp { enabled = on, port = 0 }"));
 
   @TempDir private static Path directory;
   private static final List<Written> WRITTEN = new CopyOnWriteArrayList<>();
@@ -66,23 +57,7 @@ class PipelinedAckTest {
         RespNode.start(1, "memdi { cluster.durability = sync, node.data = \"" + directory + "\" }");
     Memdi memdi = node.cluster().node(0);
     Router recorded = new Recorded(memdi.routers().byDefault());
-    port =
-        RespEdge.serve(
-                memdi.system(),
-                LoopExecutor.ownThreads(memdi.system()),
-                LiveSettings.fixed(SETTINGS),
-                memdi.id(),
-                "test",
-                new Routers(List.of(recorded)),
-                memdi.administration(),
-                Access.OPEN,
-                new Silence(),
-                new LeaderDirectory(recorded.shards()),
-                new MachineClock(),
-                new SimpleMeterRegistry())
-            .toCompletableFuture()
-            .join()
-            .getPort();
+    port = RespNode.serve(memdi, "", new Routers(List.of(recorded)), Access.OPEN);
   }
 
   @AfterAll

@@ -2,8 +2,9 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharesClusters;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -12,17 +13,13 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 @Tag("cluster")
+@SharesClusters
 class PubSubTest {
   private static RespNode nodes;
 
   @BeforeAll
   static void start() {
-    nodes = RespNode.start(3);
-  }
-
-  @AfterAll
-  static void stop() {
-    nodes.close();
+    nodes = RespNode.sharedThree();
   }
 
   /** Those of the test before may still be leaving, and would be counted. */
@@ -30,9 +27,10 @@ class PubSubTest {
   void awaitNobody() {
     for (int node = 0; node < 3; node++) {
       try (RawRespClient client = nodes.raw(node)) {
-        while (client.call("CLIENT", "LIST", "TYPE", "pubsub").contains("id=")) {
-          assertThat(client.call("PING")).isEqualTo("+PONG");
-        }
+        Await.value(
+            "no subscribers",
+            () -> client.call("CLIENT", "LIST", "TYPE", "pubsub"),
+            clients -> !clients.contains("id="));
       }
     }
   }
@@ -61,9 +59,12 @@ class PubSubTest {
 
   /** A node that can serve need not have seen all the others yet. */
   private static void publishUntilHeard(RawRespClient publisher, RawRespClient... subscribers) {
-    while (!Stream.of(subscribers).allMatch(RawRespClient::hasBeenTold)) {
-      publisher.call("PUBLISH", "news", "is anybody there?");
-    }
+    Await.that(
+        "all subscribers hear the publisher",
+        () -> {
+          publisher.call("PUBLISH", "news", "is anybody there?");
+          return Stream.of(subscribers).allMatch(RawRespClient::hasBeenTold);
+        });
     publisher.call("PUBLISH", "news", "begin");
     for (RawRespClient subscriber : subscribers) {
       String message = subscriber.read();
@@ -114,9 +115,12 @@ class PubSubTest {
       assertThat(here.call("PUBSUB", "SHARDCHANNELS", "s*")).isEqualTo("[s]");
       assertThat(here.call("PUBSUB", "SHARDNUMSUB", "s", "u")).isEqualTo("[s, :1, u, :0]");
       assertThat(here.call("CLIENT", "LIST", "TYPE", "pubsub")).contains("sub=0 psub=0 ssub=2");
-      while (!sharded.hasBeenTold()) { // the nodes may not have seen each other yet
-        assertThat(publisher.call("SPUBLISH", "s", "from afar")).isEqualTo(":0");
-      }
+      Await.that(
+          "the nodes have seen each other",
+          () -> {
+            assertThat(publisher.call("SPUBLISH", "s", "from afar")).isEqualTo(":0");
+            return sharded.hasBeenTold();
+          });
       assertThat(publisher.call("SPUBLISH", "s", "end")).isEqualTo(":0");
       String message = sharded.read();
       while (!message.equals("[smessage, s, end]")) {
@@ -166,10 +170,7 @@ class PubSubTest {
       try (RawRespClient gone = nodes.raw(1)) {
         assertThat(gone.call("SUBSCRIBE", "gone")).isEqualTo("[subscribe, gone, :1]");
       }
-      String channels = publisher.call("PUBSUB", "CHANNELS", "gone");
-      while (!channels.equals("[]")) {
-        channels = publisher.call("PUBSUB", "CHANNELS", "gone");
-      }
+      Await.value("no channels", () -> publisher.call("PUBSUB", "CHANNELS", "gone"), "[]"::equals);
       assertThat(publisher.call("PUBLISH", "gone", "x")).isEqualTo(":0");
     }
   }

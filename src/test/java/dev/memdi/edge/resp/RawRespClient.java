@@ -1,5 +1,7 @@
 package dev.memdi.edge.resp;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -11,10 +13,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 
 /** A client that shows answers as they came: nothing of them is lost, bytes are Latin-1. */
 final class RawRespClient implements AutoCloseable {
+  private final long connected = System.nanoTime();
   private final Socket socket;
   private final InputStream in;
   private final OutputStream out;
@@ -73,6 +77,14 @@ final class RawRespClient implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Asserts that a key has this TTL, less the time since this client connected. */
+  void assertTtl(String key, long seconds) {
+    String answer = call("TTL", key);
+    long passed = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - connected) + 1;
+    assertThat(answer).matches(":\\d+");
+    assertThat(Long.parseLong(answer.substring(1))).isBetween(seconds - passed, seconds);
   }
 
   /** One answer, as in {@code [+OK, :1]}; {@code closed} if there is none to come. */

@@ -17,6 +17,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.linearizability.ClientHistory;
 import dev.memdi.linearizability.HistoryRecorder;
+import dev.memdi.testing.Await;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,10 +68,12 @@ final class RecordedClients implements AutoCloseable {
   /** Returns when so many more were answered. */
   void awaitProgress(int more) {
     int goal = done.get() + more;
-    while (done.get() < goal) {
-      assertThat(failures).isEmpty();
-      Thread.onSpinWait();
-    }
+    Await.that(
+        "%d answers".formatted(goal),
+        () -> {
+          assertThat(failures).isEmpty();
+          return done.get() >= goal;
+        });
   }
 
   /** What they saw, when they have ended what they were at. */

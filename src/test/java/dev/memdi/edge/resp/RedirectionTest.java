@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
+import dev.memdi.testing.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -129,11 +130,9 @@ class RedirectionTest {
       client.write("READONLY\r\nGET {copy}none\r\n");
       assertThat(client.read()).isEqualTo("+OK");
       assertThat(client.read()).isEqualTo("nil");
-      String seen = client.call("GET", "copy");
-      while (!seen.equals("1")) { // the copy comes soon, not at once
-        assertThat(seen).isEqualTo("nil");
-        seen = client.call("GET", "copy");
-      }
+      String seen =
+          Await.value("the copy", () -> client.call("GET", "copy"), value -> !value.equals("nil"));
+      assertThat(seen).isEqualTo("1");
       assertThat(client.call("SET", "copy", "2")).isEqualTo(moved("copy"));
       assertThat(client.call("READWRITE")).isEqualTo("+OK");
       assertThat(client.call("GET", "copy")).isEqualTo(moved("copy"));
@@ -203,10 +202,11 @@ class RedirectionTest {
     String slot = "" + slot("{slot}");
     for (int node = 0; node < 3; node++) {
       try (RawRespClient client = nodes.raw(node)) {
-        String counted = client.call("CLUSTER", "COUNTKEYSINSLOT", slot);
-        while (counted.equals(":26")) { // until the short one is gone
-          counted = client.call("CLUSTER", "COUNTKEYSINSLOT", slot);
-        }
+        String counted =
+            Await.value(
+                "the short one is gone",
+                () -> client.call("CLUSTER", "COUNTKEYSINSLOT", slot),
+                count -> !count.equals(":26"));
         assertThat(counted).isEqualTo(":25");
         assertThat(told(client.call("CLUSTER", "GETKEYSINSLOT", slot, "100")))
             .containsExactlyInAnyOrderElementsOf(keys);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.edge.resp.command.StandardCommands;
+import dev.memdi.testing.SharesClusters;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** memdi answers as a real Redis does, error for error; skipped where there is no redis-server. */
 @Tag("cluster")
 @Tag("long")
+@SharesClusters
 class RedisComparisonTest {
   private static final Path SCRIPT =
       Path.of("src/test/resources/dev/memdi/edge/resp/comparison.txt");
@@ -29,7 +31,7 @@ class RedisComparisonTest {
   @Test
   void bothAnswerAlike() throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
-    try (RespNode node = RespNode.start(1);
+    try (RespNode node = RespNode.sharedOne();
         RedisServer redis = RedisServer.start(directory)) {
       try (RawRespClient theirs = redis.raw();
           RawRespClient ours = node.raw(0)) {

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.memdi.testing.SharesClusters;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** What Redis' own programs make of a node; skipped where they are not installed. */
 @Tag("cluster")
 @Tag("long")
+@SharesClusters
 class RedisProgramsTest {
   private static final int KEYS = 100;
 
@@ -28,20 +29,13 @@ class RedisProgramsTest {
   static void start() throws InterruptedException {
     assumeTrue(RedisTools.isInstalled("redis-cli"), "there is no redis-cli here");
     assumeTrue(RedisTools.isInstalled("redis-benchmark"), "there is no redis-benchmark here");
-    node = RespNode.start(1);
-  }
-
-  @AfterAll
-  static void stop() {
-    if (node != null) {
-      node.close();
-    }
+    node = RespNode.sharedOne();
   }
 
   @BeforeEach
   void fill() {
     try (RawRespClient client = node.raw(0)) {
-      assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
+
       for (int i = 1; i < KEYS; i++) {
         assertThat(client.call("SET", "key" + i, "v")).isEqualTo("+OK");
       }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.testing.SharesClusters;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.util.ArrayList;
@@ -13,9 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
@@ -29,25 +28,13 @@ import redis.clients.jedis.resps.ScanResult;
 
 /** Real clients against real nodes. */
 @Tag("cluster")
+@SharesClusters
 class RespEdgeTest {
   private static RespNode nodes;
 
   @BeforeAll
   static void start() {
-    nodes = RespNode.start(3);
-  }
-
-  @AfterAll
-  static void stop() {
-    nodes.close();
-  }
-
-  @BeforeEach
-  void empty() {
-    try (Jedis jedis = nodes.jedis(0)) {
-      jedis.flushAll();
-      assertThat(jedis.dbSize()).isZero();
-    }
+    nodes = RespNode.sharedThree();
   }
 
   @Test

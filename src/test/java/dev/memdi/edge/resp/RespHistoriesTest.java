@@ -2,9 +2,6 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
-import dev.memdi.MachineClock;
 import dev.memdi.Memdi;
 import dev.memdi.access.Access;
 import dev.memdi.api.HashSlot;
@@ -14,17 +11,14 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.config.LiveSettings;
-import dev.memdi.config.Settings;
 import dev.memdi.linearizability.CheckerRules;
 import dev.memdi.linearizability.ClientHistory;
 import dev.memdi.linearizability.Linearizability;
 import dev.memdi.linearizability.Verdict;
-import dev.memdi.link.LoopExecutor;
-import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -40,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
 @Tag("long")
+@SharesClusters
 class RespHistoriesTest {
   private static final int PROGRESS = 400;
   private static final int SHARDS = 4;
@@ -94,35 +89,12 @@ class RespHistoriesTest {
 
   /** What clients see of an edge that does its writes by such a router. */
   private static Verdict judgeWith(UnaryOperator<Router> bug) throws Exception {
-    try (RespNode nodes = RespNode.start(1)) {
-      Memdi node = nodes.cluster().node(0);
-      Settings settings =
-          Settings.from(
-              ConfigFactory.empty()
-                  .withValue("memdi.node.resp.enabled", ConfigValueFactory.fromAnyRef(true))
-                  .withValue("memdi.node.resp.port", ConfigValueFactory.fromAnyRef(0))
-                  .withFallback(node.system().settings().config()));
-      int port =
-          RespEdge.serve(
-                  node.system(),
-                  LoopExecutor.ownThreads(node.system()),
-                  LiveSettings.fixed(settings),
-                  node.id(),
-                  "test",
-                  new Routers(List.of(bug.apply(node.routers().byDefault()))),
-                  node.administration(),
-                  Access.OPEN,
-                  new Silence(),
-                  new LeaderDirectory(SHARDS),
-                  new MachineClock(),
-                  new SimpleMeterRegistry())
-              .toCompletableFuture()
-              .join()
-              .getPort();
-      try (RecordedClients clients = new RecordedClients(() -> port)) {
-        clients.awaitProgress(4 * PROGRESS);
-        return judge(clients.history());
-      }
+    Memdi node = SharedClusters.oneNode().node(0);
+    Routers routers = new Routers(List.of(bug.apply(node.routers().byDefault())));
+    int port = RespNode.serve(node, "memdi.requests.timeout = 1m", routers, Access.OPEN);
+    try (RecordedClients clients = new RecordedClients(() -> port)) {
+      clients.awaitProgress(4 * PROGRESS);
+      return judge(clients.history());
     }
   }
 

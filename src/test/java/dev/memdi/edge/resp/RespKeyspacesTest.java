@@ -2,43 +2,29 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.SharesClusters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A connection is in one keyspace at a time. */
 @Tag("cluster")
+@SharesClusters
 class RespKeyspacesTest {
+  private static final String CACHE =
+"""
+memdi.keyspaces = [ { name = default }, { name = cache, shards = 2, ack = leader } ]
+memdi.node.resp.keyspace = cache
+""";
+
   private static RespNode nodes;
 
   @BeforeAll
   static void start() {
-    nodes =
-        RespNode.start(
-            1,
-            """
-            memdi.keyspaces = [ { name = default }, { name = cache, shards = 2, ack = leader } ]
-            memdi.node.resp.keyspace = cache
-            """);
-  }
-
-  @AfterAll
-  static void stop() {
-    nodes.close();
-  }
-
-  @BeforeEach
-  void empty() {
-    try (RawRespClient client = nodes.raw(0)) {
-      client.call("FLUSHALL");
-      client.call("CLIENT", "KEYSPACE", "default");
-      client.call("FLUSHALL");
-    }
+    nodes = RespNode.sharedOne().server(CACHE);
   }
 
   @Test

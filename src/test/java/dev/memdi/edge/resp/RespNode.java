@@ -1,13 +1,22 @@
 package dev.memdi.edge.resp;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.MachineClock;
+import dev.memdi.Memdi;
 import dev.memdi.Ports;
+import dev.memdi.access.Access;
 import dev.memdi.api.Key;
 import dev.memdi.api.Status;
+import dev.memdi.client.ClientCluster;
+import dev.memdi.config.LiveSettings;
+import dev.memdi.link.LoopExecutor;
+import dev.memdi.routing.LeaderDirectory;
+import dev.memdi.routing.Routers;
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
 import dev.memdi.testkit.MemdiTestKit;
 import dev.memdi.tls.TestCertificates;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -35,16 +44,73 @@ final class RespNode implements AutoCloseable {
 
   private final SocketFactory sockets;
 
+  private final boolean owned;
+
   private RespNode(MemdiTestKit cluster) {
     this(cluster, SocketFactory.getDefault());
   }
 
   private RespNode(MemdiTestKit cluster, SocketFactory sockets) {
-    this.cluster = cluster;
-    this.sockets = sockets;
+    this(cluster, sockets, true);
     for (int i = 0; i < cluster.size(); i++) {
       addresses.add(cluster.node(i).serveResp());
     }
+  }
+
+  private RespNode(MemdiTestKit cluster, SocketFactory sockets, boolean owned) {
+    this.cluster = cluster;
+    this.sockets = sockets;
+    this.owned = owned;
+  }
+
+  /** The single node of {@link SharedClusters}, with a new server that no client has used. */
+  static RespNode sharedOne() {
+    RespNode node = new RespNode(SharedClusters.oneNode(), SocketFactory.getDefault(), false);
+    node.addresses.add(node.cluster.node(0).serveResp());
+    return node;
+  }
+
+  /** The three nodes of {@link SharedClusters}. Other tests use the same servers. */
+  static RespNode sharedThree() {
+    ClientCluster shared = SharedClusters.threeNodes();
+    RespNode nodes = new RespNode(shared.nodes(), SocketFactory.getDefault(), false);
+    shared.relays().forEach(relay -> nodes.add(relay.target()));
+    return nodes;
+  }
+
+  /** A further server of the first node, with other settings. It ends with the node. */
+  RespNode server(String settings) {
+    Memdi node = cluster.node(0);
+    RespNode further = new RespNode(cluster, sockets, false);
+    further.add(serve(node, SETTINGS + settings, node.routers(), Access.OPEN));
+    return further;
+  }
+
+  private void add(int port) {
+    addresses.add(Optional.of(new InetSocketAddress("127.0.0.1", port)));
+  }
+
+  /** Starts a further server of a node, with parts that the test chooses. Returns its port. */
+  static int serve(Memdi node, String settings, Routers routers, Access access) {
+    return RespEdge.serve(
+            node.system(),
+            LoopExecutor.ownThreads(node.system()),
+            LiveSettings.of(
+                ConfigFactory.parseString(settings)
+                    .withFallback(
+                        ConfigFactory.parseString("memdi.node.resp { enabled = on, port = 0 }"))),
+            node.id(),
+            "test",
+            routers,
+            node.administration(),
+            access,
+            new LocalChannels(),
+            new LeaderDirectory(node.routers().keyspaces().shards()),
+            new MachineClock(),
+            new SimpleMeterRegistry())
+        .toCompletableFuture()
+        .join()
+        .getPort();
   }
 
   static RespNode start(int nodes) {
@@ -54,14 +120,7 @@ final class RespNode implements AutoCloseable {
   /** Those that tell clients which of them leads what, and go on leading it. All know it. */
   static RespNode startRedirecting(int nodes) {
     RespNode started =
-        startAtPorts(
-            nodes,
-            _ ->
-                """
-                memdi.node.resp.redirect = on
-                memdi.cluster.rebalance-after = 10m
-                memdi.raft.suspect-after { min = 5s, max = 6s }
-                """);
+        startAtPorts(nodes, _ -> SharedClusters.STEADY + "memdi.node.resp.redirect = on");
     for (int node = 0; node < nodes; node++) {
       started.awaitMap(node);
     }
@@ -71,11 +130,12 @@ final class RespNode implements AutoCloseable {
   /** A node that can serve need not have seen all the others yet. */
   private void awaitMap(int node) {
     try (RawRespClient client = raw(node)) {
-      String map = client.call("CLUSTER", "INFO");
-      while (!map.contains("cluster_state:ok")
-          || !map.contains("cluster_known_nodes:" + addresses.size())) {
-        map = client.call("CLUSTER", "INFO");
-      }
+      Await.value(
+          "the map of the cluster",
+          () -> client.call("CLUSTER", "INFO"),
+          map ->
+              map.contains("cluster_state:ok")
+                  && map.contains("cluster_known_nodes:" + addresses.size()));
     }
   }
 
@@ -119,12 +179,17 @@ final class RespNode implements AutoCloseable {
   void handOver(Key key, int to) {
     int shard = cluster.node(to).routers().byDefault().shardOf(key);
     String name = "node-" + to;
-    while (!allKnow(name, shard)) { // a transfer may come to nothing
-      assertThat(Thread.currentThread().isInterrupted()).as("the test was given up").isFalse();
-      if (!leads(name, shard, await(cluster.node(to).administration().node()))) {
-        var _ = await(cluster.node(to).administration().transferLeadership(shard, name));
-      }
-    }
+    Await.that(
+        name + " leads shard " + shard,
+        () -> {
+          if (!leads(
+              name,
+              shard,
+              await(cluster.node(to).administration().node()))) { // a transfer may come to nothing
+            var _ = await(cluster.node(to).administration().transferLeadership(shard, name));
+          }
+          return allKnow(name, shard);
+        });
   }
 
   private boolean allKnow(String leader, int shard) {
@@ -173,6 +238,8 @@ final class RespNode implements AutoCloseable {
 
   @Override
   public void close() {
-    cluster.close();
+    if (owned) {
+      cluster.close();
+    }
   }
 }

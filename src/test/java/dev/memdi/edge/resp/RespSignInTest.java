@@ -2,22 +2,24 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharesClusters;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
+@SharesClusters
 class RespSignInTest {
   private static final String NOAUTH = "-NOAUTH Authentication required.";
   private static final String WRONG =
       "-WRONGPASS invalid username-password pair or user is disabled.";
 
-  @RegisterExtension static final GuardedRespNode node = new GuardedRespNode();
+  private static final GuardedRespNode node = new GuardedRespNode();
   private RawRespClient client;
 
   @BeforeEach
@@ -90,9 +92,7 @@ class RespSignInTest {
   void laterCommandsWaitUntilTheSecretIsChecked() {
     CompletableFuture<Void> held = node.access().hold();
     client.write("AUTH ada lovelace\r\nSET a:1 x\r\nGET a:1\r\nMULTI\r\nDEL a:1\r\nEXEC\r\n");
-    while (node.access().signIns() == 0) {
-      Thread.onSpinWait();
-    }
+    Await.that("the check has begun", () -> node.access().signIns() > 0);
     assertThat(client.hasBeenTold()).isFalse();
     held.complete(null);
     for (String answer : new String[] {"+OK", "+OK", "x", "+OK", "+QUEUED", "[:1]"}) {
@@ -124,9 +124,7 @@ class RespSignInTest {
     client.write("*3\r\n$3\r\nSET\r\n$3\r\na:1\r\n$300000\r\n%s\r\nGET a:1\r\n".formatted(value));
     client.write("PING\r\n".repeat(1000));
     client.sendNoMore();
-    while (node.access().signIns() == 0) {
-      Thread.onSpinWait();
-    }
+    Await.that("the check has begun", () -> node.access().signIns() > 0);
     held.complete(null);
     assertThat(client.read()).isEqualTo("+OK");
     assertThat(client.read()).isEqualTo("+OK");
@@ -143,9 +141,10 @@ class RespSignInTest {
         RawRespClient second = node.stranger()) {
       assertThat(client.call("PING")).isEqualTo(NOAUTH);
       assertThat(second.call("PING")).isEqualTo(NOAUTH);
-      while (admin.call("CLIENT", "LIST").lines().count() != 3) {
-        Thread.onSpinWait(); // those of other tests are still leaving
-      }
+      Await.value(
+          "the clients of other tests have left",
+          () -> admin.call("CLIENT", "LIST"),
+          clients -> clients.lines().count() == 3);
       assertThat(admin.call("CONFIG", "SET", "maxclients", "3")).isEqualTo("+OK");
       try (RawRespClient third = node.stranger()) {
         assertThat(third.call("AUTH", "ada", "lovelace")).isEqualTo("+OK");
@@ -175,9 +174,7 @@ class RespSignInTest {
   void clientThatLeavesDuringTheCheckDisturbsNobody() {
     CompletableFuture<Void> held = node.access().hold();
     client.send("AUTH", "ada", "lovelace");
-    while (node.access().signIns() == 0) {
-      Thread.onSpinWait();
-    }
+    Await.that("the check has begun", () -> node.access().signIns() > 0);
     client.close();
     held.complete(null);
     try (RawRespClient other = node.stranger()) {

@@ -2,21 +2,23 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharesClusters;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a client of a user with limited rights can do. */
 @Tag("cluster")
+@SharesClusters
 class RightsTest {
-  @RegisterExtension static final GuardedRespNode node = new GuardedRespNode();
+  private static final GuardedRespNode node = new GuardedRespNode();
 
   @BeforeEach
   void prepare() {
     node.access().reset();
     try (RawRespClient admin = node.admin()) {
-      assertThat(admin.call("FLUSHALL")).isEqualTo("+OK");
+
       assertThat(admin.call("MSET", "a:1", "1", "a:2", "2", "b:1", "3", "c:1", "4", "d", "5"))
           .isEqualTo("+OK");
     }
@@ -159,9 +161,8 @@ class RightsTest {
     try (RawRespClient shop = node.user("shop", "read,write");
         RawRespClient admin = node.admin()) {
       shop.write("WAIT 9 200\r\nGET a:1\r\n");
-      while (!admin.call("CLIENT", "LIST").contains("cmd=wait user=shop")) {
-        Thread.onSpinWait();
-      }
+      Await.that(
+          "the command waits", () -> admin.call("CLIENT", "LIST").contains("cmd=wait user=shop"));
       node.access().remove("shop");
       assertThat(shop.read()).isEqualTo(":0");
       assertThat(shop.read()).isEqualTo("-NOAUTH Authentication required.");

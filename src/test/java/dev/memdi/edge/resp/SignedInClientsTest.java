@@ -3,13 +3,13 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.testing.SharesClusters;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +24,7 @@ import redis.clients.jedis.exceptions.JedisAccessControlException;
 
 /** Client libraries need no rights but those on their keys, whatever they ask when they connect. */
 @Tag("cluster")
+@SharesClusters
 class SignedInClientsTest {
   private static GuardedRespNode node;
 
@@ -31,11 +32,6 @@ class SignedInClientsTest {
   static void start() {
     node = new GuardedRespNode();
     node.access().with("shop", "secret", "read,write default/a:");
-  }
-
-  @AfterAll
-  static void stop() {
-    node.close();
   }
 
   private static DefaultJedisClientConfig.Builder jedis(RedisProtocol protocol) {

@@ -2,14 +2,33 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 @Tag("cluster")
 @Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SlowReaderTest {
+  private static final String LARGE = "memdi.limits.session-pending-bytes = 32MiB";
+
+  private RespNode started;
+
   RespNode start(String settings) {
     return RespNode.start(1, settings);
+  }
+
+  @BeforeAll
+  void startNode() {
+    started = start(LARGE);
+  }
+
+  @AfterAll
+  void stopNode() {
+    started.close();
   }
 
   @Test
@@ -17,7 +36,7 @@ class SlowReaderTest {
     String key = "k".repeat(1000);
     String value = "v".repeat(1000);
     int requests = 25_000; // both they and their answers are more than the sockets' buffers take
-    try (RespNode node = start("memdi.limits.session-pending-bytes = 32MiB");
+    try (RespNode node = started.server(LARGE);
         RawRespClient client = node.raw(0)) {
       assertThat(client.call("SET", key, value)).isEqualTo("+OK");
       client.write(("GET " + key + "\r\n").repeat(requests));
@@ -32,7 +51,7 @@ class SlowReaderTest {
   void aClientThatSendsNoMoreGetsAllItsAnswers() {
     String value = "v".repeat(1_000_000);
     int requests = 20; // more than any socket's buffers take
-    try (RespNode node = start("");
+    try (RespNode node = started.server("");
         RawRespClient client = node.raw(0)) {
       assertThat(client.call("SET", "k", value)).isEqualTo("+OK");
       client.write("WAIT 9 100\r\n" + "GET k\r\n".repeat(requests));
@@ -47,19 +66,18 @@ class SlowReaderTest {
 
   @Test
   void whoDoesNotReadItsAnswersIsCutOff() {
-    try (RespNode node = start("memdi.node.resp.slow-reader = 100ms");
+    try (RespNode node = started.server("memdi.node.resp.slow-reader = 100ms");
         RawRespClient slow = node.raw(0);
         RawRespClient other = node.raw(0)) {
       assertThat(slow.call("SET", "k", "x".repeat(1_000_000))).isEqualTo("+OK");
       slow.write("GET k\r\n".repeat(200)); // more than any socket's buffers take
-      String stats = other.call("INFO", "stats");
-      while (!stats.contains("memdi_clients_cut_off:1")) { // or the test's own time is over
-        stats = other.call("INFO", "stats");
-      }
-      String clients = other.call("CLIENT", "LIST");
-      while (clients.lines().count() > 1) {
-        clients = other.call("CLIENT", "LIST");
-      }
+      Await.value(
+          "a client is cut off",
+          () -> other.call("INFO", "stats"),
+          stats -> stats.contains("memdi_clients_cut_off:1"));
+      String clients =
+          Await.value(
+              "it has left", () -> other.call("CLIENT", "LIST"), list -> list.lines().count() == 1);
       assertThat(clients).contains("cmd=client|list");
       assertThat(other.call("STRLEN", "k")).isEqualTo(":1000000");
     }
@@ -67,7 +85,7 @@ class SlowReaderTest {
 
   @Test
   void noMoreClientsAreLetInThanThereMayBe() {
-    try (RespNode node = start("memdi.node.resp.max-clients = 1");
+    try (RespNode node = started.server("memdi.node.resp.max-clients = 1");
         RawRespClient first = node.raw(0)) {
       assertThat(first.call("PING")).isEqualTo("+PONG");
       try (RawRespClient second = node.raw(0)) {

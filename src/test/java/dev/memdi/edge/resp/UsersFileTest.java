@@ -3,6 +3,7 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.access.Secrets;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,10 +64,11 @@ class UsersFileTest {
   /** Signs in; waits until the address may try again after a wrong password. */
   private static RawRespClient ada(RespNode node) {
     RawRespClient client = node.raw(0);
-    String answer = client.call("AUTH", "ada", "correct horse");
-    while (answer.startsWith("-BUSY")) {
-      answer = client.call("AUTH", "ada", "correct horse");
-    }
+    String answer =
+        Await.value(
+            "a sign-in is allowed",
+            () -> client.call("AUTH", "ada", "correct horse"),
+            text -> !text.startsWith("-BUSY"));
     assertThat(answer).isEqualTo("+OK");
     return client;
   }

@@ -2,16 +2,17 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.SharesClusters;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
 @Tag("long")
+@SharesClusters
 class WaitTest {
   @Test
   void itIsToldHowManyHoldWhatWasWritten() {
-    try (RespNode nodes = RespNode.start(3);
-        RawRespClient client = nodes.raw(0)) {
+    try (RawRespClient client = RespNode.sharedThree().raw(0)) {
       assertThat(client.call("SET", "k", "v")).isEqualTo("+OK");
       assertThat(client.call("WAIT", "0", "0")).isIn(":1", ":2"); // a majority at once
       assertThat(client.call("WAIT", "2", "30000")).isEqualTo(":2"); // soon all

@@ -7,19 +7,20 @@ import dev.memdi.MemdiClient;
 import dev.memdi.RefusedException;
 import dev.memdi.Texts;
 import dev.memdi.Watch;
+import dev.memdi.testing.SharesClusters;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What the watches of a Java client tell if the rights of its user change. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
+@SharesClusters
 class WatchRightsTest {
-  @RegisterExtension static final GuardedRespNode node = new GuardedRespNode();
+  private static final GuardedRespNode node = new GuardedRespNode();
 
   private final BlockingQueue<Texts.Change> seen = new LinkedBlockingQueue<>();
 
