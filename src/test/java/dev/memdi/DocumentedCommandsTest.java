@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class DocumentedCommandsTest {
   private static final Path NOT_RUN = Path.of("src/test/resources/dev/memdi/not-run.txt");
 
-  /** By TourIT, DocumentedExamplesTest and RedisPageTest. */
+  /** By TourIT, DocumentedExamplesTest and RedisPageExamplesTest. */
   private static final List<Path> RUN =
       List.of(
           Path.of("README.md"),

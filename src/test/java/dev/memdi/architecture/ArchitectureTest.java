@@ -9,7 +9,6 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.memdi.Main;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** memdi keeps its own rules. */
@@ -25,8 +24,8 @@ class ArchitectureTest {
         .map(rule -> dynamicTest(rule.getKey(), () -> rule.getValue().check(main)));
   }
 
-  @Test
-  void testsKeepToJUnit() {
+  @TestFactory
+  Stream<DynamicTest> testCodeKeeps() {
     JavaClasses tests =
         ArchConfiguration.withThreadLocalScope((ArchConfiguration scope) -> {
           scope.setResolveMissingDependenciesFromClassPath(false); // their names are enough here
@@ -36,6 +35,11 @@ class ArchitectureTest {
         });
 
     assertThat(tests.contain(ArchitectureTest.class)).as("tests are where we look").isTrue();
-    ImportRules.SCALATEST_ONLY_IN_THE_TCK_TESTS.check(tests);
+    return Stream.of(
+            ImportRules.SCALATEST_ONLY_IN_THE_TCK_TESTS,
+            TagRules.REAL_NODES_NEED_THE_TAG_CLUSTER,
+            TagRules.PROCESSES_NEED_THE_TAG_LONG,
+            TagRules.INTEGRATION_TESTS_NEED_THE_TAG_LONG)
+        .map(rule -> dynamicTest(rule.getDescription(), () -> rule.check(tests)));
   }
 }

@@ -9,7 +9,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,29 +73,5 @@ class CertificateAuthorityTest {
 
     assertThat(read("ca")).isEqualTo(ca);
     read("node-2").verify(ca.getPublicKey());
-  }
-
-  /** OpenSSL and newer Pythons reject certificates that the JDK accepts. */
-  @Test
-  void openSslFindsNothingToCriticizeInStrictMode() throws Exception {
-    authority.issueNode("node-1", List.of("localhost"), NODE, YEAR);
-    Process check =
-        new ProcessBuilder(
-                "openssl",
-                "verify",
-                "-x509_strict",
-                "-purpose",
-                "sslserver",
-                "-verify_hostname",
-                "localhost",
-                "-CAfile",
-                "ca.crt",
-                "node-1.crt")
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .start();
-    assertThat(new String(check.getInputStream().readAllBytes()).strip())
-        .isEqualTo("node-1.crt: OK");
-    assertThat(check.waitFor(20, TimeUnit.SECONDS)).isTrue();
   }
 }

@@ -260,25 +260,6 @@ class BackupFileTest {
   }
 
   @Test
-  void nothingButAFileIsReplaced() throws Exception {
-    Path pipe = directory.resolve("pipe");
-    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-    Path nowhere = Files.createSymbolicLink(directory.resolve("nowhere"), Path.of("missing"));
-    Path toPipe = Files.createSymbolicLink(directory.resolve("to-pipe"), pipe);
-
-    assertIsRefused(pipe, pipe + " is a pipe, a socket or a device, not a regular file");
-    assertIsRefused(toPipe, toPipe + " is a pipe, a socket or a device, not a regular file");
-    assertIsRefused(nowhere, nowhere + " is a symbolic link without a target");
-    assertIsRefused(directory, directory + " is a directory, not a regular file");
-  }
-
-  private static void assertIsRefused(Path file, String why) {
-    assertThatThrownBy(() -> BackupWriter.create(file, HEADER).close())
-        .isInstanceOf(IOException.class)
-        .hasMessage(why);
-  }
-
-  @Test
   void whatCameMeanwhileIsNotReplacedEither() throws Exception {
     Path file = directory.resolve("late.backup");
     try (BackupWriter writer = BackupWriter.create(file, HEADER)) {

@@ -1,0 +1,43 @@
+package dev.memdi.edge.resp;
+
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.memdi.documents.ShellPage;
+import dev.memdi.testing.SharesClusters;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The examples of docs/redis.md answer as it says. With {@code -Ddocs.rewrite=true} the answers are
+ * written there instead.
+ */
+@Tag("cluster")
+@Tag("long")
+@SharesClusters
+class RedisPageExamplesTest {
+  private static final Path PAGE = Path.of("docs", "redis.md");
+
+  @Test
+  void theExamplesAnswerAsThePageSays() throws Exception {
+    assumeTrue(RedisTools.isInstalled("redis-cli"), "there is no redis-cli here");
+    try (RespNode open = RespNode.start(1)) {
+      GuardedRespNode guarded = new GuardedRespNode();
+      guarded.access().with("shop", "mdi_EXAMPLE", "read,write default/orders:");
+      ShellPage.compare(
+          PAGE, (command, _) -> run(command, isForUsers(command) ? guarded.port() : open.port(0)));
+    }
+  }
+
+  private static boolean isForUsers(String command) {
+    return command.startsWith("REDISCLI_AUTH=") || command.contains("orders:");
+  }
+
+  /** What redis-cli says to a person: a pipe would have it leave out what kind of answer it is. */
+  private static String run(String command, int port) throws Exception {
+    String here =
+        command.replace("redis-cli -p 6379", "redis-cli --no-raw -h 127.0.0.1 -p " + port);
+    return ShellPage.run(here).lines().filter(line -> !line.isBlank()).collect(joining("\n"));
+  }
+}
