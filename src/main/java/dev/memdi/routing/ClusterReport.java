@@ -190,7 +190,7 @@ final class ClusterReport {
     return one.name().equals(other.name());
   }
 
-  private Optional<Status.Replica> replica(int shard, NodeId node) {
+  Optional<Status.Replica> replica(int shard, NodeId node) {
     return reports.entrySet().stream()
         .filter(report -> isSame(report.getKey(), node))
         .findFirst()

@@ -31,7 +31,7 @@ record LeadershipTransfer(Verdict verdict, List<Peer> toBeTold) {
           List.of(peer(home.get())));
     }
     Optional<Status.Peer> peer =
-        leader.get().replica().peers().stream().filter(p -> p.node().equals(target)).findFirst();
+        memberOn(target, leader.get().replica(), clusterReport.replica(shard, target));
     if (peer.isEmpty()) {
       return impossible("%s is not a member of shard %d".formatted(target.name(), shard));
     }
@@ -48,6 +48,21 @@ record LeadershipTransfer(Verdict verdict, List<Peer> toBeTold) {
             "%s was asked to transfer the leadership of shard %d to %s"
                 .formatted(leader.get().node().name(), shard, target.name())),
         told);
+  }
+
+  /**
+   * Finds the member that is on the target node. A replica with a log on disk keeps its identity
+   * when its node restarts. Without the log, the member of that name is dead.
+   */
+  private static Optional<Status.Peer> memberOn(
+      NodeId target, Status.Replica leader, Optional<Status.Replica> atTarget) {
+    List<Status.Peer> named =
+        leader.peers().stream().filter(peer -> ClusterReport.isSame(peer.node(), target)).toList();
+    boolean knowsItself = atTarget.filter(own -> ClusterReport.has(own, target)).isPresent();
+    return named.stream()
+        .filter(peer -> peer.node().equals(target))
+        .findFirst()
+        .or(() -> named.stream().filter(_ -> knowsItself).findFirst());
   }
 
   /** Tells the replicas, if there are any to be told. */

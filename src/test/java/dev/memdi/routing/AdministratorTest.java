@@ -24,6 +24,7 @@ import dev.memdi.routing.Administration.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -376,6 +377,28 @@ class AdministratorTest {
     assertThat(nextTold()).isEqualTo("replicator of shard 1 at b:1");
     replicators.expectMessage(new Replicator.TransferLeadership(Optional.of(id("b"))));
     assertThat(told).isEmpty();
+  }
+
+  /** Node c has restarted, and shard 0 knows it by its incarnation from before. */
+  private static Verdict transferToRestarted(Status.Replica replicaOfC) {
+    NodeId restarted = new NodeId("c", 1L << 40);
+    Status.Node report =
+        new Status.Node(restarted, "1", Duration.ZERO, true, "", List.of(replicaOfC));
+    ClusterView view =
+        new ClusterView(
+            List.of(
+                Reports.there("a", true, false),
+                new ClusterView.Node(restarted, "c:1", Optional.empty(), true, false)));
+    var reports = Map.of(id("a"), node("a", leader(0, 1, "a", "b", "c")), restarted, report);
+    return LeadershipTransfer.of(0, restarted, view, new ClusterReport(1, view, reports)).verdict();
+  }
+
+  @Test
+  void nodeThatRestartedCanLeadOnlyIfItKeptItsLog() {
+    assertThat(transferToRestarted(follower(0, 1, "a", "a", "b", "c")))
+        .isEqualTo(new Verdict.Accepted("a was asked to transfer the leadership of shard 0 to c"));
+    assertThat(transferToRestarted(Reports.unborn(0)))
+        .isEqualTo(new Verdict.Impossible("c is not a member of shard 0"));
   }
 
   @Test
