@@ -35,12 +35,12 @@ public final class AccessControl implements Access, AutoCloseable {
       new SignIn.Busy("too many passwords are being checked: try again in some seconds");
 
   private final UserSource users;
-  private final Clock clock;
+
   private final AuditTrail audit;
-  private final AddressLimits limits = new AddressLimits();
+  private final AddressLimits limits;
 
   /** For secrets that can't be right passwords: they keep nobody's password waiting. */
-  private final AddressLimits limitsOfOthers = new AddressLimits();
+  private final AddressLimits limitsOfOthers;
 
   private final PasswordChecker passwords;
   private final Counter accepted;
@@ -54,7 +54,7 @@ public final class AccessControl implements Access, AutoCloseable {
    * @throws InvalidConfigException lists all problems of the file
    */
   public AccessControl(AccessSettings settings, String node, Clock clock, MeterRegistry meters) {
-    this(settings, node, clock, meters, Secrets::pbkdf2);
+    this(settings, node, clock, meters, Secrets::pbkdf2, AddressLimits.Timer.REAL);
   }
 
   AccessControl(
@@ -62,10 +62,12 @@ public final class AccessControl implements Access, AutoCloseable {
       String node,
       Clock clock,
       MeterRegistry meters,
-      UserList.Hashing hashing) {
+      UserList.Hashing hashing,
+      AddressLimits.Timer timer) {
     this.users = UserSource.open(settings);
     this.passwords = new PasswordChecker(hashing);
-    this.clock = clock;
+    this.limits = new AddressLimits(clock, timer);
+    this.limitsOfOthers = new AddressLimits(clock, timer);
     this.audit = new AuditTrail(node, clock, settings.auditWrites(), meters);
     this.accepted = signIns(meters, "accepted");
     this.rejected = signIns(meters, "rejected");
@@ -126,30 +128,32 @@ public final class AccessControl implements Access, AutoCloseable {
 
   /** Answers at once. A right secret also counts while its address has to wait. */
   private CompletionStage<SignIn> now(Origin origin, String user, Optional<Match> match) {
-    long now = clock.nanos();
+
     boolean mustWait =
-        limits.mustWait(origin.address(), now) || limitsOfOthers.mustWait(origin.address(), now);
+        limits.mustWait(origin.address()) || limitsOfOthers.mustWait(origin.address());
     return CompletableFuture.completedFuture(
         match.isEmpty() && mustWait ? refuse(PAUSE) : answer(origin, user, match, limitsOfOthers));
   }
 
+  /**
+   * A password may be right although its address has just failed. So it waits and is not refused.
+   */
   private CompletionStage<SignIn> slowly(
       Origin origin, String user, Bytes password, Bytes code, UserList list) {
-    if (!limits.begin(origin.address(), clock.nanos())) {
+    Optional<CompletionStage<Void>> turn = limits.begin(origin.address());
+    if (turn.isEmpty()) {
       return CompletableFuture.completedFuture(refuse(PAUSE));
     }
     Optional<CompletableFuture<Optional<Match>>> check =
-        passwords.check(list, user, password, code);
+        passwords.check(list, user, password, code, turn.get());
     if (check.isEmpty()) {
-      limits.end(origin.address());
+      var _ = turn.get().thenRun(() -> limits.end(origin.address()));
       return CompletableFuture.completedFuture(refuse(FULL));
     }
     return check
         .get()
-        .thenApply(match -> {
-          limits.end(origin.address());
-          return answer(origin, user, match, limits);
-        });
+        .thenApply(match -> answer(origin, user, match, limits))
+        .whenComplete((_, _) -> limits.end(origin.address()));
   }
 
   private SignIn refuse(SignIn answer) {
@@ -167,7 +171,7 @@ public final class AccessControl implements Access, AutoCloseable {
       accepted.increment();
       return new SignIn.Accepted(caller.get());
     }
-    ifWrong.failed(origin.address(), clock.nanos());
+    ifWrong.failed(origin.address());
     rejected.increment();
     // someone may have typed a password in place of the name
     audit.signInFailed(origin, users.current().account(name).map(_ -> name).orElse(""));

@@ -5,8 +5,8 @@ import dev.memdi.access.UserList.Match;
 import dev.memdi.api.Bytes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -37,33 +37,25 @@ final class PasswordChecker implements AutoCloseable {
     thread.allowCoreThreadTimeOut(true); // most nodes never need it, and others rarely
   }
 
-  /** Empty if too many passwords are waiting. */
+  /** Checks a password when {@code turn} has completed. Empty if too many passwords are waiting. */
   Optional<CompletableFuture<Optional<Match>>> check(
-      UserList users, String name, Bytes password, Bytes code) {
-    if (!room.tryAcquire()) {
+      UserList users, String name, Bytes password, Bytes code, CompletionStage<Void> turn) {
+    if (thread.isShutdown() || !room.tryAcquire()) {
       return Optional.empty();
     }
     KnownPasswords known = users.passwords();
     CompletableFuture<Optional<Match>> check = known.begin(code);
-    try {
-      thread.execute(() -> {
-        Optional<Match> match = Optional.empty();
-        try {
-          match = users.withPassword(name, password, hashing);
-        } finally {
-          if (match.isEmpty()) {
-            known.forget(code, check);
-          }
-          room.release();
-          check.complete(match);
-        }
-      });
-      return Optional.of(check);
-    } catch (RejectedExecutionException e) { // the node is stopping
-      known.forget(code, check);
-      check.complete(Optional.empty());
-      return Optional.empty();
-    }
+    var _ =
+        turn.thenApplyAsync(_ -> users.withPassword(name, password, hashing), thread)
+            .exceptionally(_ -> Optional.empty()) // the node is stopping
+            .thenAccept(match -> {
+              if (match.isEmpty()) {
+                known.forget(code, check);
+              }
+              room.release();
+              check.complete(match);
+            });
+    return Optional.of(check);
   }
 
   @Override

@@ -17,14 +17,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AccessControlTest {
   private static final int ROUNDS = 1_000;
+  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final Origin HOME = new Origin("http", "192.0.2.1");
   private static final Origin AWAY = new Origin("resp", "192.0.2.2");
 
@@ -33,13 +36,14 @@ class AccessControlTest {
   private final List<AccessControl> opened = new ArrayList<>();
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   private final String secret = Secrets.generate();
-  private long nanos;
+  private final AtomicLong nanos = new AtomicLong();
+  private final List<Long> pauses = new CopyOnWriteArrayList<>(); // that passwords have waited for
 
   private final Clock clock =
       new Clock() {
         @Override
         public long nanos() {
-          return nanos;
+          return nanos.get();
         }
 
         @Override
@@ -71,9 +75,15 @@ class AccessControlTest {
   }
 
   private AccessControl open(AccessSettings settings, UserList.Hashing hashing) {
-    AccessControl access = new AccessControl(settings, "a", clock, meters, hashing);
+    AccessControl access = new AccessControl(settings, "a", clock, meters, hashing, this::pass);
     opened.add(access);
     return access;
+  }
+
+  private void pass(long pause, Runnable task) {
+    pauses.add(pause);
+    nanos.addAndGet(pause);
+    task.run();
   }
 
   private AccessControl open() {
@@ -132,8 +142,6 @@ class AccessControlTest {
     assertThat(signIn(access, AWAY, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
     assertThat(signIn(access, HOME, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
 
-    assertThat(signIn(access, HOME, "ada", "wrong again")).isInstanceOf(SignIn.Busy.class);
-    assertThat(signIn(access, HOME, "nobody", "wrong")).isInstanceOf(SignIn.Busy.class);
     assertThat(answer(access.signIn(HOME, Bytes.utf8(Secrets.generate()))))
         .isInstanceOf(SignIn.Busy.class);
 
@@ -141,9 +149,50 @@ class AccessControlTest {
     accepted(signIn(access, HOME, "ada", "correct horse"));
     accepted(signIn(access, HOME, "shop", secret));
 
-    nanos += TimeUnit.SECONDS.toNanos(1);
+    assertThat(pauses).isEmpty();
+
     assertThat(signIn(access, HOME, "ada", "wrong again")).isInstanceOf(SignIn.Rejected.class);
-    assertThat(meters.counter("memdi.access.sign.ins", "outcome", "busy").count()).isEqualTo(3);
+    assertThat(signIn(access, HOME, "nobody", "wrong")).isInstanceOf(SignIn.Rejected.class);
+    assertThat(pauses).containsExactly(SECOND, SECOND);
+    nanos.addAndGet(SECOND);
+    assertThat(signIn(access, HOME, "ada", "wrong again")).isInstanceOf(SignIn.Rejected.class);
+    assertThat(pauses).hasSize(2);
+    assertThat(meters.counter("memdi.access.sign.ins", "outcome", "busy").count()).isEqualTo(1);
+  }
+
+  @Test
+  void aFirstSignInSucceedsAfterAWrongPasswordOfTheSameAddress() throws IOException {
+    write(ada("correct horse"));
+    AccessControl access = open();
+    assertThat(signIn(access, HOME, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
+
+    accepted(signIn(access, HOME, "ada", "correct horse"));
+
+    assertThat(pauses).containsExactly(SECOND);
+  }
+
+  @Test
+  void anAddressHasOneWrongPasswordHashedEachSecond() throws IOException {
+    write(ada("correct horse"));
+    CountDownLatch allSent = new CountDownLatch(1);
+    List<Long> hashedAt = new CopyOnWriteArrayList<>();
+    AccessControl access =
+        open(
+            "",
+            (password, salt, rounds) -> {
+              awaitQuietly(allSent);
+              hashedAt.add(nanos.get());
+              return Secrets.pbkdf2(password, salt, rounds);
+            });
+    List<CompletionStage<SignIn>> answers = new ArrayList<>();
+    for (String password : List.of("one", "two", "three", "correct horse", "too many")) {
+      answers.add(access.signIn(HOME, "ada", Bytes.utf8(password)));
+    }
+    allSent.countDown();
+
+    accepted(answer(answers.get(3)));
+    assertThat(answer(answers.get(4))).isInstanceOf(SignIn.Busy.class);
+    assertThat(hashedAt).containsExactly(0L, SECOND, 2 * SECOND, 3 * SECOND);
   }
 
   /** A program with an old secret may try it all the time, at the address of a proxy. */
@@ -181,7 +230,7 @@ class AccessControlTest {
       answers.add(signIn(access, HOME, user, "wrong"));
       sums.add(rounds.stream().mapToInt(number -> number).sum());
       rounds.clear();
-      nanos += TimeUnit.SECONDS.toNanos(1);
+      nanos.addAndGet(SECOND);
     }
     assertThat(sums).containsOnly(2 * ROUNDS);
     assertThat(answers).containsOnly(new SignIn.Rejected("the user or the secret is wrong"));
@@ -229,8 +278,10 @@ class AccessControlTest {
     Origin neighbour = new Origin("http", "2001:db8:0:1:a:b:c:d%eth0");
     Origin other = new Origin("http", "2001:db8:0:2:0:0:0:1");
     assertThat(signIn(access, one, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
-    assertThat(signIn(access, neighbour, "ada", "wrong")).isInstanceOf(SignIn.Busy.class);
     assertThat(signIn(access, other, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
+    assertThat(pauses).isEmpty();
+    assertThat(signIn(access, neighbour, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
+    assertThat(pauses).containsExactly(SECOND);
   }
 
   @Test

@@ -3,7 +3,6 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.access.Secrets;
-import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,15 +60,9 @@ class UsersFileTest {
     }
   }
 
-  /** Signs in; waits until the address may try again after a wrong password. */
   private static RawRespClient ada(RespNode node) {
     RawRespClient client = node.raw(0);
-    String answer =
-        Await.value(
-            "a sign-in is allowed",
-            () -> client.call("AUTH", "ada", "correct horse"),
-            text -> !text.startsWith("-BUSY"));
-    assertThat(answer).isEqualTo("+OK");
+    assertThat(client.call("AUTH", "ada", "correct horse")).isEqualTo("+OK");
     return client;
   }
 
@@ -80,12 +73,8 @@ class UsersFileTest {
     try (RawRespClient ada = ada(node);
         RawRespClient eve = node.raw(0)) {
       assertThat(ada.call("ACL", "LOAD")).isEqualTo("+OK");
-      List<String> answers;
-      do { // another test may just have tried a wrong password from this address
-        eve.write("AUTH eve \"battery staple\"\r\nSET k 1\r\nGET k\r\n");
-        answers = List.of(eve.read(), eve.read(), eve.read());
-      } while (answers.getFirst().startsWith("-BUSY"));
-      assertThat(answers).containsExactly("+OK", "+OK", "1");
+      eve.write("AUTH eve \"battery staple\"\r\nSET k 1\r\nGET k\r\n");
+      assertThat(List.of(eve.read(), eve.read(), eve.read())).containsExactly("+OK", "+OK", "1");
     }
   }
 
