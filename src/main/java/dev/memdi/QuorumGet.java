@@ -23,7 +23,10 @@ public final class QuorumGet {
     this.key = key;
   }
 
-  /** Waits for more than half of the copies. Returns nothing if they don't answer in time. */
+  /**
+   * Waits for more than half of the copies. Returns nothing if they don't answer in time. They may
+   * all be followers that have not yet applied the last acknowledged write.
+   */
   public Optional<Copies> awaitQuorum(long timeout, TimeUnit unit) {
     return await(false, Duration.ofNanos(unit.toNanos(timeout))).filter(Copies::areMajority);
   }
