@@ -96,18 +96,30 @@ readline.createInterface({ input: process.stdin }).on('line', () => {
 });
 
 let done = 0;
+let quiet = 0; // rounds that began after STOP, when leaders no longer change
+const counters = new Map();
 const bytes = Buffer.from([0, 13, 10, 255]).toString('latin1');
-while (!stopped || done < 20) {
+while (quiet < 20) {
+  const isQuiet = stopped;
   const key = `${library}-${mode}-${done % 50}`;
   const value = `${done} ${bytes} ü`;
   assert.equal(await client.set(key, value), 'OK');
   assert.equal(await client.get(key), value);
   assert.deepEqual(await transaction(`{${key}}t`), ['OK', 2, '2']);
   const counts = await Promise.all(Array.from({ length: 10 }, () => increment(`{${key}}n`)));
-  assert.deepEqual(counts, Array.from({ length: 10 }, (_, i) => counts[0] + i)); // in order
+  const first = counters.get(key) ?? Math.min(...counts);
+  counters.set(key, first + 10);
+  // While a leader changes, a node may redirect some of these commands and serve the later ones.
+  // The client repeats the redirected ones, so each counts once, but they come last.
+  const inOrder = mode === 'plain' || isQuiet;
+  assert.deepEqual(
+    inOrder ? counts : [...counts].sort((a, b) => a - b),
+    Array.from({ length: 10 }, (_, i) => first + i),
+  );
   assert.equal(await client.del(`{${key}}t`), 1);
   assert.equal(await client.get(`{${key}}t`), null);
   done++;
+  quiet += isQuiet ? 1 : 0;
 }
 console.log(`DONE ${done}`);
 close();

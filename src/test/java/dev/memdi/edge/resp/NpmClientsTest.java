@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.memdi.api.Key;
 import dev.memdi.clients.NpmPrograms;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,12 +34,14 @@ class NpmClientsTest {
 
   @ParameterizedTest
   @CsvSource({"ioredis, plain", "ioredis, cluster", "node-redis, plain", "node-redis, cluster"})
-  void programsGoOnWhileLeadersChange(String library, String mode) throws Exception {
+  void programsGoOnWhileLeadersChange(String library, String mode, @TempDir Path directory)
+      throws Exception {
+    Path errors = directory.resolve("errors");
     boolean redirect = mode.equals("cluster");
-    try (RespNode nodes = RespNode.startAtPorts(3, _ -> "memdi.node.resp.redirect = " + redirect)) {
+    try (RespNode nodes = redirect ? RespNode.startRedirecting(3) : RespNode.start(3)) {
       Process program =
           NpmPrograms.program(library, mode, List.of(nodes.port(0), nodes.port(1), nodes.port(2)))
-              .redirectError(ProcessBuilder.Redirect.INHERIT)
+              .redirectError(errors.toFile())
               .start();
       try (BufferedReader out = program.inputReader(StandardCharsets.UTF_8)) {
         assertThat(out.readLine()).isEqualTo("READY");
@@ -46,6 +52,8 @@ class NpmClientsTest {
         program.getOutputStream().flush();
         assertThat(out.readLine()).startsWith("DONE ");
         assertThat(program.waitFor()).isZero();
+      } catch (IOException | AssertionError e) {
+        throw new AssertionError("the program has reported: " + Files.readString(errors), e);
       } finally {
         program.destroyForcibly();
       }
