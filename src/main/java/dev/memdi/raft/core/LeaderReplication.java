@@ -254,7 +254,7 @@ final class LeaderReplication {
             d.configuration(),
             id -> {
               if (id.equals(d.self)) {
-                return d.rules.heldByLeader(leader.persisted(), d.log.lastIndex());
+                return heldBySelf(d, leader);
               }
               Progress progress = leader.peers().get(id);
               return progress == null ? 0 : progress.match();
@@ -264,5 +264,16 @@ final class LeaderReplication {
       LinearizableReads.serveConfirmed(d);
       Membership.leaveIfRemoved(d);
     }
+  }
+
+  /**
+   * Returns the last index for which the leader counts itself. It counts among new voters only once
+   * their entry is on its disk. Otherwise a crash could make it forget both, and the earlier voters
+   * could elect it without entries that it had committed.
+   */
+  private static long heldBySelf(StepBuilder d, Role.Leader leader) {
+    return leader.persisted() < d.log.configurationIndex()
+        ? 0
+        : d.rules.heldByLeader(leader.persisted(), d.log.lastIndex());
   }
 }

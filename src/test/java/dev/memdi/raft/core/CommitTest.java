@@ -109,6 +109,26 @@ class CommitTest {
     assertThat(a.core.commit()).isEqualTo(1);
   }
 
+  /**
+   * With {@code durability = async}, a crash could take the promotion and the entry from the
+   * leader. The two earlier voters would then elect it again, without the entry.
+   */
+  @Test
+  void leaderCountsItselfAmongNewVotersOnlyOnceTheChangeIsDurable() {
+    Subject a = Subject.blank("a", Given.withLearner(Given.voters("a", "b"), "d")).elected("b");
+    a.acknowledged("b");
+    a.propose("x");
+    a.persisted();
+    a.acknowledged("d");
+
+    a.tell(new Input.Change(new MembershipChange.Promote(Given.id("d"))));
+    a.acknowledged("d");
+    assertThat(a.core.commit()).isEqualTo(1);
+
+    a.persisted();
+    assertThat(a.core.commit()).isEqualTo(3);
+  }
+
   @Test
   void ofFourVotersThreeAreAMajority() {
     Subject leader = Subject.blank("a", Given.voters("a", "b", "c", "d")).elected("b", "c");
