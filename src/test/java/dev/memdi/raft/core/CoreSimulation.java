@@ -162,8 +162,17 @@ final class CoreSimulation implements Host.World {
         });
   }
 
+  /**
+   * Returns whether the group can go on after this removal. In memory, a dead voter never returns,
+   * and for one lease its leader can't know that it is dead.
+   */
+  boolean survives(Host leader, MembershipChange.Remove removal) {
+    return isOnDisk()
+        || leader.core().configuration().with(removal).majority(id -> !hasJustDied(id));
+  }
+
   /** So that its leader may still count on it. */
-  boolean hasJustDied(NodeId id) {
+  private boolean hasJustDied(NodeId id) {
     return diedAt.containsKey(id) && time - diedAt.get(id) < PARAMETERS.leaseNanos();
   }
 
@@ -248,6 +257,10 @@ final class CoreSimulation implements Host.World {
 
   private void plan(Host leader) {
     MembershipPlan.next(leader.core(), leader.now(), view(), unwanted, new TreeSet<>(), REPLICAS)
+        .filter(action ->
+            !(action
+                    instanceof MembershipPlan.Action.ChangeMembers(MembershipChange.Remove removal))
+                || survives(leader, removal))
         .ifPresent(action ->
             leader.tell(
                 switch (action) {

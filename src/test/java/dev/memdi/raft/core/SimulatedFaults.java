@@ -142,9 +142,7 @@ final class SimulatedFaults {
       case 1 -> world.unwanted.clear();
       case 2 -> {
         MembershipChange.Remove removal = new MembershipChange.Remove(other.id, false);
-        // in memory, whoever died does not come back, and for a lease no leader can know that
-        Configuration rest = host.core().configuration().with(removal);
-        if (world.isOnDisk() || rest.majority(id -> !world.hasJustDied(id))) {
+        if (world.survives(host, removal)) {
           host.tell(new Input.Change(removal));
         }
       }
