@@ -7,12 +7,13 @@ import dev.memdi.cluster.CatalogLog.Content;
 import dev.memdi.cluster.Formation.Answer;
 import dev.memdi.cluster.Formation.Standing;
 import dev.memdi.config.Address;
+import dev.memdi.testing.PlantedBug;
+import dev.memdi.testing.TestProfile;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,20 +161,30 @@ class FormationTest {
   /** {@code -Dformation.seeds=100000} tries more. */
   @Test
   void thereAreNeverTwoClustersAndOneInTheEnd() {
-    assertThat(failures(FormationBug.NONE, Long.getLong("formation.seeds", 500))).isEmpty();
+    long seeds = Long.getLong("formation.seeds", TestProfile.count(50, 500));
+    for (long seed = 0; seed < seeds; seed++) {
+      assertThat(new FormationSimulation(seed, FormationBug.NONE).run())
+          .as("seed %d", seed)
+          .isEmpty();
+    }
   }
 
   @ParameterizedTest
   @EnumSource(mode = Mode.EXCLUDE, names = "NONE")
   void simulationNoticesAMistakeInTheRule(FormationBug bug) {
-    assertThat(failures(bug, 5000).findFirst().orElseThrow()).contains("two clusters");
-  }
-
-  private static Stream<String> failures(FormationBug bug, long seeds) {
-    return LongStream.range(0, seeds)
-        .boxed()
-        .flatMap(seed ->
-            new FormationSimulation(seed, bug)
-                .run().map(why -> "seed " + seed + ": " + why).stream());
+    long notedSeed =
+        switch (bug) {
+          case DOES_NOT_WAIT -> 33;
+          case ASKS_FOR_NO_AGREEMENT -> 592;
+          case OVERLOOKS_CLUSTERS -> 34;
+          case NEEDS_NO_MAJORITY -> 2675;
+          case FORGETS_ITS_CLUSTER, DOES_NOT_ASK_FOR_THE_VOTERS -> 237;
+          case LETS_THE_NUMBER_DECIDE -> 382;
+          case GOES_BY_THE_OLDEST_LOG -> 3041;
+          case NONE -> throw new AssertionError(bug);
+        };
+    new PlantedBug(bug.name(), "two clusters", notedSeed)
+        .assertCaught(
+            20_000, seed -> assertThat(new FormationSimulation(seed, bug).run()).isEmpty());
   }
 }

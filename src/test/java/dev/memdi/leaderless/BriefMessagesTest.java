@@ -12,12 +12,12 @@ import dev.memdi.leaderless.core.PastWrites;
 import dev.memdi.leaderless.core.Replaced;
 import dev.memdi.leaderless.core.ShortContext;
 import dev.memdi.leaderless.wire.PartitionSerializer;
+import dev.memdi.testing.PlantedBug;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that restart, and messages between them that are lost, doubled and late. */
@@ -125,7 +125,7 @@ class BriefMessagesTest {
     private void arrive(Sent sent) {
       Node node = nodes[sent.to()];
       if (node.messages.open(sent.message()) instanceof PartitionMessage.Report report) {
-        assertThat(report.heard().clock()).isEqualTo(sent.clock());
+        assertThat(report.heard().clock()).as("HeardAsSent: clock").isEqualTo(sent.clock());
         node.clock = node.clock.and(sent.clock());
       } else {
         dropped++;
@@ -148,7 +148,9 @@ class BriefMessagesTest {
         DotSet seen = read.context().whole(node.clock, node.past).writes();
         boolean isExact = seen.equals(read.seen());
         exact += isExact ? 1 : 0;
-        assertThat(isExact || (read.seen().hasAll(seen) && node.clock.hasAll(seen))).isTrue();
+        assertThat(isExact || (read.seen().hasAll(seen) && node.clock.hasAll(seen)))
+            .as("HeardAsSent: context")
+            .isTrue();
       }
     }
 
@@ -201,15 +203,7 @@ class BriefMessagesTest {
             return true;
           }
         };
-    assertThat(LongStream.range(0, 100).anyMatch(seed -> fails(new Run(seed, broken)))).isTrue();
-  }
-
-  private static boolean fails(Run run) {
-    try {
-      run.play();
-      return false;
-    } catch (AssertionError e) {
-      return true;
-    }
+    new PlantedBug("does not compare the names of clocks", "HeardAsSent", 0)
+        .assertCaught(100, seed -> new Run(seed, broken).play());
   }
 }

@@ -1,9 +1,11 @@
 package dev.memdi.leaderless;
 
+import dev.memdi.testing.TestProfile;
 import org.junit.jupiter.api.Test;
 
 class MortalCountersTest {
-  private static final int SEEDS = Integer.getInteger("counter.seeds", 5_000);
+  private static final int SEEDS =
+      Integer.getInteger("counter.seeds", TestProfile.count(500, 5_000));
 
   @Test
   void counterMayGetMoreTimeWhileItExpiresElsewhere() {

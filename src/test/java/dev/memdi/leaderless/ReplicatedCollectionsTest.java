@@ -21,6 +21,7 @@ import dev.memdi.leaderless.core.PastWrites;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.TableKeys;
 import dev.memdi.leaderless.core.WriteHistory;
+import dev.memdi.testing.TestProfile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Collections of which several replicas take changes at once. */
 class ReplicatedCollectionsTest {
+  private static final int SEEDS = TestProfile.count(20, 200);
   private static final int COUNT = 3;
   private static final Bytes AFTER_ALL = Bytes.wrap(new byte[] {-1, -1, -1});
   private static final Key KEY = Key.utf8("k");
@@ -166,7 +168,7 @@ class ReplicatedCollectionsTest {
   @ValueSource(booleans = {false, true})
   void membersAreThoseOfAnOrSet(boolean atOnce) {
     rules = atOnce ? AT_ONCE : rules;
-    for (int seed = 0; seed < 200; seed++) {
+    for (int seed = 0; seed < SEEDS; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       nodes = nodes();
       List<ORSet<String>> judges =
@@ -208,7 +210,7 @@ class ReplicatedCollectionsTest {
   @ValueSource(booleans = {false, true})
   void membersAreThoseThatNobodyHasRemovedWhateverTheNetworkDoes(boolean atOnce) {
     rules = atOnce ? AT_ONCE : rules;
-    for (int seed = 0; seed < 200; seed++) {
+    for (int seed = 0; seed < SEEDS; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       history = new WriteHistory();
       nodes = nodes();

@@ -3,6 +3,7 @@ package dev.memdi.linearizability;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.memdi.testing.TestProfile;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -14,7 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** On tiny histories, good and bad, the checker says what trying everything says. */
 class BruteForceTest {
   /** More with -Dmemdi.check.tiny=…: rare disagreements have shown up once in 50,000. */
-  private static final int HISTORIES = Integer.getInteger("memdi.check.tiny", 1_000);
+  private static final int HISTORIES =
+      Integer.getInteger("memdi.check.tiny", TestProfile.count(100, 1_000));
 
   @ParameterizedTest
   @CsvSource({
@@ -34,7 +36,8 @@ class BruteForceTest {
         bad += assertAgree(seed, new ClientHistory(events), false, revisions) ? 0 : 1;
       }
     }
-    assertTrue(bad > HISTORIES / 4 && bad < HISTORIES * 7 / 4, bad + " bad ones");
+    int least = HISTORIES / (HISTORIES < 1_000 ? 8 : 4); // the share varies in a small sample
+    assertTrue(bad > least && bad < HISTORIES * 7 / 4, bad + " bad ones");
   }
 
   private static boolean assertAgree(

@@ -9,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,11 +19,14 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A good history in which one answer is a lie: always decided upon, and often enough rejected. */
+@Execution(ExecutionMode.CONCURRENT)
 class LyingHistoriesTest {
   private static final int SEEDS = 6;
 
@@ -61,6 +65,7 @@ class LyingHistoriesTest {
 
   static Stream<Arguments> lies() {
     return SimulatedHistoriesTest.workloads().stream()
+        .limit(TestProfile.count(3, Integer.MAX_VALUE))
         .flatMap(workload -> Stream.of(Lie.values()).map(lie -> Arguments.of(workload, lie)));
   }
 

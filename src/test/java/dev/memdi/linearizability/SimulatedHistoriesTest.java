@@ -2,13 +2,14 @@ package dev.memdi.linearizability;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.memdi.testing.TestProfile;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** No good history is ever rejected, or left undecided. */
 class SimulatedHistoriesTest {
-  private static final int SEEDS = 25;
+  private static final int SEEDS = TestProfile.count(2, 25);
 
   static List<SimulatedRun.Workload> workloads() {
     return List.of(

@@ -33,17 +33,17 @@ class BirthAndPowerLossTest {
   private static final Path DATA = Path.of("/data");
   private static final Duration WITHIN = Duration.ofSeconds(30);
   private static final int NODES = 3;
-  private static final int SEEDS = 60;
+  private static final int QUICK_SEEDS = 6;
+  private static final int ALL_SEEDS = 60;
   private static int cutShort;
 
   static LongStream seeds() {
-    String only = System.getProperty("sim.seed", "");
-    return only.isEmpty() ? LongStream.rangeClosed(1, SEEDS) : LongStream.of(Long.parseLong(only));
+    return Seeds.fixed(QUICK_SEEDS, ALL_SEEDS);
   }
 
   @AfterAll
   static void someWereCutShort() {
-    if (System.getProperty("sim.seed", "").isEmpty()) {
+    if (Seeds.areAll(QUICK_SEEDS, ALL_SEEDS)) {
       assertThat(cutShort).as("shards of which a minority of disks knew").isGreaterThan(5);
     }
   }
@@ -90,7 +90,9 @@ class BirthAndPowerLossTest {
               }
             });
 
-    assertThatThrownBy(() -> isBornAnewWithEmptiedDisks(bug)).isInstanceOf(SimulationFailure.class);
+    assertThatThrownBy(() -> isBornAnewWithEmptiedDisks(bug))
+        .isInstanceOf(SimulationFailure.class)
+        .hasMessageContaining("OneLeaderPerTerm");
   }
 
   private static boolean isBornAnewWithEmptiedDisks(Bug bug) {

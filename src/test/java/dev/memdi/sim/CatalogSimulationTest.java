@@ -27,7 +27,6 @@ class CatalogSimulationTest {
   private static final Duration TROUBLE = Duration.ofSeconds(30);
   private static final Duration WITHIN = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(100);
-  private static final int SEEDS = 12;
 
   /** What any node has ever had at a revision. */
   private final TreeMap<Long, ClusterOperation> seen = new TreeMap<>();
@@ -36,8 +35,7 @@ class CatalogSimulationTest {
   private final TreeMap<String, Cluster.Life> orders = new TreeMap<>();
 
   static LongStream seeds() {
-    String only = System.getProperty("sim.seed", "");
-    return only.isEmpty() ? LongStream.rangeClosed(1, SEEDS) : LongStream.of(Long.parseLong(only));
+    return Seeds.fixed(1, 12);
   }
 
   @ParameterizedTest(name = "seed {0}")

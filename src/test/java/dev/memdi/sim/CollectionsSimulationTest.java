@@ -9,11 +9,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dsim.seed=SEED} runs one seed alone.
  */
 class CollectionsSimulationTest {
-  private static final int SEEDS = 12;
 
   static LongStream seeds() {
-    String only = System.getProperty("sim.seed", "");
-    return only.isEmpty() ? LongStream.rangeClosed(1, SEEDS) : LongStream.of(Long.parseLong(only));
+    return Seeds.fixed(1, 12);
   }
 
   @ParameterizedTest(name = "seed {0}")

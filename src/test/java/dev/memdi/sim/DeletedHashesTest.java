@@ -1,10 +1,9 @@
 package dev.memdi.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.memdi.api.Durability;
 import dev.memdi.leaderless.core.DotSet;
 import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.testing.PlantedBug;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,10 +35,7 @@ class DeletedHashesTest {
   }
 
   static LongStream seeds() {
-    String only = System.getProperty("sim.seed", "");
-    return only.isEmpty()
-        ? LongStream.rangeClosed(1, Integer.getInteger("sim.seeds", 4))
-        : LongStream.of(Long.parseLong(only));
+    return Seeds.fixed(1, 4);
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -63,8 +59,7 @@ class DeletedHashesTest {
   @ParameterizedTest
   @EnumSource(names = {"SYNC", "ASYNC"})
   void disksHaveIt(Durability durability) {
-    LongStream.rangeClosed(1, 2)
-        .forEach(seed -> play(run(seed).on(new LeaderlessDisks(durability))));
+    Seeds.fixed(1, 2).forEach(seed -> play(run(seed).on(new LeaderlessDisks(durability))));
   }
 
   @Test
@@ -76,16 +71,7 @@ class DeletedHashesTest {
             return DotSet.NONE;
           }
         };
-    assertThat(LongStream.rangeClosed(1, 30).anyMatch(seed -> fails(run(seed).rules(broken))))
-        .isTrue();
-  }
-
-  private static boolean fails(LeaderlessRun run) {
-    try {
-      play(run);
-      return false;
-    } catch (AssertionError | RuntimeException e) {
-      return true;
-    }
+    new PlantedBug("forgets what the deletion of a hash has seen", "TableIsItsHistory", 1)
+        .assertCaught(30, seed -> play(run(seed).rules(broken)));
   }
 }

@@ -1,12 +1,10 @@
 package dev.memdi.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.memdi.leaderless.core.DotSet;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.Version;
+import dev.memdi.testing.PlantedBug;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -15,23 +13,19 @@ import org.junit.jupiter.params.provider.MethodSource;
  * checked, and only when all is over.
  */
 class LeaderlessBugsTest {
-  private static final int SEEDS = 30;
+  private static final int SEEDS = 50;
 
-  /**
-   * @param check the promise that the bug breaks
-   */
-  private record Bug(String name, String check, LeaderlessRules rules) {
+  private record Bug(PlantedBug planted, LeaderlessRules rules) {
     @Override
     public String toString() {
-      return name;
+      return planted.name();
     }
   }
 
   static List<Bug> bugs() {
     return List.of(
         new Bug(
-            "a late repair brings back what was deleted",
-            "NothingComesBack",
+            new PlantedBug("a late repair brings back what was deleted", "NothingComesBack", 1),
             new LeaderlessRules() {
               @Override
               public boolean isReplaced(Version version, boolean seen, List<Version> others) {
@@ -39,8 +33,7 @@ class LeaderlessBugsTest {
               }
             }),
         new Bug(
-            "a client's context is ignored",
-            "SiblingsAreConcurrent",
+            new PlantedBug("a client's context is ignored", "SiblingsAreConcurrent", 7),
             new LeaderlessRules() {
               @Override
               public DotSet replaced(DotSet seen) {
@@ -48,8 +41,7 @@ class LeaderlessBugsTest {
               }
             }),
         new Bug(
-            "writes are remembered for replicas that have them",
-            "ComesToRest",
+            new PlantedBug("writes are remembered for replicas that have them", "ComesToRest", 1),
             new LeaderlessRules() {
               @Override
               public DotSet forgotten(DotSet heldByAll) {
@@ -61,18 +53,13 @@ class LeaderlessBugsTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("bugs")
   void usersNotice(Bug bug) {
-    assertThat(LongStream.rangeClosed(1, SEEDS).anyMatch(seed -> breaks(bug, seed)))
-        .as("%s finds it", bug.check())
-        .isTrue();
+    bug.planted().assertCaught(SEEDS, seed -> run(seed, bug.rules()));
   }
 
-  private static boolean breaks(Bug bug, long seed) {
-    LeaderlessRun run = LeaderlessRun.of(seed).rules(bug.rules()).checkedAtItsEnd();
+  private static void run(long seed, LeaderlessRules rules) {
+    LeaderlessRun run = LeaderlessRun.of(seed).rules(rules).checkedAtItsEnd();
     try (LeaderlessCluster cluster = new LeaderlessCluster(run)) {
       cluster.run();
-      return false;
-    } catch (AssertionError e) {
-      return e.getMessage().contains(bug.check());
     }
   }
 }

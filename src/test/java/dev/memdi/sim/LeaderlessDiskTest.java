@@ -13,10 +13,12 @@ import dev.memdi.sim.engine.World;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Partitions without a leader that keep their data on disk. A kill is a loss of power. */
 class LeaderlessDiskTest {
@@ -27,9 +29,15 @@ class LeaderlessDiskTest {
     return new LeaderlessCluster(LeaderlessRun.of(seed).on(new LeaderlessDisks(durability)));
   }
 
+  static Stream<Arguments> runs() {
+    return Stream.concat(
+        Seeds.fixed(1, 4).mapToObj(seed -> Arguments.of(seed, Durability.SYNC)),
+        Seeds.fixed(1, 3).mapToObj(seed -> Arguments.of(seed, Durability.ASYNC)));
+  }
+
   /** Any node may lose power at any time, also all at once. Disks fail, and are full. */
   @ParameterizedTest(name = "seed {0}, {1}")
-  @CsvSource({"1, SYNC", "2, SYNC", "3, SYNC", "4, SYNC", "1, ASYNC", "2, ASYNC", "3, ASYNC"})
+  @MethodSource("runs")
   void acknowledgedWritesSurvive(long seed, Durability durability) {
     try (LeaderlessCluster cluster = cluster(seed, durability)) {
       cluster.run();
@@ -38,7 +46,7 @@ class LeaderlessDiskTest {
 
   /** The same while the replicas move from node to node. */
   @ParameterizedTest(name = "seed {0}, {1}")
-  @CsvSource({"1, SYNC", "2, SYNC", "3, SYNC", "4, SYNC", "1, ASYNC", "2, ASYNC", "3, ASYNC"})
+  @MethodSource("runs")
   void acknowledgedWritesSurviveMoves(long seed, Durability durability) {
     LeaderlessRun run = LeaderlessRun.of(seed).nodes(5).copies(3);
     try (LeaderlessCluster cluster =

@@ -9,15 +9,19 @@ import dev.memdi.leaderless.core.DotSet;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
+import dev.memdi.testing.PlantedBug;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The replicas of a partition without a leader, while everything goes wrong. */
+@Execution(ExecutionMode.CONCURRENT)
 class LeaderlessSimulationTest {
   private static final Key KEY = Key.utf8("a");
 
@@ -31,10 +35,7 @@ class LeaderlessSimulationTest {
       };
 
   static LongStream seeds() {
-    String only = System.getProperty("sim.seed", "");
-    return only.isEmpty()
-        ? LongStream.rangeClosed(1, Integer.getInteger("sim.seeds", 8))
-        : LongStream.of(Long.parseLong(only));
+    return Seeds.fixed(1, 8);
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -65,7 +66,8 @@ class LeaderlessSimulationTest {
             return true;
           }
         };
-    assertThat(LongStream.range(0, 20).anyMatch(seed -> fails(seed, broken))).isTrue();
+    new PlantedBug("takes a clock with another past for its own", "TableIsItsHistory", 1)
+        .assertCaught(20, seed -> run(seed, broken));
   }
 
   /** Two more nodes join while it goes on. */
@@ -158,16 +160,8 @@ class LeaderlessSimulationTest {
 
   @Test
   void brokenRuleIsNoticed() {
-    assertThat(LongStream.range(0, 20).anyMatch(seed -> fails(seed, TAKES_OVER_CLOCKS))).isTrue();
-  }
-
-  private static boolean fails(long seed, LeaderlessRules broken) {
-    try {
-      run(seed, broken);
-      return false;
-    } catch (AssertionError | RuntimeException e) {
-      return true;
-    }
+    new PlantedBug("takes over the sender's whole clock", "TableIsItsHistory", 0)
+        .assertCaught(20, seed -> run(seed, TAKES_OVER_CLOCKS));
   }
 
   private static void run(long seed, LeaderlessRules rules) {

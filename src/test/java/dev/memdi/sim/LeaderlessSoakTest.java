@@ -1,6 +1,7 @@
 package dev.memdi.sim;
 
 import dev.memdi.api.Durability;
+import dev.memdi.testing.TestProfile;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,8 @@ import org.junit.jupiter.api.Test;
  */
 class LeaderlessSoakTest {
   private static LeaderlessRun run() {
-    Duration length = Duration.ofMinutes(Long.getLong("leaderless.minutes", 5));
+    Duration length =
+        Duration.ofMinutes(Long.getLong("leaderless.minutes", TestProfile.count(1, 5)));
     return LeaderlessRun.of(Long.getLong("leaderless.seed", 1))
         .lasting(length, Duration.ofSeconds(1))
         .checkedAtItsEnd();

@@ -22,7 +22,6 @@ import java.util.stream.LongStream;
 final class Misfortune {
   private static final Duration WITHIN = Duration.ofSeconds(30);
   private static final int ROUNDS = 3;
-  private static final int SEEDS = 5;
 
   final World world;
   final Cluster cluster;
@@ -40,8 +39,7 @@ final class Misfortune {
   }
 
   static LongStream seeds() {
-    String only = System.getProperty("sim.seed", "");
-    return only.isEmpty() ? LongStream.rangeClosed(1, SEEDS) : LongStream.of(Long.parseLong(only));
+    return Seeds.fixed(1, 5);
   }
 
   /** Throws what is broken; else tells how far shard 0 has come by the end. */

@@ -1,7 +1,6 @@
 package dev.memdi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspaces;
@@ -14,12 +13,14 @@ import dev.memdi.sim.engine.Disturbance;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
+import dev.memdi.testing.PlantedBug;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -53,10 +54,6 @@ class RebuiltCatalogTest {
             }
           });
 
-  static List<Bug> bugs() {
-    return List.of(ASKS_NOBODY, FOLLOWS_ANY);
-  }
-
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.Misfortune#seeds")
   void theEarlierCatalogNeverComesBack(long seed) {
@@ -74,20 +71,27 @@ class RebuiltCatalogTest {
     }
   }
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("bugs")
-  void itIsNoticedIfItDoes(Bug bug) {
-    assertThatThrownBy(
-            () -> {
-              for (long seed = 1; seed <= 20; seed++) {
-                try (Run run = new Run(seed, SCENARIO.with(bug))) {
-                  run.rebuildLost();
-                  run.findLost();
-                }
+  @Test
+  void nodeThatAsksNobodyIsNoticed() {
+    assertCaught(ASKS_NOBODY, "the earlier catalog has a leader again", 1);
+  }
+
+  /** The node drops its replica of the rebuilt catalog, and later returns to it blank. */
+  @Test
+  void nodeThatGoesBackIsNoticed() {
+    assertCaught(FOLLOWS_ANY, "NoIdentityTwice", 1);
+  }
+
+  private static void assertCaught(Bug bug, String check, long notedSeed) {
+    new PlantedBug(bug.name(), check, notedSeed)
+        .assertCaught(
+            20,
+            seed -> {
+              try (Run run = new Run(seed, SCENARIO.with(bug))) {
+                run.rebuildLost();
+                run.findLost();
               }
-            })
-        .message()
-        .containsAnyOf("catalog", "shard " + REBUILT);
+            });
   }
 
   private static final class Run implements AutoCloseable {

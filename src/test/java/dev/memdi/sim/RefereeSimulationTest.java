@@ -27,10 +27,7 @@ class RefereeSimulationTest {
       };
 
   static LongStream seeds() {
-    String only = System.getProperty("sim.seed", "");
-    return only.isEmpty()
-        ? LongStream.rangeClosed(1, Integer.getInteger("sim.seeds", 8))
-        : LongStream.of(Long.parseLong(only));
+    return Seeds.fixed(1, 8);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -22,6 +22,7 @@ import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.sim.engine.LinkProfile;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
+import dev.memdi.testing.PlantedBug;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -242,11 +243,13 @@ class RefereedCollectionsTest {
 
   @Test
   void whoDoesNotWaitForAQuorumHandsOutAMemberTwice() {
-    assertThat(
-            LongStream.range(0, 50)
-                .mapToObj(seed -> takeMembers(seed, DOES_NOT_WAIT))
-                .anyMatch(taken -> Set.copyOf(taken).size() < taken.size()))
-        .isTrue();
+    new PlantedBug("hands out members without a quorum", "TakenOnce", 45)
+        .assertCaught(
+            500,
+            seed ->
+                assertThat(takeMembers(seed, DOES_NOT_WAIT))
+                    .as("TakenOnce")
+                    .doesNotHaveDuplicates());
   }
 
   @Test

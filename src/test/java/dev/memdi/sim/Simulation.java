@@ -344,7 +344,11 @@ final class Simulation implements AutoCloseable {
         CheckerRules.STRICT
             .withShards(key -> cluster.lives().iterator().next().shardOf(key))
             .withSlack(Duration.ofSeconds(1), 4 * Scenario.DRIFT);
-    return Linearizability.check(history, rules).orFail();
+    Verdict verdict = Linearizability.check(history, rules);
+    if (verdict instanceof Verdict.Violation violation) {
+      throw new AssertionError("Linearizability: " + violation.explanation());
+    }
+    return verdict.orFail();
   }
 
   /** What was decided so far, for a failure that is looked into. */

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,20 +18,20 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Simulated clusters under faults: every seed must pass. A failure names its seed; {@code
  * -Dsim.seed=SEED} runs that one alone, {@code -Dsim.seeds=N} the first N.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
   private static final Coverage COVERAGE = new Coverage();
-  private static boolean all;
+  private static final int QUICK_SEEDS = 3;
+  private static final int ALL_SEEDS = 120;
 
   static LongStream seeds() {
-    String only = System.getProperty("sim.seed", "");
-    all = only.isEmpty();
-    return all
-        ? LongStream.rangeClosed(1, Integer.getInteger("sim.seeds", 120))
-        : LongStream.of(Long.parseLong(only));
+    return Seeds.any(QUICK_SEEDS, ALL_SEEDS);
   }
 
+  /** Returns every third seed, unless there are only a few. */
   static LongStream fewerSeeds() {
-    return seeds().filter(seed -> !all || seed % 3 == 0);
+    boolean areFew = seeds().count() <= QUICK_SEEDS;
+    return seeds().filter(seed -> areFew || seed % 3 == 0);
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -83,7 +85,9 @@ class SimulationTest {
   private static void run(long seed, Scenario scenario) {
     try (Simulation simulation = new Simulation(seed, scenario)) {
       Simulation.Report report = simulation.run();
-      COVERAGE.addAll(report.coverage());
+      synchronized (COVERAGE) {
+        COVERAGE.addAll(report.coverage());
+      }
       assertThat(report.done()).isGreaterThan(50);
     }
   }
@@ -91,7 +95,7 @@ class SimulationTest {
   /** Runs that never took the rare paths are not taken for a pass. */
   @AfterAll
   static void theRarePathsWereTaken() {
-    if (all) {
+    if (Seeds.areAll(QUICK_SEEDS, ALL_SEEDS)) {
       for (String path : RARE_PATHS) {
         assertThat(COVERAGE.of(path)).as(path).isPositive();
       }

@@ -141,11 +141,18 @@ final class Watchers implements Invariant.Replicas {
         .map(held -> held.core().self());
   }
 
+  /** Ends the run with all invariants that this step breaks, each under its name. */
   private void check(java.util.function.Consumer<Invariant> check) {
-    try {
-      invariants.forEach(check);
-    } catch (Invariant.BrokenInvariant e) {
-      world.fail(e);
+    List<String> broken = new ArrayList<>();
+    for (Invariant invariant : invariants) {
+      try {
+        check.accept(invariant);
+      } catch (Invariant.BrokenInvariant e) {
+        broken.add(invariant.getClass().getSimpleName() + ": " + e.getMessage());
+      }
+    }
+    if (!broken.isEmpty()) {
+      world.fail(new AssertionError(String.join("\n", broken)));
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.testing.FewerTries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** A tree does what a {@link TreeMap} does, and its views stay what they were. */
+@AddLifecycleHook(FewerTries.class)
 class BPlusTreePropertyTest {
   private final BPlusTree tree = new BPlusTree();
   private final TreeMap<Bytes, StoredValue> model = new TreeMap<>();

@@ -9,6 +9,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Status;
+import dev.memdi.testing.FewerTries;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,11 +25,13 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.domains.Domain;
 import net.jqwik.api.domains.DomainContext;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** Whatever the bytes are: they are read, or a {@link MalformedBytesException} says why not. */
 @Domain(ApiArbitraries.class)
 @Domain(DomainContext.Global.class)
 @PropertyDefaults(edgeCases = EdgeCasesMode.NONE)
+@AddLifecycleHook(FewerTries.class)
 class HostileBytesTest {
   private static final List<Function<ByteReader, ?>> READERS =
       List.of(

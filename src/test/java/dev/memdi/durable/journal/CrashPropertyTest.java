@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.FewerTries;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,11 +10,13 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /**
  * Random writes, failures and crashes: what is read afterwards is a prefix of what was written that
  * holds everything that was confirmed, and nothing that has failed.
  */
+@AddLifecycleHook(FewerTries.class)
 class CrashPropertyTest {
   private static final long SEGMENT = 8 * 1024;
   private static final List<String> IDS = List.of("a", "b", "c");

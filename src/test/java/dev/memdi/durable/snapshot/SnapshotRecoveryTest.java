@@ -10,6 +10,7 @@ import dev.memdi.sim.disk.SimDisk;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
+import dev.memdi.testing.TestProfile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * hold: whatever crash, nothing that was confirmed is missing.
  */
 class SnapshotRecoveryTest {
-  private static final int RUNS = 15;
+  private static final int RUNS = TestProfile.count(3, 15);
   private static final int CRASHES = 12;
   private static final int CHUNK = 8;
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.testing.PlantedBug;
+import dev.memdi.testing.TestProfile;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -12,11 +14,14 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random writes, lost and late messages, and replicas that forget, against plain sets. */
 class PartitionStateTest {
-  private static final int SEEDS = Integer.getInteger("leaderless.seeds", 400);
+  private static final int SEEDS =
+      Integer.getInteger("leaderless.seeds", TestProfile.count(40, 400));
+  private static final int MOST_SEEDS_FOR_A_BUG = 400;
 
   static LongStream seeds() {
     return LongStream.range(0, SEEDS);
@@ -49,100 +54,78 @@ class PartitionStateTest {
     assertThat(other.clock()).isEqualTo(writer.clock());
   }
 
-  static List<LeaderlessRules> bugs() {
+  static List<Arguments> bugs() {
     return List.of(
-        new LeaderlessRules() {
-          @Override
-          public DotSet learned(DotSet brings, DotSet theirClock) {
-            return theirClock;
-          }
-
-          @Override
-          public String toString() {
-            return "takes over the sender's whole clock";
-          }
-        },
-        new LeaderlessRules() {
-          @Override
-          public DotSet stillOpen(DotSet seen, DotSet clock) {
-            return DotSet.NONE;
-          }
-
-          @Override
-          public String toString() {
-            return "forgets what a key's versions take into account";
-          }
-        },
-        new LeaderlessRules() {
-          @Override
-          public DotSet countsForElements(DotSet seen) {
-            return DotSet.NONE;
-          }
-
-          @Override
-          public String toString() {
-            return "forgets what the deletion of a collection has seen";
-          }
-        },
-        new LeaderlessRules() {
-          @Override
-          public KeyVersions sent(KeyVersions whole) {
-            return whole.versions().size() < 2
-                ? whole
-                : new KeyVersions(whole.versions().subList(0, 1), whole.open());
-          }
-
-          @Override
-          public String toString() {
-            return "sends a part of a state with the whole clock";
-          }
-        },
-        new LeaderlessRules() {
-          @Override
-          public boolean comparesAllIfForgotten() {
-            return false;
-          }
-
-          @Override
-          public String toString() {
-            return "forgets a delete after a time, and does not compare";
-          }
-        },
-        new LeaderlessRules() {
-          @Override
-          public boolean mayForgetTaken(boolean known, boolean complete) {
-            return known;
-          }
-
-          @Override
-          public String toString() {
-            return "forgets what was taken from a counter while increments are on their way";
-          }
-        });
+        Arguments.of(
+            new PlantedBug("takes over the sender's whole clock", "TableIsItsHistory", 0),
+            new LeaderlessRules() {
+              @Override
+              public DotSet learned(DotSet brings, DotSet theirClock) {
+                return theirClock;
+              }
+            }),
+        Arguments.of(
+            new PlantedBug(
+                "forgets what a key's versions take into account", "TableIsItsHistory", 0),
+            new LeaderlessRules() {
+              @Override
+              public DotSet stillOpen(DotSet seen, DotSet clock) {
+                return DotSet.NONE;
+              }
+            }),
+        Arguments.of(
+            new PlantedBug(
+                "forgets what the deletion of a collection has seen", "TableIsItsHistory", 4),
+            new LeaderlessRules() {
+              @Override
+              public DotSet countsForElements(DotSet seen) {
+                return DotSet.NONE;
+              }
+            }),
+        Arguments.of(
+            new PlantedBug("sends a part of a state with the whole clock", "TableIsItsHistory", 0),
+            new LeaderlessRules() {
+              @Override
+              public KeyVersions sent(KeyVersions whole) {
+                return whole.versions().size() < 2
+                    ? whole
+                    : new KeyVersions(whole.versions().subList(0, 1), whole.open());
+              }
+            }),
+        Arguments.of(
+            new PlantedBug(
+                "forgets a delete after a time, and does not compare", "ReplicasAgree", 0),
+            new LeaderlessRules() {
+              @Override
+              public boolean comparesAllIfForgotten() {
+                return false;
+              }
+            }),
+        Arguments.of(
+            new PlantedBug(
+                "forgets what was taken from a counter while increments are on their way",
+                "TableIsItsHistory",
+                65),
+            new LeaderlessRules() {
+              @Override
+              public boolean mayForgetTaken(boolean known, boolean complete) {
+                return known;
+              }
+            }));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("bugs")
-  void brokenRuleIsNoticed(LeaderlessRules broken) {
-    assertThat(seeds().anyMatch(seed -> fails(new Replicas(seed, broken)))).isTrue();
-  }
-
-  private static boolean fails(Replicas replicas) {
-    try {
-      replicas.run();
-      return false;
-    } catch (AssertionError e) {
-      return true;
-    }
+  void brokenRuleIsNoticed(PlantedBug bug, LeaderlessRules broken) {
+    bug.assertCaught(MOST_SEEDS_FOR_A_BUG, seed -> new Replicas(seed, broken).run());
   }
 
   @Test
   void restartedReplicaMustNotCountFromOneAgain() {
-    assertThat(
-            seeds()
-                .anyMatch(
-                    seed -> fails(new Replicas(seed, LeaderlessRules.SOUND).keepingWriters())))
-        .isTrue();
+    new PlantedBug("counts from one again after a restart", "TableIsItsHistory", 0)
+        .assertCaught(
+            MOST_SEEDS_FOR_A_BUG,
+            seed -> new Replicas(seed, LeaderlessRules.SOUND).keepingWriters().run());
   }
 
   @Test

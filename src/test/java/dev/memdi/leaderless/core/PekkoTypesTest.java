@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The same is done to replicas of a partition and to the types of Pekko Distributed Data. */
 class PekkoTypesTest {
-  private static final int SEEDS = 300;
+  private static final int SEEDS = TestProfile.count(30, 300);
   private static final int COUNT = 3;
   private static final List<String> MEMBERS = List.of("a", "b", "c", "d");
 

@@ -200,10 +200,10 @@ final class Replicas {
     for (PartitionState replica : replicas) {
       for (Key key : KEYS) {
         assertThat(dots(replica, key))
-            .as("%s of %x, seen %s", key, replica.writer(), replica.seen(key))
+            .as("TableIsItsHistory: %s of %x, seen %s", key, replica.writer(), replica.seen(key))
             .isEqualTo(history.visible(key, replica.seen(key)));
         assertThat(sum(replica, key))
-            .as("%s, seen %s", replica.get(key), replica.seen(key))
+            .as("TableIsItsHistory: %s, seen %s", replica.get(key), replica.seen(key))
             .isEqualTo(history.sum(key, replica.seen(key)));
       }
     }
@@ -244,10 +244,14 @@ final class Replicas {
       check();
     }
     for (PartitionState replica : replicas) {
-      assertThat(replica.clock()).isEqualTo(replicas[0].clock());
-      assertThat(replica.openHash()).isEqualTo(replicas[0].openHash());
+      assertThat(replica.clock()).as("ReplicasAgree: clocks").isEqualTo(replicas[0].clock());
+      assertThat(replica.openHash())
+          .as("ReplicasAgree: open context")
+          .isEqualTo(replicas[0].openHash());
       for (Key key : KEYS) {
-        assertThat(dots(replica, key)).isEqualTo(dots(replicas[0], key));
+        assertThat(dots(replica, key))
+            .as("ReplicasAgree: %s", key)
+            .isEqualTo(dots(replicas[0], key));
         assertThat(replica.get(key).open().in(replica.clock()).isEmpty()).isTrue();
       }
       replica.heldByAll(replica.clock(), replica.clock(), replica.clock());

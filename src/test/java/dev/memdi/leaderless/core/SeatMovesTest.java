@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
+import dev.memdi.testing.PlantedBug;
+import dev.memdi.testing.TestProfile;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Quorums meet while the seats of a partition move. */
 class SeatMovesTest {
   private static final int STEPS = 1_000;
-  private static final int RUNS = Integer.getInteger("seats.runs", 100);
+  private static final int RUNS = Integer.getInteger("seats.runs", TestProfile.count(10, 100));
 
   @ParameterizedTest
   @EnumSource(names = {"MEMORY", "SYNC"})
@@ -37,16 +38,8 @@ class SeatMovesTest {
     assertThat(moves).isGreaterThan(RUNS);
   }
 
-  private static boolean isNoticed(LeaderlessRules broken) {
-    return LongStream.range(0, 5L * RUNS)
-        .anyMatch(seed -> {
-          try {
-            new SeatedCluster(seed, broken).run(STEPS);
-            return false;
-          } catch (AssertionError e) {
-            return true;
-          }
-        });
+  private static void assertCaught(PlantedBug bug, LeaderlessRules broken) {
+    bug.assertCaught(500, seed -> new SeatedCluster(seed, broken).run(STEPS));
   }
 
   /** A node that has not heard of new seats asks one that kept its seat, and has missed a write. */
@@ -73,7 +66,7 @@ class SeatMovesTest {
             return true;
           }
         };
-    assertThatThrownBy(() -> readByEarlierSeats(broken)).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> readByEarlierSeats(broken)).hasMessageContaining("QuorumsMeet");
   }
 
   /** Two nodes have a write. They lose their seats to others that have not got it yet. */
@@ -99,46 +92,43 @@ class SeatMovesTest {
             return true;
           }
         };
-    assertThatThrownBy(() -> moveAwayFromWrite(broken)).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> moveAwayFromWrite(broken)).hasMessageContaining("QuorumsMeet");
   }
 
   @Test
   void holderThatCountsInAQuorumIsNoticed() {
-    assertThat(
-            isNoticed(
-                new LeaderlessRules() {
-                  @Override
-                  public boolean countsInQuorum(boolean hasSeat) {
-                    return true;
-                  }
-                }))
-        .isTrue();
+    assertCaught(
+        new PlantedBug("counts a holder without a seat", "QuorumsMeet", 6),
+        new LeaderlessRules() {
+          @Override
+          public boolean countsInQuorum(boolean hasSeat) {
+            return true;
+          }
+        });
   }
 
   @Test
   void nodeThatForgetsTooEarlyIsNoticed() {
-    assertThat(
-            isNoticed(
-                new LeaderlessRules() {
-                  @Override
-                  public boolean mayForget(boolean seatsHaveAll) {
-                    return true;
-                  }
-                }))
-        .isTrue();
+    assertCaught(
+        new PlantedBug("forgets before the seats have all", "AcceptedIsHeld", 1),
+        new LeaderlessRules() {
+          @Override
+          public boolean mayForget(boolean seatsHaveAll) {
+            return true;
+          }
+        });
   }
 
   @Test
   void writerThatCountsFromOneAgainIsNoticed() {
-    assertThat(
-            isNoticed(
-                new LeaderlessRules() {
-                  @Override
-                  public long nextWriter(long writer) {
-                    return writer;
-                  }
-                }))
-        .isTrue();
+    assertCaught(
+        new PlantedBug("counts from one again", "DotsAreUnique", 1),
+        new LeaderlessRules() {
+          @Override
+          public long nextWriter(long writer) {
+            return writer;
+          }
+        });
   }
 
   @Test
@@ -181,7 +171,7 @@ class SeatMovesTest {
             return true;
           }
         };
-    assertThatThrownBy(() -> moveToFullDisks(broken)).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> moveToFullDisks(broken)).hasMessageContaining("QuorumsMeet");
   }
 
   /**
@@ -217,6 +207,6 @@ class SeatMovesTest {
             return true;
           }
         };
-    assertThatThrownBy(() -> comeBackToAnotherSeat(broken)).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> comeBackToAnotherSeat(broken)).hasMessageContaining("QuorumsMeet");
   }
 }

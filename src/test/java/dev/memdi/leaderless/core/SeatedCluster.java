@@ -93,7 +93,7 @@ final class SeatedCluster {
 
     private void write() {
       Dot dot = state.set(KEY, ++stamps, Version.NO_DEADLINE, Bytes.EMPTY);
-      assertThat(dots.add(dot)).as("%s is new", dot).isTrue();
+      assertThat(dots.add(dot)).as("DotsAreUnique: %s is new", dot).isTrue();
       toLog.wrote(KEY, dot);
       accepted = durability == Durability.MEMORY ? accepted.and(dot) : accepted;
       unanswered.add(DotSet.of(dot));
@@ -165,7 +165,9 @@ final class SeatedCluster {
         reads.remove(read);
         answers++;
         assertThat(state.seen(KEY).hasAll(read.before()))
-            .as("%s, which has seen %s, after %s", name, state.seen(KEY), read.before())
+            .as(
+                "QuorumsMeet: %s, which has seen %s, after %s",
+                name, state.seen(KEY), read.before())
             .isTrue();
       }
     }
@@ -448,11 +450,11 @@ final class SeatedCluster {
     for (int round = 0; round < 200 && !isAtRest(); round++) {
       exchange();
     }
-    assertThat(isAtRest()).as("%s become %s", agreed, wanted).isTrue();
+    assertThat(isAtRest()).as("ComesToRest: %s become %s", agreed, wanted).isTrue();
     for (String name : agreed.nodes()) {
       assertThat(nodes.get(name).state.clock().hasAll(accepted.and(acknowledged)))
           .as(
-              "%s lacks %s, of which %s are acknowledged",
+              "AcceptedIsHeld: %s lacks %s, of which %s are acknowledged",
               name,
               accepted.and(acknowledged).without(nodes.get(name).state.clock()),
               acknowledged.without(nodes.get(name).state.clock()))

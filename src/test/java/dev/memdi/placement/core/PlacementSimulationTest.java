@@ -2,6 +2,7 @@ package dev.memdi.placement.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.TestProfile;
 import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class PlacementSimulationTest {
   private static final long FIRST = Long.getLong("placement.seed", 0);
-  private static final long SEEDS = Long.getLong("placement.seeds", 30);
+  private static final long SEEDS = Long.getLong("placement.seeds", TestProfile.count(3, 30));
 
   /** The least that can be copied is what the new nodes hold in the end. */
   @ParameterizedTest(name = "{0} to {1} nodes with {2} shards")

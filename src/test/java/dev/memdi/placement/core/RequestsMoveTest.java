@@ -2,13 +2,14 @@ package dev.memdi.placement.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.TestProfile;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Leaders follow requests within limits, and come to rest. */
 class RequestsMoveTest {
-  private static final long SEEDS = Long.getLong("placement.seeds", 60);
+  private static final long SEEDS = Long.getLong("placement.seeds", TestProfile.count(6, 60));
 
   @Test
   void leadersComeToRestWhereverRequestsComeIn() {

@@ -3,6 +3,7 @@ package dev.memdi.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Random walks through births of a shard among five nodes, of which each canvass sees some. */
 class BirthWalkTest {
-  private static final int WALKS = 4_000;
+  private static final int WALKS = TestProfile.count(400, 4_000);
   private static final int STEPS = 150;
 
   @Test

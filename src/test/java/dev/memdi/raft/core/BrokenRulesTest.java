@@ -2,11 +2,10 @@ package dev.memdi.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.PlantedBug;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +13,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every rule that safety rests on is missed if it is broken: this tests the other tests. */
 class BrokenRulesTest {
-  private static final int SEEDS = 4_000;
+  /** The rarest mistakes show once in about 6,000 seeds. */
+  private static final int SEEDS = 60_000;
 
   /**
    * Rules of what only the actors do: DeliberateBugsTest and the arranged runs of it break them.
@@ -22,7 +22,41 @@ class BrokenRulesTest {
   private static final List<String> OF_ACTORS =
       List.of("isMeantFor", "kept", "knowsMembershipOf", "mayReadDirectly", "mayTakeBirthBack");
 
-  static Stream<String> rules() {
+  /** Each row has a rule, the check that must miss it, and the seed to try if no trace does. */
+  private static final String CAUGHT =
+      """
+      answeredBeforeRecovery | LeasesNeverOverlap | 0
+      contradicts | is told to replace committed index | 1
+      followerCommit | Committed | 0
+      heldByLeader | LeaderCompleteness | 907
+      heldByMajority | CommittedEntriesAreHeld | 0
+      holdsLease | LeasesNeverOverlap | 0
+      inForce | CommittedEntriesAreHeld | 11
+      installed | ConfigurationsAgree | 88
+      isConfirmed | ReadsSeeWhatWasCommitted | 0
+      isElected | both lead term | 12
+      isOfThisLife | CommittedEntriesAreHeld | 5524
+      isStale | CommittedNeverLost | 0
+      isSuperseded | NoProgress | 0
+      isUpToDate | LeaderCompleteness | 0
+      mayChangeMembers | LeaderCompleteness | 338
+      mayCommitByCounting | LeaderCompleteness | 0
+      mayServeReads | ReadsSeeWhatWasCommitted | 0
+      mayVoteFor | VotesOncePerTerm | 4
+      mustForce | NoVoteWithSuspectLog | 27
+      mustPersist | FoldingGivesTheDurableState | 0
+      mustWait | NoVoteWithSuspectLog | 0
+      refusesVotes | LeasesNeverOverlap | 0
+      regainGoal | NoVoteWithSuspectLog | 2156
+      remembers | NoVoteWithSuspectLog | 69
+      toldAtOnce | NoVoteWithSuspectLog | 0
+      """;
+
+  static Stream<PlantedBug> bugs() {
+    return CAUGHT.lines().map(PlantedBug::parse);
+  }
+
+  private static Stream<String> rules() {
     return Arrays.stream(SafetyRules.class.getDeclaredMethods())
         .filter(Method::isDefault)
         .map(Method::getName)
@@ -33,39 +67,25 @@ class BrokenRulesTest {
   @Test
   void noRuleIsForgotten() {
     assertThat(BrokenRules.byName().keySet()).containsExactlyElementsOf(rules().toList());
+    assertThat(bugs().map(PlantedBug::name)).containsExactlyElementsOf(rules().toList());
   }
 
   @ParameterizedTest
-  @MethodSource("rules")
-  void isMissed(String rule) {
-    SafetyRules broken = BrokenRules.byName().get(rule);
+  @MethodSource("bugs")
+  void isMissed(PlantedBug bug) {
+    SafetyRules broken = BrokenRules.byName().get(bug.name());
 
-    Optional<String> noticed = inTraces(broken).or(() -> inSeeds(broken));
-
-    assertThat(noticed).as("something goes wrong without the rule %s", rule).isPresent();
+    if (CoreTrace.all().stream().noneMatch(trace -> catches(trace, bug, broken))) {
+      bug.assertCaught(SEEDS, seed -> CoreSimulationTest.run(seed, broken, new CoreCoverage()));
+    }
   }
 
-  private static Optional<String> inTraces(SafetyRules broken) {
-    return CoreTrace.all().stream()
-        .flatMap(trace -> failure(() -> trace.replay(broken), trace))
-        .findFirst();
-  }
-
-  private static Optional<String> inSeeds(SafetyRules broken) {
-    CoreCoverage coverage = new CoreCoverage();
-    return LongStream.range(0, SEEDS)
-        .boxed()
-        .flatMap(seed -> failure(() -> CoreSimulationTest.run(seed, broken, coverage), seed))
-        .findFirst();
-  }
-
-  /** What an invariant, or the core itself, had to say. */
-  private static Stream<String> failure(Runnable run, Object where) {
+  private static boolean catches(CoreTrace trace, PlantedBug bug, SafetyRules broken) {
     try {
-      run.run();
-      return Stream.of();
-    } catch (AssertionError | IllegalStateException e) {
-      return Stream.of(where + ": " + e.getMessage());
+      trace.replay(broken);
+      return false;
+    } catch (AssertionError | IllegalStateException failure) {
+      return bug.isFromCheck(failure);
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.memdi.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.TestProfile;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -9,8 +10,8 @@ import org.junit.jupiter.api.Test;
  * its seed; {@code -Dcore.seed=7 -Dcore.seeds=1} runs that one alone.
  */
 class CoreSimulationTest {
-  private static final long FIRST = Long.getLong("core.seed", 0);
-  private static final long SEEDS = Long.getLong("core.seeds", 400);
+  private static final long FIRST = Long.getLong("core.seed", TestProfile.firstSeed());
+  private static final long SEEDS = Long.getLong("core.seeds", TestProfile.count(40, 400));
   private static final long MILLIS_OF_FAULTS = Long.getLong("core.millis", 2_000);
 
   @Test

@@ -6,6 +6,7 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.CatalogLog;
 import dev.memdi.cluster.StartAfterOutage;
+import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,7 @@ class DisksAfterOutageTest {
 
   @Test
   void twoGroupsNeverBothStartACluster() {
-    assertThat(firstFailure(400, log -> log)).isEmpty();
+    assertThat(firstFailure(TestProfile.count(40, 400), log -> log)).isEmpty();
   }
 
   @ParameterizedTest

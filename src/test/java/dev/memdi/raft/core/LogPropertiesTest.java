@@ -2,6 +2,7 @@ package dev.memdi.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.FewerTries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -11,10 +12,12 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /**
  * A {@link Log} is at all times what its list would be, and so is every value that it came from.
  */
+@AddLifecycleHook(FewerTries.class)
 class LogPropertiesTest {
   /** One thing done to one of the logs made so far. */
   record Deed(Kind kind, int which, int amount) {}

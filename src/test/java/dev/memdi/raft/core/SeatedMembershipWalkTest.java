@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.MembershipPlan.Action;
+import dev.memdi.testing.TestProfile;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -129,23 +130,23 @@ class SeatedMembershipWalkTest {
 
   @Test
   void votersFollowTheSeatsWithoutLosingACopy() {
-    walkAll(SafetyRules.RAFT);
+    walkAll(SafetyRules.RAFT, TestProfile.count(30, SEEDS));
   }
 
   @Test
   void itIsNoticedIfALivingVoterGoesWhileADeadOneStays() {
-    assertThatThrownBy(() -> walkAll(REMOVES_THE_LIVING_AND_KEEPS_THE_DEAD))
+    assertThatThrownBy(() -> walkAll(REMOVES_THE_LIVING_AND_KEEPS_THE_DEAD, SEEDS))
         .hasMessageContaining("living copies after Remove");
   }
 
   @Test
   void itIsNoticedIfANodeCountsAsAVoterBecauseItHasASeat() {
-    assertThatThrownBy(() -> walkAll(TAKES_SEATS_FOR_VOTERS))
+    assertThatThrownBy(() -> walkAll(TAKES_SEATS_FOR_VOTERS, SEEDS))
         .hasMessageContaining("living copies after Remove");
   }
 
-  private static void walkAll(SafetyRules rules) {
-    for (int seed = 0; seed < SEEDS; seed++) {
+  private static void walkAll(SafetyRules rules, int seeds) {
+    for (int seed = 0; seed < seeds; seed++) {
       new SeatedMembershipWalkTest().walk(rules, seed);
     }
   }

@@ -19,6 +19,7 @@ import dev.memdi.raft.core.Entry;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Payload;
 import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.testing.FewerTries;
 import java.io.NotSerializableException;
 import java.util.HashSet;
 import java.util.Set;
@@ -31,11 +32,13 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** What is written for another node is what that node reads. */
 @PropertyDefaults(edgeCases = EdgeCasesMode.NONE)
+@AddLifecycleHook(FewerTries.class)
 class WireRoundtripTest {
   private static WireSystem system;
 

@@ -6,9 +6,11 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
+@Tag("long")
 @Isolated("it looks at the whole JVM")
 class MemoryTest {
   private static final int WORLDS = 200;

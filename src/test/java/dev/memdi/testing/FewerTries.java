@@ -1,0 +1,28 @@
+package dev.memdi.testing;
+
+import net.jqwik.api.lifecycle.AroundPropertyHook;
+import net.jqwik.api.lifecycle.PropagationMode;
+import net.jqwik.api.lifecycle.PropertyExecutionResult;
+import net.jqwik.api.lifecycle.PropertyExecutor;
+import net.jqwik.api.lifecycle.PropertyLifecycleContext;
+
+/**
+ * Gives each property of a class a tenth of its tries, except in the full profile. Add it with
+ * {@code @AddLifecycleHook(FewerTries.class)}.
+ */
+public final class FewerTries implements AroundPropertyHook {
+  private static final int JQWIK_DEFAULT = 1_000;
+
+  @Override
+  public PropagationMode propagateTo() {
+    return PropagationMode.ALL_DESCENDANTS;
+  }
+
+  @Override
+  public PropertyExecutionResult aroundProperty(
+      PropertyLifecycleContext context, PropertyExecutor property) {
+    int full = context.attributes().tries().orElse(JQWIK_DEFAULT);
+    context.attributes().setTries(TestProfile.count(Math.ceilDiv(full, 10), full));
+    return property.execute();
+  }
+}
