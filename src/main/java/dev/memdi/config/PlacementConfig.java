@@ -10,16 +10,23 @@ import java.time.Duration;
  *     keyspaces in memory
  * @param replaceOnDiskAfter the same for keyspaces on disk
  * @param rate the bytes per second that a node sends for moves
+ * @param reportInterval how often the balancer asks for reports while nothing changes
  */
 public record PlacementConfig(
-    boolean balance, Duration replaceInMemoryAfter, Duration replaceOnDiskAfter, long rate) {
+    boolean balance,
+    Duration replaceInMemoryAfter,
+    Duration replaceOnDiskAfter,
+    long rate,
+    Duration reportInterval) {
   /** That of the reference configuration. */
   public static final PlacementConfig DEFAULT =
-      new PlacementConfig(true, Duration.ofSeconds(30), Duration.ofMinutes(10), 64 << 20);
+      new PlacementConfig(
+          true, Duration.ofSeconds(30), Duration.ofMinutes(10), 64 << 20, Duration.ofSeconds(10));
 
-  /** Before that, the balancer does not take a node for silent. */
-  private static final Duration SHORTEST_SILENCE = Duration.ofSeconds(30);
+  /** The balancer asks so often while something changes. */
+  private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
 
+  private static final String INTERVAL = "memdi.placement.report-interval";
   private static final long LOWEST_RATE = 1 << 20;
 
   static PlacementConfig read(ConfigReader reader) {
@@ -27,7 +34,8 @@ public record PlacementConfig(
         reader.flag("memdi.placement.balance"),
         reader.duration("memdi.placement.replace-in-memory-after"),
         reader.duration("memdi.placement.replace-on-disk-after"),
-        reader.bytes("memdi.placement.rate"));
+        reader.bytes("memdi.placement.rate"),
+        reader.duration(INTERVAL));
   }
 
   void check(Problems problems) {
@@ -35,13 +43,23 @@ public record PlacementConfig(
     checkSilence(problems, "memdi.placement.replace-on-disk-after", replaceOnDiskAfter);
     problems.expect(
         rate >= LOWEST_RATE, "memdi.placement.rate", rate, "must be at least 1MiB (a second)");
+    problems.expect(
+        reportInterval.compareTo(SHORTEST_INTERVAL) >= 0
+            && reportInterval.compareTo(DEFAULT.reportInterval) <= 0,
+        INTERVAL,
+        reportInterval,
+        "must be from 1s to 10s");
   }
 
-  private static void checkSilence(Problems problems, String key, Duration value) {
+  /** The balancer does not take a node for silent before three of its reports are missing. */
+  private void checkSilence(Problems problems, String key, Duration value) {
+    Duration shortest = reportInterval.multipliedBy(3);
     problems.expect(
-        value.compareTo(SHORTEST_SILENCE) >= 0,
+        value.compareTo(shortest) >= 0,
         key,
         value,
-        "must be at least 30s; a number without a unit is in milliseconds");
+        "must be at least %ds; a number without a unit is in milliseconds"
+            .formatted(Math.ceilDiv(shortest.toMillis(), 1_000)),
+        INTERVAL);
   }
 }

@@ -203,7 +203,10 @@ public record CatalogActors(
 
   private static PlacementSettings placement(PlacementConfig config) {
     return new PlacementSettings(
-        config.replaceInMemoryAfter(), config.replaceOnDiskAfter(), config.balance());
+        config.replaceInMemoryAfter(),
+        config.replaceOnDiskAfter(),
+        config.balance(),
+        config.reportInterval());
   }
 
   void viewChanged(ClusterView view) {

@@ -58,10 +58,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
 
   private record Written(BalancerTerm.Planned planned, Outcome outcome) implements Command {}
 
-  /** How often nodes are asked while all is where it should be. */
-  static final Duration AT_REST = Duration.ofSeconds(10);
-
-  /** How often they are asked while something changes. */
+  /** How often nodes are asked while something changes. */
   static final Duration AT_WORK = Duration.ofSeconds(1);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -188,7 +185,8 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
     }
     awaited.add(parts.self());
     heard(parts.description().apply(view));
-    term.ifPresent(present -> askIn(present.isAtWork() ? AT_WORK : AT_REST));
+    Duration atRest = parts.settings().get().reportInterval();
+    term.ifPresent(present -> askIn(present.isAtWork() ? AT_WORK : atRest));
   }
 
   private void heard(NodeDescription node) {

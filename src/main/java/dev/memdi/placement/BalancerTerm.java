@@ -123,7 +123,7 @@ final class BalancerTerm {
       }
       case Decision.Hold hold -> {
         Optional<Operation.Write> reason = hold(catalog, hold);
-        yield PlacementEntries.silence(catalog, placement.nodes(), reports, now())
+        yield PlacementEntries.silence(catalog, placement, reports, now())
             .or(() -> reason)
             .map(write -> new Planned(write, ""));
       }

@@ -121,11 +121,11 @@ final class PlacementEntries {
    * needs that to tell one sudden failure from several.
    */
   static Optional<Operation.Write> silence(
-      ClusterCatalog catalog, List<CatalogNode> nodes, PlacementReports reports, long now) {
+      ClusterCatalog catalog, PlacementCatalog placement, PlacementReports reports, long now) {
     List<Operation.Check> checks = new ArrayList<>();
     List<Operation.Change> changes = new ArrayList<>();
-    for (CatalogNode node : nodes) {
-      long since = reports.silentSince(node, now);
+    for (CatalogNode node : placement.nodes()) {
+      long since = reports.silentSince(node, placement.settings(), now);
       if (since != node.silentSince()) {
         Key key = ClusterCatalog.keyOfNode(node.name());
         CatalogEntry after = NodeEntries.silentSince(catalog.entry(key), since);

@@ -128,7 +128,12 @@ class SettingsTest {
                 settings.tls()),
         () ->
             assertEquals(
-                new PlacementConfig(true, Duration.ofSeconds(30), Duration.ofMinutes(10), 64 << 20),
+                new PlacementConfig(
+                    true,
+                    Duration.ofSeconds(30),
+                    Duration.ofMinutes(10),
+                    64 << 20,
+                    Duration.ofSeconds(10)),
                 settings.placement()),
         () -> assertEquals(PlacementConfig.DEFAULT, settings.placement()));
   }
@@ -204,6 +209,7 @@ class SettingsTest {
               memdi.placement.balance = 2    | memdi.placement.balance: expected on or off, got 2 (node.conf: 1)
               memdi.placement.replace-in-memory-after = 30 | memdi.placement.replace-in-memory-after = 30: must be at least 30s; a number without a unit is in milliseconds (node.conf: 1)
               memdi.placement.replace-on-disk-after = 29s | memdi.placement.replace-on-disk-after = "29s": must be at least 30s; a number without a unit is in milliseconds (node.conf: 1)
+              memdi.placement.report-interval = 2 | memdi.placement.report-interval = 2: must be from 1s to 10s (node.conf: 1)
               memdi.placement.rate = 64      | memdi.placement.rate = 64: must be at least 1MiB (a second) (node.conf: 1)
               memdi.requests.timeout = 61s   | memdi.requests.timeout = "61s": must be positive and at most 1 minute (node.conf: 1)
               memdi.access.anonymous = "a b" | memdi.access.anonymous = "a b": must be the name of a role, or none (node.conf: 1)

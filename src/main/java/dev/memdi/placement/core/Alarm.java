@@ -25,7 +25,7 @@ final class Alarm {
       }
       PlacementReports.Heard heard = reports.nodes().get(node.name());
       int count = heard == null ? 0 : heard.count();
-      if (!situation.rules.hasHeardEnough(count, node.silentMillis)) {
+      if (!situation.rules.hasHeardEnough(count, node.isSilent())) {
         return hold(
             Cause.BLIND,
             "%s has sent %d of 2 reports to this balancer".formatted(node.name(), count));

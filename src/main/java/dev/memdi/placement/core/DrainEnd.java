@@ -16,9 +16,6 @@ final class DrainEnd {
   /** How long a node that is away counts as one that may take a replica soon. */
   private static final long RESTART_MILLIS = 2 * 60_000;
 
-  /** By then the catalog has each node that joined before the order, and knows its capacity. */
-  private static final long JOINED_MILLIS = 30_000;
-
   private final Situation situation;
   private final List<Obstacle> obstacles;
 
@@ -64,7 +61,8 @@ final class DrainEnd {
 
   /** Whether the shard can't get a replica elsewhere, and has others. */
   private boolean hasNoOtherPlace(PlacedShard shard, PlacedNode node) {
-    if (situation.now - node.node.since() < JOINED_MILLIS
+    // The catalog may not have a node yet that joined just before the order.
+    if (situation.now - node.node.since() < situation.settings.settledMillis()
         || shard.report().isEmpty()
         || shard.report().get().voters().size() < 2
         || isOneExpected(shard)) {

@@ -4,13 +4,6 @@ import dev.memdi.placement.core.CatalogNode.State;
 
 /** A node during one plan: what the catalog and the reports say about it together. */
 final class PlacedNode {
-  /** Three reports that did not come. */
-  static final long SILENT_MILLIS = 30_000;
-
-  private static final long OVERDUE_MILLIS = 15_000;
-
-  private static final long SETTLED_MILLIS = 30_000;
-
   final CatalogNode node;
 
   /** For how long the balancer has not heard from it. */
@@ -23,6 +16,7 @@ final class PlacedNode {
   final long quietMillis;
 
   private final PlacementRules rules;
+  private final PlacementSettings settings;
   private final boolean settled;
   private final Space reported;
 
@@ -35,8 +29,14 @@ final class PlacedNode {
   private int sending;
   private long load;
 
-  PlacedNode(PlacementRules rules, CatalogNode node, PlacementReports reports, long now) {
+  PlacedNode(
+      PlacementRules rules,
+      PlacementSettings settings,
+      CatalogNode node,
+      PlacementReports reports,
+      long now) {
     this.rules = rules;
+    this.settings = settings;
     this.node = node;
     PlacementReports.Heard heard = reports.nodes().get(node.name());
     this.silentMillis = now - reports.lastSign(node);
@@ -45,7 +45,7 @@ final class PlacedNode {
         heard != null
             && heard.count() >= 2
             && heard.at() > node.since()
-            && now - node.since() >= SETTLED_MILLIS;
+            && now - node.since() >= settings.settledMillis();
     this.reported = heard == null ? Space.NONE : heard.last().used();
   }
 
@@ -62,12 +62,12 @@ final class PlacedNode {
   }
 
   boolean isSilent() {
-    return silentMillis >= SILENT_MILLIS;
+    return silentMillis >= settings.silentMillis();
   }
 
-  /** Whether a report is overdue. Nodes that fail together miss their reports 10 seconds apart. */
+  /** Whether a report is overdue. Nodes that fail together miss their reports an interval apart. */
   boolean isOverdue() {
-    return silentMillis >= OVERDUE_MILLIS;
+    return silentMillis >= settings.overdueMillis();
   }
 
   void seat(Space size) {

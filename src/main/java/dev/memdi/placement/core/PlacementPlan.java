@@ -124,7 +124,7 @@ public final class PlacementPlan {
       boolean isNodeAwaited =
           voters.stream()
               .filter(voter -> !known.contains(voter))
-              .anyMatch(voter -> reports.hasHeard(voter, situation.now));
+              .anyMatch(voter -> reports.hasHeard(voter, situation.settings, situation.now));
       if (shard.seats().isEmpty()
           && voters.size() >= shard.shard().copies()
           && !known.isEmpty()

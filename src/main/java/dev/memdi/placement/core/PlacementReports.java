@@ -37,9 +37,9 @@ public record PlacementReports(long since, SortedMap<String, Heard> nodes) {
   }
 
   /** Whether that node has reported lately. */
-  boolean hasHeard(String node, long now) {
+  boolean hasHeard(String node, PlacementSettings settings, long now) {
     Heard heard = nodes.get(node);
-    return heard != null && now - heard.at() < PlacedNode.SILENT_MILLIS;
+    return heard != null && now - heard.at() < settings.silentMillis();
   }
 
   /**
@@ -56,13 +56,13 @@ public record PlacementReports(long since, SortedMap<String, Heard> nodes) {
    * What the catalog should say about since when a node has been silent, for the balancers to come;
    * 0 if it is heard. Of a node that this balancer has never heard, an earlier one may know more.
    */
-  public long silentSince(CatalogNode node, long now) {
+  public long silentSince(CatalogNode node, PlacementSettings settings, long now) {
     boolean isKnown = node.silentSince() > 0 && !nodes.containsKey(node.name());
     if (isKnown || node.state().isAway()) {
       return node.silentSince();
     }
     long last = lastSign(node);
-    return now - last >= PlacedNode.SILENT_MILLIS ? last : 0;
+    return now - last >= settings.silentMillis() ? last : 0;
   }
 
   /** Without a node that was taken out of the catalog. */

@@ -63,8 +63,8 @@ public interface PlacementRules {
    * Nothing moves until each node has reported twice to this balancer, or has been silent for as
    * long as a dead one.
    */
-  default boolean hasHeardEnough(int reports, long silentMillis) {
-    return reports >= 2 || silentMillis >= 30_000;
+  default boolean hasHeardEnough(int reports, boolean isSilent) {
+    return reports >= 2 || isSilent;
   }
 
   /** Neither space nor load is balanced until somebody has reported each shard. */

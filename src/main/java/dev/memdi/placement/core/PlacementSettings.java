@@ -10,9 +10,29 @@ import java.time.Duration;
  * @param replaceOnDiskAfter the same for keyspaces on disk
  * @param balance whether seats and leaders move for the sake of space and load; missing copies are
  *     restored in any case
+ * @param reportInterval how often the balancer asks for reports while nothing changes
  */
 public record PlacementSettings(
-    Duration replaceInMemoryAfter, Duration replaceOnDiskAfter, boolean balance) {
+    Duration replaceInMemoryAfter,
+    Duration replaceOnDiskAfter,
+    boolean balance,
+    Duration reportInterval) {
   public static final PlacementSettings DEFAULT =
-      new PlacementSettings(Duration.ofSeconds(30), Duration.ofMinutes(10), true);
+      new PlacementSettings(
+          Duration.ofSeconds(30), Duration.ofMinutes(10), true, Duration.ofSeconds(10));
+
+  /** A node is silent if three of its reports did not come. */
+  long silentMillis() {
+    return 3 * reportInterval.toMillis();
+  }
+
+  /** A report is overdue half an interval after its time. */
+  long overdueMillis() {
+    return 3 * reportInterval.toMillis() / 2;
+  }
+
+  /** After this time, the catalog has a node that has joined, and knows its capacity. */
+  long settledMillis() {
+    return 3 * reportInterval.toMillis();
+  }
 }

@@ -31,7 +31,7 @@ final class Situation {
     this.settings = catalog.settings();
     this.now = now;
     for (CatalogNode node : catalog.nodes()) {
-      nodes.put(node.name(), new PlacedNode(rules, node, reports, now));
+      nodes.put(node.name(), new PlacedNode(rules, settings, node, reports, now));
     }
     Map<Integer, Told> told = latest(reports);
     Space mean = mean(catalog, told);

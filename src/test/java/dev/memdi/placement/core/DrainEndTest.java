@@ -6,6 +6,7 @@ import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.Cause;
 import dev.memdi.placement.core.Decision.Drained;
 import dev.memdi.placement.core.ShardSeats.Reason;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +75,30 @@ class DrainEndTest extends PlannedCluster {
 
     nodes.put("d", new CatalogNode("d", "", new Space(1, 0), State.IN, NOW - 30_000));
     assertThat(next()).as("d has no room").isEqualTo(new Drained("a"));
+  }
+
+  @Test
+  void removedNodeWaitsForThreeReportIntervals() {
+    Duration patience = Duration.ofMinutes(1);
+    settings = new PlacementSettings(patience, patience, true, Duration.ofSeconds(2));
+    nodes("b", "c");
+    shard(0, true, "a", "b", "c");
+    node("a", "", State.LEAVING, NOW - 5_999);
+    assertThat(next()).isInstanceOf(Decision.Hold.class);
+
+    node("a", "", State.LEAVING, NOW - 6_000);
+    nodes.put("d", new CatalogNode("d", "", new Space(1, 0), State.IN, NOW - 5_999));
+    assertThat(next()).as("d is new").isInstanceOf(Decision.Hold.class);
+
+    nodes.put("d", new CatalogNode("d", "", new Space(1, 0), State.IN, NOW - 6_000));
+    assertThat(next()).as("d has no room").isEqualTo(new Drained("a"));
+
+    silence("d", 5);
+    assertThat(new Situation(PlacementRules.SOUND, catalog(), reports(), NOW).answers("d"))
+        .isTrue();
+    silence("d", 6);
+    assertThat(new Situation(PlacementRules.SOUND, catalog(), reports(), NOW).answers("d"))
+        .isFalse();
   }
 
   @Test

@@ -107,7 +107,10 @@ class LeaderBalanceTest extends PlannedCluster {
   void nobodyFollowsIfBalancingIsOff() {
     settings =
         new PlacementSettings(
-            settings.replaceInMemoryAfter(), settings.replaceOnDiskAfter(), false);
+            settings.replaceInMemoryAfter(),
+            settings.replaceOnDiskAfter(),
+            false,
+            settings.reportInterval());
     requests(1, 1_000, "c", 100);
 
     assertHolds(next(), Cause.BALANCED);

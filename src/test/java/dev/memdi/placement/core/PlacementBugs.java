@@ -60,7 +60,7 @@ final class PlacementBugs {
           "plans with half of the reports after it has started",
           new PlacementRules() {
             @Override
-            public boolean hasHeardEnough(int reports, long silentMillis) {
+            public boolean hasHeardEnough(int reports, boolean isSilent) {
               return true;
             }
 

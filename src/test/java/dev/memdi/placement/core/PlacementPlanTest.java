@@ -136,7 +136,10 @@ class PlacementPlanTest extends PlannedCluster {
   void nothingMovesForSpaceIfBalancingIsOff() {
     settings =
         new PlacementSettings(
-            settings.replaceInMemoryAfter(), settings.replaceOnDiskAfter(), false);
+            settings.replaceInMemoryAfter(),
+            settings.replaceOnDiskAfter(),
+            false,
+            settings.reportInterval());
     nodes("a", "b", "c", "d");
     for (int i = 0; i < 4; i++) {
       shard(i, false, "a", "b", "c");
