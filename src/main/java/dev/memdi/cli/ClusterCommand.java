@@ -11,9 +11,11 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -40,6 +42,11 @@ abstract class ClusterCommand implements Callable<Integer> {
   /** The nodes of {@code memdi local}. */
   private static final String DEFAULT =
       "http://127.0.0.1:3001,http://127.0.0.1:3002,http://127.0.0.1:3003";
+
+  /** Longer than a change of leader takes, also on a busy machine. */
+  private static final Duration SETTLES_IN = Duration.ofSeconds(2);
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -146,6 +153,23 @@ abstract class ClusterCommand implements Callable<Integer> {
       out().println(done.path("message").asText());
       done.path("obstacles").forEach(obstacle -> out().println("  " + obstacle.asText()));
       out().flush();
+    }
+    return answer;
+  }
+
+  /**
+   * Reads a route that reports one moment of the cluster. A sound cluster changes leaders too, as
+   * it does soon after its start. So the command waits briefly for a moment that is settled.
+   *
+   * @return the first settled answer, or else the last one
+   */
+  static String settled(NodeClient node, String route, Predicate<JsonNode> isSettled)
+      throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    String answer = node.send("GET", route);
+    while (!isSettled.test(parse(answer)) && System.nanoTime() - begun < SETTLES_IN.toNanos()) {
+      Thread.sleep(PAUSE);
+      answer = node.send("GET", route);
     }
     return answer;
   }

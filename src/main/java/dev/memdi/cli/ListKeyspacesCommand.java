@@ -27,7 +27,7 @@ public final class ListKeyspacesCommand extends ClusterCommand {
   }
 
   @Override
-  void run(NodeClient node) throws IOException {
+  void run(NodeClient node) throws IOException, InterruptedException {
     String answer = node.send("GET", "/cluster/keyspaces");
     if (printed(answer)) {
       return;
@@ -88,16 +88,22 @@ public final class ListKeyspacesCommand extends ClusterCommand {
   }
 
   /** The sizes of the keyspaces with leaders, by name. */
-  private static Map<String, Size> sizes(NodeClient node) {
+  private static Map<String, Size> sizes(NodeClient node) throws InterruptedException {
     Map<String, Size> sizes = new HashMap<>();
     try {
-      for (JsonNode shard : parse(node.send("GET", PlacementAnswer.ROUTE)).path("shards")) {
+      String answer = settled(node, PlacementAnswer.ROUTE, ListKeyspacesCommand::hasAllSizes);
+      for (JsonNode shard : parse(answer).path("shards")) {
         sizes.merge(shard.path("keyspace").asText(), Size.of(shard), Size::and);
       }
     } catch (IOException e) {
       return Map.of(); // the cluster has no majority, say
     }
     return sizes;
+  }
+
+  /** Only a leader reports the size of its shard. */
+  private static boolean hasAllSizes(JsonNode placement) {
+    return placement.path("shards").valueStream().map(Size::of).allMatch(Size::isKnown);
   }
 
   /** The limits of a quota; empty if it has none. */

@@ -23,8 +23,8 @@ public final class StatusCommand extends ClusterCommand {
   }
 
   @Override
-  void run(NodeClient node) throws IOException {
-    String answer = node.send("GET", "/cluster/health");
+  void run(NodeClient node) throws IOException, InterruptedException {
+    String answer = settled(node, "/cluster/health", report -> report.path("well").asBoolean());
     JsonNode health = parse(answer);
     if (!printed(answer)) {
       out().println(health.path("summary").asText());
