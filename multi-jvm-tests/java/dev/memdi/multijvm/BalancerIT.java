@@ -23,7 +23,11 @@ class BalancerIT {
   /** Far more than what two nodes may differ by. */
   private static final int DATA = 80 << 20;
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(SHARDS);
+  @RegisterExtension
+  static final RealCluster CLUSTER =
+      RealCluster.direct(SHARDS)
+          .balancingSoon()
+          .with("memdi.placement.replace-in-memory-after", "10s");
 
   @Test
   void aNewNodeGetsItsShareAndADeadOneIsReplacedAndARestartMovesNothing() throws Exception {

@@ -40,9 +40,7 @@ class CatalogFileIT {
     awaitRefusalOfLargeValues(last); // alone, it can't read the catalog
 
     Files.writeString(file(first), "damaged");
-    for (Node node : CLUSTER.without(last)) {
-      node.start();
-    }
+    Node.startAtOnce(CLUSTER.without(last));
     CLUSTER.awaitWhole();
     assertThat(first.said()).contains("passing over this node's copy of the catalog");
     awaitRefusalOfLargeValues(first);

@@ -1,12 +1,10 @@
 package dev.memdi.multijvm;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Keyspaces;
 import dev.memdi.testing.Await;
-import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,19 +37,17 @@ class CatalogRebuildIT {
             Await.unless(
                 Files.exists(copy) && Files.readString(copy, ISO_8859_1).contains("value=512KiB"),
                 "the setting is not in it"));
-    assertThat(rebuild(first)).contains("the catalog has a leader");
+    assertThat(Commands.rebuildCatalog(first)).contains("the catalog has a leader");
 
     first.kill();
     create(lost.getFirst(), "old");
     Node.killAtOnce(lost);
     List<Node> present = List.of(first, CLUSTER.add("d"), CLUSTER.add("e"));
-    for (Node node : present) {
-      node.start();
-    }
+    Node.startAtOnce(present);
     Await.until(
         "a rebuilt catalog",
         () -> {
-          String said = rebuild(first);
+          String said = Commands.rebuildCatalog(first);
           return Await.unless(said.contains("was rebuilt from the copy of " + first), said);
         });
     Orders.give(first, "PUT", TIMEOUT, "9s");
@@ -115,18 +111,5 @@ class CatalogRebuildIT {
           String settings = node.send("GET", SETTINGS).body();
           return Await.unless(settings.contains('"' + value + '"'), settings);
         });
-  }
-
-  private static String rebuild(Node node) throws IOException, InterruptedException {
-    Process process =
-        MemdiProcess.of(
-                List.of(), List.of("catalog", "rebuild", "--yes", "--at", node.url("/").toString()))
-            .start();
-    try {
-      process.getOutputStream().close();
-      return new String(process.getInputStream().readAllBytes(), UTF_8);
-    } finally {
-      process.destroyForcibly();
-    }
   }
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class CertificateRotationIT {
   private static final TestCertificates USED = TestCertificates.create();
   private static final TestCertificates NEXT = TestCertificates.create();
+  private static final int REDIS_PORT = Ports.free();
   private static final String TAKEN = "new connections use the changed certificates";
 
   @RegisterExtension
@@ -31,7 +32,15 @@ class CertificateRotationIT {
           .with("memdi.tls.key-file", USED.file("node.key"))
           .with("memdi.tls.ca-file", USED.file("ca.crt"))
           .with("memdi.tls.reload-every", "200ms")
-          .withTls(USED.clientOfBoth(NEXT));
+          .withTls(USED.clientOfBoth(NEXT))
+          .preparing(CertificateRotationIT::openRedisPort);
+
+  private static void openRedisPort(Node node) {
+    if (node.name().equals("c")) {
+      node.set("memdi.node.resp.enabled", "on");
+      node.set("memdi.node.resp.port", REDIS_PORT);
+    }
+  }
 
   private int changes;
 
@@ -75,14 +84,7 @@ class CertificateRotationIT {
 
   @Test
   void noRequestFailsAndNoConnectionBetweenNodesIsLost() throws Exception {
-    Node redis = CLUSTER.nodes().getLast();
-    int port = Ports.free();
-    redis.terminate();
-    redis.set("memdi.node.resp.enabled", "on");
-    redis.set("memdi.node.resp.port", port);
-    redis.start();
-    CLUSTER.awaitWhole();
-    RedisWriter writer = RedisWriter.start(USED.clientOfBoth(NEXT), port);
+    RedisWriter writer = RedisWriter.start(USED.clientOfBoth(NEXT), REDIS_PORT);
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       Set<String> before = NodeConnections.of(CLUSTER.nodes());
       assertThat(before).hasSizeGreaterThan(10);

@@ -83,6 +83,7 @@ class CreatedKeyspacesIT {
     private final SortedSet<String> acknowledged = new ConcurrentSkipListSet<>();
     private final AtomicInteger last = new AtomicInteger();
     private final Thread thread = Thread.ofVirtual().unstarted(this::run);
+    private final Pace pace = new Pace();
     private volatile boolean over;
 
     Writer(String keyspace) {
@@ -93,6 +94,7 @@ class CreatedKeyspacesIT {
     private void run() {
       List<Node> nodes = CLUSTER.nodes();
       while (!over) {
+        pace.pause();
         String key = "%06d".formatted(last.incrementAndGet());
         try {
           HttpResponse<String> answer =
@@ -115,7 +117,10 @@ class CreatedKeyspacesIT {
       int before = acknowledged.size();
       Await.until(
           "writes to " + keyspace,
-          () -> Await.unless(acknowledged.size() > before + 20, acknowledged.size() + " writes"));
+          () -> {
+            pace.hurry();
+            return Await.unless(acknowledged.size() > before + 20, acknowledged.size() + " writes");
+          });
     }
 
     @Override
@@ -179,11 +184,7 @@ class CreatedKeyspacesIT {
         }
         assertThat(first.send("POST", "/kv/n/incr?keyspace=carts").statusCode()).isEqualTo(200);
 
-        Node.killAtOnce(CLUSTER.nodes());
-        for (Node node : CLUSTER.nodes()) {
-          node.start();
-        }
-        CLUSTER.awaitWhole();
+        CLUSTER.killAndStart(CLUSTER.nodes());
         writer.awaitProgress();
         always.awaitProgress();
       }

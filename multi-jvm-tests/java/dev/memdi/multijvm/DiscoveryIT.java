@@ -41,9 +41,7 @@ class DiscoveryIT {
   void nodesThatKnowOneRegistryFormOneClusterThatOutlivesIt() throws Exception {
     Process registry = startRegistry();
     List<Node> first = Stream.of("a", "b", "c").map(this::node).toList();
-    for (Node node : first) {
-      node.start();
-    }
+    Node.startAtOnce(first);
     awaitCluster(first);
     put(first.get(0), "1");
 

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * some of them with {@code ack=disk}, until their nodes end.
  */
 final class DiskWriters {
-  private static final class Writer implements Runnable {
+  private final class Writer implements Runnable {
     private final Node node;
     private final String keyspace;
     private final String prefix;
@@ -30,6 +30,7 @@ final class DiskWriters {
     public void run() {
       try {
         for (int i = 0; ; i++) {
+          pace.pause();
           String key = prefix + node + "-" + i;
           boolean deletes = i % 3 == 0;
           if (send("POST", key + "/incr?ack=disk&")
@@ -49,6 +50,7 @@ final class DiskWriters {
     }
   }
 
+  private final Pace pace = new Pace();
   private final List<Writer> writers = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
 
@@ -61,7 +63,7 @@ final class DiskWriters {
     DiskWriters all = new DiskWriters();
     for (Node node : nodes) {
       for (String keyspace : keyspaces) {
-        Writer writer = new Writer(node, keyspace, prefix);
+        Writer writer = all.new Writer(node, keyspace, prefix);
         all.writers.add(writer);
         all.threads.add(Thread.ofVirtual().start(writer));
       }
@@ -71,13 +73,17 @@ final class DiskWriters {
 
   /** Returns when each client has so many writes more. */
   void await(int more) {
-    for (Writer writer : writers) {
-      int enough = writer.acknowledged.size() + more;
+    List<Integer> before = writers.stream().map(writer -> writer.acknowledged.size()).toList();
+    for (int i = 0; i < writers.size(); i++) {
+      Writer writer = writers.get(i);
+      int enough = before.get(i) + more;
       Await.until(
           "writes in " + writer.keyspace + " at " + writer.node,
-          () ->
-              Await.unless(
-                  writer.acknowledged.size() >= enough, writer.acknowledged.size() + " writes"));
+          () -> {
+            pace.hurry();
+            int written = writer.acknowledged.size();
+            return Await.unless(written >= enough, written + " writes");
+          });
     }
   }
 

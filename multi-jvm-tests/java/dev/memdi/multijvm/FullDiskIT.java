@@ -35,7 +35,10 @@ class FullDiskIT {
       // it writes on in the segment that has its space set aside already
       Await.until(
           "the end of the room of " + node,
-          () -> Await.unless(troubles(node) > troubles, "it writes"));
+          () -> {
+            clients.hurry();
+            return Await.unless(troubles(node) > troubles, "it writes");
+          });
       Await.until(
           "the reason why " + node + " is not ready",
           () -> {

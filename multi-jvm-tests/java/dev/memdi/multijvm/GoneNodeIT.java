@@ -15,7 +15,8 @@ class GoneNodeIT {
   private static final CuttableWiring WIRING = new CuttableWiring();
 
   @RegisterExtension
-  static final RealCluster CLUSTER = RealCluster.through(WIRING, 2).on(new PlainDisks());
+  static final RealCluster CLUSTER =
+      RealCluster.through(WIRING, 2).noticingSplits().on(new PlainDisks());
 
   @Test
   void anOperatorLetsARestartedNodeInThoughTheSilentOneIsNeeded() throws Exception {
@@ -23,7 +24,6 @@ class GoneNodeIT {
     Node restarted = CLUSTER.nodes().get(1);
     Node silent = CLUSTER.nodes().getLast();
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      clients.awaitProgress();
       WIRING.isolate(silent);
       restarted.kill();
       restarted.start();

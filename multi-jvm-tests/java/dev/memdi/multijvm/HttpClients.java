@@ -18,12 +18,15 @@ import dev.memdi.linearizability.CheckerRules;
 import dev.memdi.linearizability.HistoryRecorder;
 import dev.memdi.linearizability.Linearizability;
 import dev.memdi.linearizability.Verdict;
+import dev.memdi.multijvm.Troubles.Failure;
+import dev.memdi.multijvm.Troubles.Trouble;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,6 +49,7 @@ final class HttpClients implements AutoCloseable {
   private static final int CLIENTS = 4;
   private static final long PROGRESS = 300;
   private static final int TRIES_A_TROUBLED_NODE_ONCE_IN = 200;
+  private static final int TRIES_A_STARTING_NODE_ONCE_IN = 10;
   private static final int OPERATIONS_PER_LEDGER_ENTRY = 5;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration PAUSE_WHEN_ALL_ARE_DOWN = Duration.ofMillis(20);
@@ -66,6 +70,7 @@ final class HttpClients implements AutoCloseable {
   private final Set<Node> troubled = ConcurrentHashMap.newKeySet();
   private final Set<Node> starting = ConcurrentHashMap.newKeySet();
   private final Troubles troubles = new Troubles();
+  private final Pace pace = new Pace();
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
@@ -123,6 +128,8 @@ final class HttpClients implements AutoCloseable {
           return Await.unless(readiness.matches("serving|replaying.*"), readiness);
         });
     starting.remove(node);
+    troubled.remove(node);
+    pace.hurry();
     Await.until(node + " serves", () -> Await.unless(node.isReady(), "not ready"));
   }
 
@@ -140,7 +147,13 @@ final class HttpClients implements AutoCloseable {
   void goOnWith(Node node) throws IOException {
     node.start();
     cluster.awaitWhole();
+    troubled.remove(node);
     awaitProgress();
+  }
+
+  /** Lets the clients work at full speed for a moment. */
+  void hurry() {
+    pace.hurry();
   }
 
   /** Returns when some hundred operations more were done. */
@@ -154,6 +167,7 @@ final class HttpClients implements AutoCloseable {
     Await.until(
         "the clients' progress at " + some,
         () -> {
+          pace.hurry();
           assertThat(failures).isEmpty();
           long now = doneAt(some);
           return Await.unless(now >= goal, "%d of %d; %s".formatted(now, goal, troubles.last()));
@@ -173,6 +187,7 @@ final class HttpClients implements AutoCloseable {
     Intentions intentions = new Intentions(run, random, wants);
     try {
       while (!stopped) {
+        pace.pause();
         Node node = choose(random);
         if (random.nextInt(OPERATIONS_PER_LEDGER_ENTRY) == 0) {
           Operation.Set entry = ledger.next();
@@ -197,7 +212,9 @@ final class HttpClients implements AutoCloseable {
   private Node choose(SplittableRandom random) {
     List<Node> now = List.copyOf(nodes); // the test may forget one meanwhile
     Node node = now.get(random.nextInt(now.size()));
-    boolean tried = troubled.contains(node) && random.nextInt(TRIES_A_TROUBLED_NODE_ONCE_IN) > 0;
+    int odds =
+        starting.contains(node) ? TRIES_A_STARTING_NODE_ONCE_IN : TRIES_A_TROUBLED_NODE_ONCE_IN;
+    boolean tried = troubled.contains(node) && random.nextInt(odds) > 0;
     return tried ? now.stream().filter(n -> !troubled.contains(n)).findAny().orElse(node) : node;
   }
 
@@ -212,8 +229,10 @@ final class HttpClients implements AutoCloseable {
     // A process of its own for each call: after an unknown outcome a client is another one.
     Request request = new Request(operation, cluster.ack(), Consistency.LINEARIZABLE, timeout);
     long call = recorder.invoked(processes.incrementAndGet(), request);
-    boolean early = starting.contains(node);
-    Outcome outcome = send(node, operation, timeout);
+    boolean wasStopped = node.isStopped();
+    boolean wasStarting = starting.contains(node);
+    Answer answer = send(node, operation, timeout);
+    Outcome outcome = answer.outcome();
     recorder.completed(call, outcome);
     if (outcome instanceof Outcome.Done(var _, Assurance.Acknowledged(Ack reached))) {
       assertThat(reached).as("what an answer says was reached").isEqualTo(cluster.ack());
@@ -224,7 +243,12 @@ final class HttpClients implements AutoCloseable {
       troubled.remove(node);
     } else {
       troubled.add(node);
-      troubles.add(operation, node, outcome, early);
+      troubles.add(
+          new Trouble(
+              "%s at %s: %s".formatted(operation, node, outcome),
+              answer.failure(),
+              wasStopped || node.isStopped(),
+              wasStarting));
       if (troubled.containsAll(nodes)) {
         LockSupport.parkNanos(PAUSE_WHEN_ALL_ARE_DOWN.toNanos());
       }
@@ -232,8 +256,12 @@ final class HttpClients implements AutoCloseable {
     return outcome;
   }
 
-  private Outcome send(Node node, Operation operation, Duration timeout)
+  /** An outcome, and how the request has failed if the outcome is a failure. */
+  private record Answer(Outcome outcome, Failure failure) {}
+
+  private Answer send(Node node, Operation operation, Duration timeout)
       throws IOException, InterruptedException {
+    long begun = System.nanoTime();
     HttpResponse<byte[]> answer;
     try {
       answer =
@@ -241,11 +269,15 @@ final class HttpClients implements AutoCloseable {
               HttpForm.request(node, operation, cluster.ack(), timeout),
               HttpResponse.BodyHandlers.ofByteArray());
     } catch (ConnectException | HttpConnectTimeoutException e) {
-      return new Outcome.Refused(new Refusal.Unavailable(Troubles.NOBODY_LISTENS + e));
+      return new Answer(
+          new Outcome.Refused(new Refusal.Unavailable(e.toString())), Failure.NO_CONNECTION);
+    } catch (HttpTimeoutException e) {
+      return new Answer(new Outcome.Unknown(e.toString()), Failure.TIMED_OUT);
     } catch (IOException e) {
-      return new Outcome.Unknown(e.toString());
+      return new Answer(new Outcome.Unknown(e.toString()), Failure.NO_ANSWER);
     }
-    return HttpForm.outcome(operation, answer);
+    return new Answer(
+        HttpForm.outcome(operation, answer), Failure.of(answer.statusCode(), begun, timeout));
   }
 
   /** Lets the clients end what they are at; then what they saw must make sense. */

@@ -39,11 +39,7 @@ class KeyspacesIT {
       String onDisk = count(first, "default");
       clients.awaitProgress();
 
-      Node.killAtOnce(CLUSTER.nodes());
-      for (Node node : CLUSTER.nodes()) {
-        node.start();
-      }
-      CLUSTER.awaitWhole();
+      CLUSTER.killAndStart(CLUSTER.nodes());
       clients.awaitProgress();
       clients.judge();
 

@@ -3,7 +3,6 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
-import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -49,11 +48,17 @@ class LaggingDisksIT {
 
   @Test
   @Order(2)
-  void allAreStoppedInOrderAndNothingIsMissing() throws Exception {
+  void allAreStoppedInOrderAndNothingIsMissingButAfterAKillOfAllTheyWait() throws Exception {
+    Node first = CLUSTER.nodes().getFirst();
+    assertThat(first.send("PUT", "/kv/kept?timeout=20s").statusCode()).isBetween(200, 299);
+    stopAllInOrder();
+    killAllAndLetThemGoOn(first);
+  }
+
+  private static void stopAllInOrder() throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      clients.awaitProgress();
       Node.terminateAtOnce(CLUSTER.nodes());
-      startAll();
+      Node.startAtOnce(CLUSTER.nodes());
       awaitWholeAndComplete();
       clients.awaitProgress();
       clients.judge();
@@ -63,23 +68,15 @@ class LaggingDisksIT {
     }
   }
 
-  @Test
-  @Order(3)
-  void allAreKilledAtOnceAndWaitUntilTheyAreToldToGoOn() throws Exception {
-    Node first = CLUSTER.nodes().getFirst();
-    assertThat(first.send("PUT", "/kv/kept?timeout=20s").statusCode()).isBetween(200, 299);
-    Node.terminateAtOnce(CLUSTER.nodes());
-    startAll();
-    awaitWholeAndComplete();
-
+  private static void killAllAndLetThemGoOn(Node first) throws Exception {
     Node.killAtOnce(CLUSTER.nodes());
-    startAll();
+    Node.startAtOnce(CLUSTER.nodes());
     awaitLostMajority();
     assertThat(first.isReady()).isFalse();
 
     // orderly as it is, this stop gives no memory back
     Node.terminateAtOnce(CLUSTER.nodes());
-    startAll();
+    Node.startAtOnce(CLUSTER.nodes());
     awaitLostMajority();
     goOnWithALoss(first);
     awaitWholeAndComplete();
@@ -102,12 +99,6 @@ class LaggingDisksIT {
                   BodyPublishers.ofString("continue"));
           return Await.unless(answer.statusCode() == 202, answer.body());
         });
-  }
-
-  private static void startAll() throws IOException {
-    for (Node node : CLUSTER.nodes()) {
-      node.start();
-    }
   }
 
   private static void awaitLostMajority() {

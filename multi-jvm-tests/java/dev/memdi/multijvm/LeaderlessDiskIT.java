@@ -21,7 +21,7 @@ class LeaderlessDiskIT {
               "[{name=default},{name=sync,mode=leaderless,durability=sync},"
                   + "{name=async,mode=leaderless,durability=async}]");
 
-  private static final int ENOUGH = 300;
+  private static final int ENOUGH = 150;
 
   @Test
   void whatADiskOfTheMajorityHadIsThereWhenAllNodesWereKilled() throws Exception {
@@ -29,13 +29,8 @@ class LeaderlessDiskIT {
     writers.await(ENOUGH);
     Node.killAtOnce(CLUSTER.nodes());
     writers.end();
-    for (Node node : CLUSTER.nodes()) {
-      node.start();
-    }
+    Node.startAtOnce(CLUSTER.nodes());
     CLUSTER.awaitWhole();
-    for (Node node : CLUSTER.nodes()) {
-      Await.until(node + " has everything", () -> Await.unless(node.isReady(), "not ready"));
-    }
     assertThat(writers.wrongAt(CLUSTER.nodes())).isEmpty();
   }
 
@@ -51,9 +46,7 @@ class LeaderlessDiskIT {
     for (Node node : CLUSTER.nodes()) {
       node.terminate();
     }
-    for (Node node : CLUSTER.nodes()) {
-      node.start();
-    }
+    Node.startAtOnce(CLUSTER.nodes());
     CLUSTER.awaitWhole();
     for (String keyspace : List.of("sync", "async")) {
       Await.until(

@@ -21,9 +21,7 @@ class LeaderlessSplitIT {
   @RegisterExtension
   static final RealCluster CLUSTER =
       RealCluster.through(WIRING, 1)
-          // The nodes notice the split after 3 s, not 10.
-          .with("pekko.cluster.failure-detector.heartbeat-interval", "500ms")
-          .with("pekko.cluster.failure-detector.acceptable-heartbeat-pause", "2s")
+          .noticingSplits()
           .with(
               "memdi.keyspaces",
               "[{name=default},{name=last,mode=leaderless},"

@@ -26,11 +26,7 @@ class LongLogIT {
   @Test
   void everyReplicaHasAllValuesAfterAKillOfAllNodes() throws Exception {
     fill("all");
-    Node.killAtOnce(CLUSTER.nodes());
-    for (Node node : CLUSTER.nodes()) {
-      node.start();
-    }
-    CLUSTER.awaitWhole();
+    CLUSTER.killAndStart(CLUSTER.nodes());
     for (Node node : CLUSTER.nodes()) {
       awaitValuesAt(node, "all");
     }

@@ -27,6 +27,7 @@ class MembershipIT {
 
       Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
       Node witness = CLUSTER.without(leader).getFirst();
+      leader.expectEnd();
       awaitTaken(witness, leader);
       leader.awaitEnd();
       CLUSTER.forget(leader);

@@ -19,7 +19,8 @@ class MovesAndFaultsIT {
   private static final int SHARDS = 2;
   private static final int ROUNDS = 6;
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.through(WIRING, SHARDS);
+  @RegisterExtension
+  static final RealCluster CLUSTER = RealCluster.through(WIRING, SHARDS).noticingSilence();
 
   private final SplittableRandom random = new SplittableRandom(1);
 

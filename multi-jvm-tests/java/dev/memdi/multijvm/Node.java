@@ -40,6 +40,7 @@ final class Node {
   private Optional<Release> release = Optional.empty();
   private HttpClient http = WITHOUT_TLS;
   private int lives;
+  private volatile boolean stopped;
 
   /**
    * A node that is not started yet.
@@ -110,6 +111,7 @@ final class Node {
   }
 
   void start() throws IOException {
+    stopped = false;
     lives++;
     ProcessBuilder command =
         release.isPresent()
@@ -123,6 +125,16 @@ final class Node {
     for (Node node : nodes) {
       node.start();
     }
+  }
+
+  /** Returns whether the test has ended this life, or has given an order that ends it. */
+  boolean isStopped() {
+    return stopped;
+  }
+
+  /** Notes that the test is about to end this life. */
+  void expectEnd() {
+    stopped = true;
   }
 
   private Path log() {
@@ -149,18 +161,19 @@ final class Node {
 
   /** As {@code kill -9} of all of them in one go. */
   static void killAtOnce(List<Node> nodes) {
+    nodes.forEach(Node::expectEnd);
     nodes.forEach(node -> node.process.ifPresent(Process::destroyForcibly));
     nodes.forEach(Node::awaitEnd);
   }
 
   /** As {@code kill}; returns when the process has ended. */
   void terminate() {
-    process.ifPresent(Process::destroy);
-    awaitEnd();
+    terminateAtOnce(List.of(this));
   }
 
   /** The same of all of them at once. */
   static void terminateAtOnce(List<Node> nodes) {
+    nodes.forEach(Node::expectEnd);
     nodes.forEach(node -> node.process.ifPresent(Process::destroy));
     nodes.forEach(Node::awaitEnd);
   }

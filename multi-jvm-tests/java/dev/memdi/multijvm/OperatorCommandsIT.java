@@ -1,20 +1,18 @@
 package dev.memdi.multijvm;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static dev.memdi.multijvm.Commands.memdi;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.multijvm.Commands.Said;
 import dev.memdi.testing.Await;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An operator replaces a node with commands, as on a terminal. */
+/** An operator replaces a node with commands. */
 @Tag("long")
 class OperatorCommandsIT {
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(1);
+  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(1).balancingSoon();
 
   @Test
   void aNodeIsDrainedToANewOneAndRemoved() throws Exception {
@@ -24,10 +22,10 @@ class OperatorCommandsIT {
         () -> {
           Said full = memdi(old, "drain", old.name());
           return Await.unless(
-              full.exitCode == 0
-                  && full.text.startsWith("1 of 1 shards still have " + old)
-                  && full.text.contains("shard 0 keeps its seat on " + old),
-              full.text);
+              full.exitCode() == 0
+                  && full.text().startsWith("1 of 1 shards still have " + old)
+                  && full.text().contains("shard 0 keeps its seat on " + old),
+              full.text());
         });
 
     Node spare = CLUSTER.add("d");
@@ -36,14 +34,14 @@ class OperatorCommandsIT {
         "a spare node",
         () -> Await.unless(spare.isReady(), spare.status().path("readiness").asText()));
     Said drained = memdi(spare, "drain", old.name(), "--wait");
-    assertThat(drained.exitCode).as(drained.text).isZero();
-    assertThat(drained.text).endsWith(old + " has no replica any more.\n");
+    assertThat(drained.exitCode()).as(drained.text()).isZero();
+    assertThat(drained.text()).endsWith(old + " has no replica any more.\n");
     awaitText(spare, "(?s)NODE .*\n%s +draining .* 0 +0\n.*".formatted(old), "nodes");
     awaitText(spare, "(?s)SHARD .*\n0 +default +[a-d] .*\\bd\\b.*", "shards");
 
     Node leader = CLUSTER.awaitLeader(0, CLUSTER.without(old));
     Said stopped = memdi(spare, "stop", leader.name());
-    assertThat(stopped.text).startsWith(leader + " hands its leaderships over and stops\n");
+    assertThat(stopped.text()).startsWith(leader + " hands its leaderships over and stops\n");
     leader.awaitEnd();
     assertThat(leader.exitCode()).isZero();
     leader.start();
@@ -53,7 +51,7 @@ class OperatorCommandsIT {
         "the order to remove " + old,
         () -> { // refused while the shard seems to have no leader
           Said removed = memdi(spare, "remove", old.name());
-          return Await.unless(removed.exitCode == 0, removed.toString());
+          return Await.unless(removed.exitCode() == 0, removed.toString());
         });
     old.awaitEnd();
     CLUSTER.forget(old);
@@ -64,7 +62,7 @@ class OperatorCommandsIT {
           String operations = spare.send("GET", "/cluster/operations").body();
           return Await.unless(operations.contains("\"remove-node\""), operations);
         });
-    assertThat(memdi(spare, "operations").text)
+    assertThat(memdi(spare, "operations").text())
         .containsSubsequence("drain-node", "move-replica", "stop-node", "remove-node");
   }
 
@@ -74,23 +72,7 @@ class OperatorCommandsIT {
         command,
         () -> {
           Said said = memdi(node, command);
-          return Await.unless(said.text.matches(expected), said.toString());
+          return Await.unless(said.text().matches(expected), said.toString());
         });
-  }
-
-  private record Said(int exitCode, String text) {}
-
-  private static Said memdi(Node node, String... arguments)
-      throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(arguments));
-    command.addAll(List.of("--at", node.url("/").toString()));
-    Process process = MemdiProcess.of(List.of(), command).start();
-    try {
-      process.getOutputStream().close();
-      String text = new String(process.getInputStream().readAllBytes(), UTF_8);
-      return new Said(process.waitFor(), text);
-    } finally {
-      process.destroyForcibly();
-    }
   }
 }

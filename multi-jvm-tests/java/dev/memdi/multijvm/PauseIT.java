@@ -30,7 +30,8 @@ class PauseIT {
   /** Than it takes to write something and to wake a node, however much else there is to do. */
   private static final Duration LONG = Duration.ofSeconds(60);
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(SHARDS);
+  @RegisterExtension
+  static final RealCluster CLUSTER = RealCluster.direct(SHARDS).noticingSilence();
 
   @Test
   void aLeaderThatStoodStillServesNoStaleRead() throws Exception {

@@ -23,7 +23,7 @@ class PlantedBugIT {
 
   @RegisterExtension
   static final RealCluster CLUSTER =
-      RealCluster.through(WIRING, 1).running(HastyNode.class, HastyNode.ORDER);
+      RealCluster.through(WIRING, 1).noticingSilence().running(HastyNode.class, HastyNode.ORDER);
 
   /** A write that one node has acknowledged alone. */
   private record Planted(Node by, Key key) {}

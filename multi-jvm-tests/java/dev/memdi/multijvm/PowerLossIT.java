@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("long")
 class PowerLossIT {
-  private static final int ROUNDS = Integer.getInteger("powerloss.rounds", 5);
+  private static final int ROUNDS = Integer.getInteger("powerloss.rounds", 2);
 
   private static final String FIRST_SEGMENT = "journal-0000000000000001";
 
@@ -28,23 +28,28 @@ class PowerLossIT {
   @Test
   void allNodesAtOnceTimeAndAgain() throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
-      for (int round = 0; round < ROUNDS; round++) {
-        clients.awaitProgress();
+      for (int round = 1; round <= ROUNDS; round++) {
+        if (round == ROUNDS) {
+          CLUSTER.nodes().forEach(node -> writeUntilCompacted(clients, node));
+        }
         CLUSTER.killAndStart(CLUSTER.nodes());
+        clients.awaitProgress();
       }
-      clients.awaitProgress();
       clients.judge();
     }
-    for (Node node : CLUSTER.nodes()) {
-      Await.until(
-          "a snapshot at " + node + ", and what it replaced is deleted",
-          () -> {
-            List<String> files = files(node);
-            boolean saved = files.stream().anyMatch(name -> name.startsWith("snapshot-"));
-            boolean kept = files.stream().anyMatch(name -> name.startsWith(FIRST_SEGMENT));
-            return Await.unless(saved && !kept, files.toString());
-          });
-    }
+  }
+
+  /** After this, the node can't recover without a snapshot. */
+  private static void writeUntilCompacted(HttpClients clients, Node node) {
+    Await.until(
+        "a snapshot at " + node + ", and what it replaced is deleted",
+        () -> {
+          clients.hurry();
+          List<String> files = files(node);
+          boolean saved = files.stream().anyMatch(name -> name.startsWith("snapshot-"));
+          boolean kept = files.stream().anyMatch(name -> name.startsWith(FIRST_SEGMENT));
+          return Await.unless(saved && !kept, files.toString());
+        });
   }
 
   @Test

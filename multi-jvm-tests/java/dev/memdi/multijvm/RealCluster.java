@@ -9,6 +9,7 @@ import dev.memdi.raft.core.ReplicaIdentity;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,6 +54,10 @@ final class RealCluster
     this.wiring = wiring;
     this.shards = shards;
     with("memdi.cluster.shards", shards);
+    // A stall of the machine should move no leader. A closed connection still does so at once.
+    // The longest wait stays below the timeout of requests, since it also limits a transfer.
+    with("memdi.raft.suspect-after.min", "3s");
+    with("memdi.raft.suspect-after.max", "3500ms");
   }
 
   /** Three nodes that reach each other directly. */
@@ -69,6 +74,25 @@ final class RealCluster
   RealCluster with(String key, Object value) {
     settings.put(key, value.toString());
     return this;
+  }
+
+  /** Lets nodes suspect a silent leader as soon as they do by default. */
+  RealCluster noticingSilence() {
+    settings.keySet().removeIf(key -> key.startsWith("memdi.raft.suspect-after"));
+    return this;
+  }
+
+  /** Lets the membership report a silent node as unreachable after 3 seconds, not 15. */
+  RealCluster noticingSplits() {
+    return noticingSilence()
+        .with("pekko.cluster.failure-detector.heartbeat-interval", "500ms")
+        .with("pekko.cluster.failure-detector.acceptable-heartbeat-pause", "2s")
+        .with("pekko.cluster.unreachable-nodes-reaper-interval", "500ms");
+  }
+
+  /** Lets the balancer use a new node, and miss a silent one, after 6 seconds, not 30. */
+  RealCluster balancingSoon() {
+    return with("memdi.placement.report-interval", "2s");
   }
 
   /** The same with nodes whose settings are for TLS, and with clients that use this context. */
@@ -147,9 +171,7 @@ final class RealCluster
         disks.get().open(FIRST_NODES, logs);
       }
       FIRST_NODES.forEach(this::add);
-      for (Node node : nodes) {
-        node.start();
-      }
+      Node.startAtOnce(nodes);
     }
     awaitWhole();
   }
@@ -292,9 +314,12 @@ final class RealCluster
       if (!node.isAlive()) {
         throw new AssertionError(node + " has ended; see " + logs);
       }
-      if (!node.isReady()) {
-        return Optional.of(node + " is not ready: " + node.status().path("readiness"));
+      HttpResponse<String> readiness = node.send("GET", "/health/ready");
+      if (readiness.statusCode() != 200) {
+        return Optional.of(node + " is not ready: " + readiness.body());
       }
+    }
+    for (Node node : nodes) {
       processes.put(node.name(), identity(node.name(), node.status()));
     }
     for (Node node : nodes) {

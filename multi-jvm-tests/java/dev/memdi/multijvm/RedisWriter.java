@@ -6,10 +6,15 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 
 /** Writes over one connection with TLS, by the Redis protocol, until it is told to stop. */
 final class RedisWriter {
+  /** The nodes need the CPU time. */
+  private static final Duration PAUSE = Duration.ofMillis(10);
+
   private final Thread thread;
   private volatile boolean stopped;
   private volatile int written;
@@ -40,6 +45,7 @@ final class RedisWriter {
           return;
         }
         written = written + 1;
+        LockSupport.parkNanos(PAUSE.toNanos());
       }
     } catch (IOException e) {
       trouble = "after " + written + " answers: " + e;

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.testing.Await;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,8 @@ class RemovalIT {
   private static final int SHARDS = 3;
 
   @RegisterExtension
-  static final RealCluster CLUSTER = RealCluster.direct(SHARDS).on(new PlainDisks());
+  static final RealCluster CLUSTER =
+      RealCluster.direct(SHARDS).on(new PlainDisks()).with("memdi.placement.report-interval", "3s");
 
   @Test
   void eachShardHasThreeVotersAllTheTimeAndTheOrderSurvivesARestart() throws Exception {
@@ -36,12 +39,10 @@ class RemovalIT {
         // nobody moves to the spare node yet, since it has just joined
         assertThat(remove(ordered, removed).body())
             .contains("%d of %d shards still have %s".formatted(SHARDS, SHARDS, removed));
-        ordered.terminate();
-        ordered.start();
-        Await.until("its return", () -> Await.unless(ordered.isReady(), "it is not ready"));
+        remove(witness, removed); // a second order is not recorded
+        ordered.kill();
         assertThat(removed.isAlive()).isTrue();
-        remove(ordered, removed);
-
+        ordered.start();
         removed.awaitEnd();
         assertThat(removed.exitCode()).isZero();
         CLUSTER.forget(removed);
@@ -77,6 +78,9 @@ class RemovalIT {
 
   /** Looks for a shard with fewer than three voters, again and again. */
   private static final class VoterWatch implements AutoCloseable {
+    /** Shorter than the copy of a replica, during which a voter would be missing. */
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
     private final Node witness;
     private final Thread thread;
     private volatile String tooFew = "";
@@ -105,6 +109,7 @@ class RemovalIT {
           tooFew = e.toString();
           return;
         }
+        LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
 

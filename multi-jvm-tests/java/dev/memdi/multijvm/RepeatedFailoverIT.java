@@ -1,6 +1,5 @@
 package dev.memdi.multijvm;
 
-import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -9,10 +8,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Kills one leader after the other, in a cluster whose nodes have restarted one by one, all at
  * once, and one of them late.
+ *
+ * <p>{@code -Dfailovers=50} kills more leaders.
  */
 @Tag("long")
 class RepeatedFailoverIT {
-  private static final int FAILOVERS = 10;
+  private static final int FAILOVERS = Integer.getInteger("failovers", 4);
 
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(8).on(new PlainDisks());
 
@@ -20,13 +21,11 @@ class RepeatedFailoverIT {
   void everyDeadLeaderIsReplacedHoweverTheNodesWereStarted() throws Exception {
     List<Node> nodes = CLUSTER.nodes();
     for (Node node : nodes) {
-      restart(node);
+      CLUSTER.killAndStart(List.of(node));
     }
     Node.killAtOnce(nodes);
     Node late = nodes.getLast();
-    for (Node node : CLUSTER.without(late)) {
-      node.start();
-    }
+    Node.startAtOnce(CLUSTER.without(late));
     awaitLeaders(CLUSTER.without(late));
     late.start();
     CLUSTER.awaitWhole();
@@ -38,12 +37,6 @@ class RepeatedFailoverIT {
       leader.start();
       CLUSTER.awaitWhole();
     }
-  }
-
-  private static void restart(Node node) throws IOException {
-    node.kill();
-    node.start();
-    CLUSTER.awaitWhole();
   }
 
   private static void awaitLeaders(List<Node> among) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.memdi.multijvm.Troubles.Failure;
 import dev.memdi.testing.Await;
+import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -23,8 +25,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class RequestsMoveIT {
   private static final int SHARDS = 8;
   private static final int CLIENTS = 16;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(SHARDS);
+  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(SHARDS).balancingSoon();
+
+  private int writes;
+  private int timeouts;
 
   @Test
   void theNodeThatAllRequestsComeThroughLeadsMoreThanHalfOfTheShards() throws Exception {
@@ -45,24 +51,37 @@ class RequestsMoveIT {
           boolean followed = shards.findValuesAsText("why").contains("requests");
           return Await.unless(followed && led > SHARDS / 2 && led < SHARDS, "" + shards);
         });
+    // A stall ends the requests in flight, which is one for each client.
+    assertThat(timeouts).as("timeouts among %d writes", writes).isLessThanOrEqualTo(writes / 100);
   }
 
   /** Leaders don't follow few requests, and one client may send too few on a slow machine. */
-  private static void write(Node node) throws InterruptedException {
-    List<Callable<HttpResponse<String>>> writes =
+  private void write(Node node) throws InterruptedException {
+    List<Callable<Boolean>> round =
         IntStream.range(0, 200)
-            .<Callable<HttpResponse<String>>>mapToObj(
-                i -> () -> node.send("PUT", "/kv/" + i, BodyPublishers.ofString("v")))
+            .<Callable<Boolean>>mapToObj(key -> () -> timesOut(node, key))
             .toList();
     try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
-      for (Future<HttpResponse<String>> write : clients.invokeAll(writes)) {
-        assertThat(write)
-            .succeedsWithin(Duration.ZERO)
-            .matches(
-                answer -> answer.statusCode() < 300 || answer.body().contains(Troubles.TIMED_OUT),
-                "done, or timed out in a stall");
+      for (Future<Boolean> write : clients.invokeAll(round)) {
+        assertThat(write).succeedsWithin(Duration.ZERO);
+        writes++;
+        timeouts += write.resultNow() ? 1 : 0;
       }
     }
+  }
+
+  /** Writes a key. Any failure but a timeout fails the test. */
+  private static boolean timesOut(Node node, int key) throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    String target = "/kv/%d?timeout=%dms".formatted(key, TIMEOUT.toMillis());
+    HttpResponse<String> answer = node.send("PUT", target, BodyPublishers.ofString("v"));
+    if (answer.statusCode() < 300) {
+      return false;
+    }
+    assertThat(Failure.of(answer.statusCode(), begun, TIMEOUT))
+        .as(answer.body())
+        .isEqualTo(Failure.TIMED_OUT);
+    return true;
   }
 
   private static JsonNode shards(Node node) throws Exception {

@@ -59,9 +59,7 @@ class SeatedDisksIT {
 
   private static void killAndStartAll() throws Exception {
     Node.killAtOnce(CLUSTER.nodes());
-    for (Node node : CLUSTER.nodes()) {
-      node.start();
-    }
+    Node.startAtOnce(CLUSTER.nodes());
     for (Node node : CLUSTER.nodes()) {
       Await.until(node + " has everything", () -> Await.unless(node.isReady(), "not ready"));
     }

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * checked. It needs only a JDK. All other process tests are long.
  */
 class SmokeIT {
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(2).on(new PlainDisks());
+  @RegisterExtension
+  static final RealCluster CLUSTER = RealCluster.direct(2).noticingSilence().on(new PlainDisks());
 
   @Test
   void noAcknowledgedWriteIsLostWhenTheLeaderAFollowerAndAllNodesAreKilled() throws Exception {

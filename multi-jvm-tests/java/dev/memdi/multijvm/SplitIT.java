@@ -13,7 +13,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SplitIT {
   private static final CuttableWiring WIRING = new CuttableWiring();
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.through(WIRING, 2);
+  @RegisterExtension
+  static final RealCluster CLUSTER = RealCluster.through(WIRING, 2).noticingSplits();
 
   @Test
   void theMajorityGoesOnWithoutALeaderThatIsCutOffAndHasItBackWhenTheSplitHeals() throws Exception {

@@ -1,7 +1,5 @@
 package dev.memdi.multijvm;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.memdi.Ports;
 import dev.memdi.testing.Await;
 import java.io.IOException;
@@ -62,7 +60,7 @@ class SplitOutageIT {
     Await.until(
         "a rebuilt catalog",
         () -> {
-          String said = rebuild(alone);
+          String said = Commands.rebuildCatalog(alone);
           return Await.unless(said.contains("was rebuilt from the copy of"), said);
         });
   }
@@ -97,7 +95,7 @@ class SplitOutageIT {
     Await.until(
         "a rebuilt catalog",
         () -> {
-          String said = rebuild(last);
+          String said = Commands.rebuildCatalog(last);
           return Await.unless(said.contains("was rebuilt from the copy of a"), said);
         });
   }
@@ -136,18 +134,5 @@ class SplitOutageIT {
   private static void awaitCopy(Node node) {
     Path copy = node.data().resolve("catalog");
     Await.until("the catalog at " + node, () -> Await.unless(Files.exists(copy), "no file"));
-  }
-
-  private static String rebuild(Node node) throws IOException {
-    Process process =
-        MemdiProcess.of(
-                List.of(), List.of("catalog", "rebuild", "--yes", "--at", node.url("/").toString()))
-            .start();
-    try {
-      process.getOutputStream().close();
-      return new String(process.getInputStream().readAllBytes(), UTF_8);
-    } finally {
-      process.destroyForcibly();
-    }
   }
 }

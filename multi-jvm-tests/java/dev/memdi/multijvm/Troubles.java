@@ -1,51 +1,70 @@
 package dev.memdi.multijvm;
 
-import dev.memdi.api.Operation;
-import dev.memdi.api.Outcome;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The requests of {@link HttpClients} that failed. */
 final class Troubles {
-  static final String NOBODY_LISTENS = "no connection: ";
+  /** How a request failed. */
+  enum Failure {
+    NO_CONNECTION,
 
-  /** What a node says at its end on a connection that is not in use, or just not yet again. */
-  private static final String LAST_WORDS = "the node is shutting down; it has not executed";
+    /** Status 408: the node shuts down, and has not executed the request. */
+    TURNED_AWAY,
+
+    /**
+     * The connection ended without an answer. The JDK's client reports this if a 408 arrives just
+     * as it takes an idle connection into use.
+     */
+    NO_ANSWER,
+
+    /** The node or the client gave up when the request's timeout had passed. */
+    TIMED_OUT,
+
+    OTHER;
+
+    /** Classifies an answer that has just come to a request that was sent at {@code sentNanos}. */
+    static Failure of(int status, long sentNanos, Duration timeout) {
+      boolean late = System.nanoTime() - sentNanos >= timeout.toNanos();
+      return switch (status) {
+        case 408 -> TURNED_AWAY;
+        case 503, 504 -> late ? TIMED_OUT : OTHER;
+        default -> OTHER;
+      };
+    }
+  }
 
   /**
-   * How the JDK's client fails if these words arrive just as it takes the connection into use: it
-   * drops them, and then finds the end of the stream.
+   * A failed request.
+   *
+   * @param stopped whether the test had stopped the node, before or during the request
+   * @param starting whether the test had started the node again, and it was yet to join
    */
-  private static final String WORDS_DROPPED = "HTTP/1.1 header parser received no bytes";
-
-  static final String TIMED_OUT = "did not answer within";
-  private static final String CLIENT_GAVE_UP = "HttpTimeoutException";
-
-  /**
-   * @param starting whether the node was yet to join when it got the request
-   */
-  private record Trouble(String text, boolean starting) {
+  record Trouble(String text, Failure failure, boolean stopped, boolean starting) {
     boolean isExpected() {
-      return text.contains(NOBODY_LISTENS)
-          || text.contains(LAST_WORDS)
-          || text.contains(WORDS_DROPPED)
-          || (starting && (text.contains(TIMED_OUT) || text.contains(CLIENT_GAVE_UP)));
+      return switch (failure) {
+        case NO_CONNECTION -> stopped || starting;
+        case TURNED_AWAY, NO_ANSWER -> stopped;
+        case TIMED_OUT -> starting;
+        case OTHER -> false;
+      };
     }
   }
 
   private final Queue<Trouble> all = new ConcurrentLinkedQueue<>();
 
-  void add(Operation operation, Node node, Outcome outcome, boolean starting) {
-    all.add(new Trouble("%s at %s: %s".formatted(operation, node, outcome), starting));
+  void add(Trouble trouble) {
+    all.add(trouble);
   }
 
   String last() {
     return all.stream().map(Trouble::text).reduce("no trouble", (earlier, later) -> later);
   }
 
-  /** All but those at a node that was away, just ending, or yet to join. */
+  /** Returns the failures that the stop or the start of their node does not explain. */
   List<String> unexpected() {
-    return all.stream().filter(trouble -> !trouble.isExpected()).map(Trouble::text).toList();
+    return all.stream().filter(trouble -> !trouble.isExpected()).map(Trouble::toString).toList();
   }
 }

@@ -18,19 +18,13 @@ import java.util.regex.Pattern;
 
 /**
  * Types what a page says, in a directory where {@code ./memdi} is this build, and reads what comes.
- * Ports and processes are others than on the page; what a command says of them is translated.
+ * It types each command once. Ports and processes are others than on the page; what a command says
+ * of them is translated.
  */
 final class Visitor implements ShellPage.Shell, AutoCloseable {
   /** A long backup prints its progress, so on a slow machine a small one does as well. */
   private static final Pattern PROGRESS =
       Pattern.compile("(?m)^shard \\d+ \\(\\d+ of \\d+\\): .* so far\n");
-
-  /** What a new keyspace's message ends with if the nodes take long to found its shards. */
-  private static final String NOT_YET = "; not all nodes can use all of it yet";
-
-  /** Commands whose answer depends on one survey of the nodes. They may be given again. */
-  private static final Pattern OF_A_MOMENT =
-      Pattern.compile("\\./memdi (status|keyspace list)|curl .*/cluster/shards.*");
 
   /** What a person types into a terminal of its own, since it does not end. */
   private static final Pattern GOES_ON =
@@ -127,10 +121,6 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
                     : !terminal.process.isAlive(),
                 "it says: " + printed(terminal)));
     Optional<Map<String, String>> match = expected.match(printed(terminal));
-    if (match.isEmpty() && (OF_A_MOMENT.matcher(command).matches() || isTooEarly(terminal))) {
-      lookAgain(command, expected);
-      return shown;
-    }
     match.ifPresent(pids::putAll);
     if (command.startsWith(KILL)) {
       awaitEnd(ofOurs(command));
@@ -138,27 +128,6 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
       read(terminals.stream().filter(one -> one.command.startsWith("while ")).toList());
     }
     return match.isPresent() ? shown : printed(terminal);
-  }
-
-  /** Whether a node has refused the command for a keyspace that was said not to be usable yet. */
-  private boolean isTooEarly(Terminal terminal) throws IOException {
-    boolean warned = false;
-    for (Terminal earlier : terminals) {
-      warned |= Files.readString(earlier.output).contains(NOT_YET);
-    }
-    return warned && printed(terminal).contains("urn:memdi:no-such-keyspace");
-  }
-
-  /** A busy machine may just elect a leader, or a node may report too late. */
-  private void lookAgain(String command, Shown expected) throws Exception {
-    Await.until(
-        command,
-        () -> {
-          Terminal again = type(command);
-          again.process.waitFor();
-          String said = printed(again);
-          return Await.unless(expected.match(said).isPresent(), "it says: " + said);
-        });
   }
 
   private void read(List<Terminal> some) throws IOException {
@@ -233,7 +202,7 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
     Map<String, String> back = new LinkedHashMap<>();
     ports.forEach((shown, here) -> back.put(here, shown));
     String all = with(back, Files.readString(terminal.output)).replace("\r", "");
-    String printed = PROGRESS.matcher(all).replaceAll("").replace(NOT_YET, "").stripTrailing();
+    String printed = PROGRESS.matcher(all).replaceAll("").stripTrailing();
     return terminal.command.endsWith(" &") ? "[1] " + terminal.process.pid() + printed : printed;
   }
 
