@@ -47,7 +47,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Clients at work, each on a thread of its own and each time at another node. */
 final class HttpClients implements AutoCloseable {
   private static final int CLIENTS = 4;
-  private static final long PROGRESS = 300;
+  private static final long PROGRESS = 150;
   private static final int TRIES_A_TROUBLED_NODE_ONCE_IN = 200;
   private static final int TRIES_A_STARTING_NODE_ONCE_IN = 10;
   private static final int OPERATIONS_PER_LEDGER_ENTRY = 5;
@@ -147,7 +147,6 @@ final class HttpClients implements AutoCloseable {
   void goOnWith(Node node) throws IOException {
     node.start();
     cluster.awaitWhole();
-    troubled.remove(node);
     awaitProgress();
   }
 
@@ -156,13 +155,14 @@ final class HttpClients implements AutoCloseable {
     pace.hurry();
   }
 
-  /** Returns when some hundred operations more were done. */
+  /** Returns when the clients have done {@link #PROGRESS} operations more. */
   void awaitProgress() {
     awaitProgressAt(nodes);
   }
 
   /** The same, by these nodes. */
   void awaitProgressAt(List<Node> some) {
+    some.forEach(troubled::remove); // a node that has returned gets its share at once
     long goal = doneAt(some) + PROGRESS;
     Await.until(
         "the clients' progress at " + some,

@@ -22,6 +22,7 @@ class LaggingDisksIT {
   @RegisterExtension
   static final RealCluster CLUSTER =
       RealCluster.direct(2)
+          .noticingSilence()
           .on(new PlainDisks())
           .lagging()
           .with("memdi.raft.snapshot.log-bytes", "64MiB")

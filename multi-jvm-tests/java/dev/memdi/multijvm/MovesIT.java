@@ -6,35 +6,67 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.testing.Await;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An operator moves replicas to a node that has none, and back, while clients read and write. */
+/**
+ * An operator moves replicas between four nodes while clients read and write. At first no node
+ * fails. Then nodes are cut off and killed, one at a time.
+ */
 @Tag("long")
 class MovesIT {
+  private static final CuttableWiring WIRING = new CuttableWiring("d");
   private static final int SHARDS = 2;
+  private static final int FAULTS = 4;
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(SHARDS);
+  @RegisterExtension static final RealCluster CLUSTER = RealCluster.through(WIRING, SHARDS);
+
+  private final SplittableRandom random = new SplittableRandom(1);
 
   @Test
-  void theReplicasOfLeadersMoveToANewNodeAndBack() throws Exception {
+  void movesFailNoRequestAndLoseNothingAmongFaults() throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       Node spare = CLUSTER.add("d");
       spare.start();
-      Await.until(
-          "a spare node",
-          () -> Await.unless(spare.isReady(), spare.status().path("readiness").asText()));
+      Await.until("a spare node", () -> Await.unless(spare.isReady(), "it is not ready"));
       clients.use(spare);
-      for (int shard = 0; shard < SHARDS; shard++) {
-        Node leader = CLUSTER.awaitLeader(shard, CLUSTER.nodes());
-        move(shard, leader, spare);
-        clients.awaitProgress();
-        move(shard, spare, leader);
-        clients.awaitProgress();
-      }
-      clients.judge();
+      moveLeadersThereAndBack(clients, spare);
       assertThat(clients.troubles()).isEmpty();
+
+      moveAmongFaults(clients);
+      clients.awaitProgress();
+      clients.judge();
+    }
+  }
+
+  private static void moveLeadersThereAndBack(HttpClients clients, Node spare) {
+    for (int shard = 0; shard < SHARDS; shard++) {
+      Node leader = CLUSTER.awaitLeader(shard, CLUSTER.nodes());
+      move(shard, leader, spare);
+      clients.awaitProgress();
+      move(shard, spare, leader);
+      clients.awaitProgress();
+    }
+  }
+
+  private void moveAmongFaults(HttpClients clients) throws Exception {
+    for (int fault = 0; fault < FAULTS; fault++) {
+      orderAnyMove(random.nextInt(SHARDS));
+      Node node = CLUSTER.nodes().get(random.nextInt(CLUSTER.nodes().size()));
+      List<Node> others = CLUSTER.without(node);
+      if (fault % 2 == 0) {
+        WIRING.isolate(node);
+        clients.awaitProgressAt(others);
+        WIRING.heal();
+      } else {
+        node.kill();
+        clients.awaitProgressAt(others);
+        node.start();
+      }
+      awaitRest();
     }
   }
 
@@ -59,5 +91,42 @@ class MovesIT {
                   && moves.strip().equals("{\"moves\":[]}"),
               replicas + " " + moves);
         });
+  }
+
+  /** Orders that a replica moves to the node that has none. The order may be refused. */
+  private void orderAnyMove(int shard) throws Exception {
+    Node asked = CLUSTER.nodes().getFirst();
+    List<String> members = members(asked.cluster().path("shards").path(shard));
+    for (Node node : CLUSTER.nodes()) {
+      if (!members.contains(node.name())) {
+        String from = members.get(random.nextInt(members.size()));
+        asked.send(
+            "POST", "/cluster/moves?shard=%d&from=%s&to=%s".formatted(shard, from, node.name()));
+      }
+    }
+  }
+
+  /** Returns when every shard has three voters, no move is open, and all nodes are ready. */
+  private static void awaitRest() {
+    Await.until(
+        "the end of all moves",
+        () -> {
+          for (Node node : CLUSTER.nodes()) {
+            if (!node.isReady()) {
+              return Optional.of(node + " is not ready");
+            }
+            for (JsonNode shard : node.cluster().path("shards")) {
+              if (members(shard).size() != 3 || shard.path("leader").isNull()) {
+                return Optional.of(node + " sees " + shard);
+              }
+            }
+          }
+          String moves = CLUSTER.nodes().getFirst().send("GET", "/cluster/moves").body().strip();
+          return Await.unless(moves.equals("{\"moves\":[]}"), moves);
+        });
+  }
+
+  private static List<String> members(JsonNode shard) {
+    return shard.path("replicas").findValuesAsText("node");
   }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Pace {
   private static final Duration HURRY = Duration.ofSeconds(1);
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   private volatile long hurriedAt = System.nanoTime();
 

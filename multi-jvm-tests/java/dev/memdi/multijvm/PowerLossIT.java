@@ -23,7 +23,8 @@ class PowerLossIT {
 
   private static final String FIRST_SEGMENT = "journal-0000000000000001";
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(2).on(new PlainDisks());
+  @RegisterExtension
+  static final RealCluster CLUSTER = RealCluster.direct(2).noticingSilence().on(new PlainDisks());
 
   @Test
   void allNodesAtOnceTimeAndAgain() throws Exception {

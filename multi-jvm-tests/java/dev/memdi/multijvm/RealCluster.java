@@ -76,7 +76,10 @@ final class RealCluster
     return this;
   }
 
-  /** Lets nodes suspect a silent leader as soon as they do by default. */
+  /**
+   * Lets nodes suspect a silent leader as soon as they do by default. After a restart of all nodes,
+   * the first election waits for this time too.
+   */
   RealCluster noticingSilence() {
     settings.keySet().removeIf(key -> key.startsWith("memdi.raft.suspect-after"));
     return this;

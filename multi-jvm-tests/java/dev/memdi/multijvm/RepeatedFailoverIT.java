@@ -15,7 +15,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class RepeatedFailoverIT {
   private static final int FAILOVERS = Integer.getInteger("failovers", 4);
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(8).on(new PlainDisks());
+  @RegisterExtension
+  static final RealCluster CLUSTER = RealCluster.direct(8).noticingSilence().on(new PlainDisks());
 
   @Test
   void everyDeadLeaderIsReplacedHoweverTheNodesWereStarted() throws Exception {

@@ -8,6 +8,7 @@
  *     │         ├── Wiring ── Wire ── what a node sends to another, until it is cut
  *     │         └── Disks ── where nodes keep their logs, if they do
  *     └──── HttpClients ── HttpForm ── operations as requests, answers as outcomes
+ *               ├── Pace, Troubles ── how fast they work, and which failures are excused
  *               └── Ledger ── keys that were written once and have to stay, read as ManyKeys
  * </pre>
  *

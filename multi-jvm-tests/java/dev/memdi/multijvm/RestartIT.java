@@ -11,16 +11,55 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What clients see that are at work on the connections of a node that is told to stop. */
+/**
+ * Nodes without disks are killed or stopped while clients work, and return without data. A planned
+ * stop must cost clients nothing but a moment. {@link SmokeIT} kills nodes with disks.
+ */
 @Tag("long")
-class PlannedStopIT {
+class RestartIT {
   private static final int WRITERS = 8;
   private static final int ANSWERS_FIRST = 50;
 
   /** Of a node that stops, for a request that may be on its way; see its HTTP edge. */
   private static final Duration PATIENCE = Duration.ofMillis(200);
 
-  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(2);
+  @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(3);
+
+  @Test
+  void aKilledLeaderIsReplacedAndTakenInAgain() throws Exception {
+    Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
+    killUnderLoad(leader);
+  }
+
+  @Test
+  void aKilledFollowerIsNotMissedAndTakenInAgain() throws Exception {
+    Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
+    killUnderLoad(CLUSTER.without(leader).getFirst());
+  }
+
+  private static void killUnderLoad(Node node) throws Exception {
+    try (HttpClients clients = HttpClients.start(CLUSTER)) {
+      clients.goOnWithout(node);
+      clients.goOnWith(node);
+      clients.judge();
+    }
+  }
+
+  @Test
+  void allNodesRestartOneAfterTheOtherAndNoRequestFailsAtANodeThatHasJoined() throws Exception {
+    try (HttpClients clients = HttpClients.start(CLUSTER)) {
+      for (Node node : CLUSTER.nodes()) {
+        node.terminate();
+        clients.awaitProgress();
+
+        clients.startAgain(node);
+        CLUSTER.awaitWhole();
+        clients.awaitProgress();
+      }
+      clients.judge();
+      assertThat(clients.troubles()).isEmpty();
+    }
+  }
 
   @Test
   void requestsOfKeptConnectionsAreAnsweredAndTheirEndIsTold() throws Exception {
