@@ -87,7 +87,8 @@ final class NodeStart {
             cluster.membershipActions(),
             cluster.transport(),
             keyspaceRecords,
-            true,
+            /* orderlyStart= */ true,
+            /* hasCatalog= */ true,
             catalog,
             GenerationRules.SOUND,
             Optional.of(this::describe));

@@ -35,6 +35,8 @@ import java.util.random.RandomGenerator;
  * @param cpuLoad as in {@link CpuLoad#ofMachine}
  * @param transport sends the messages of the data path to other nodes, where there is a link
  * @param keyspaceRecords keeps the keyspaces that are created at run time
+ * @param orderlyStart whether one node founds a new shard and one campaigns at once, while the
+ *     others hold back. Without it all compete, which tests use
  * @param hasCatalog whether the node takes part in the cluster's catalog
  * @param catalogFiles what the node keeps of it, if it has a disk
  * @param generations decides which catalog is valid after one was lost
@@ -57,6 +59,7 @@ public record NodeParts(
     MembershipActions membership,
     DirectTransport transport,
     KeyspaceRecords keyspaceRecords,
+    boolean orderlyStart,
     boolean hasCatalog,
     Optional<CatalogFiles> catalogFiles,
     GenerationRules generations,

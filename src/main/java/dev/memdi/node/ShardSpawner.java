@@ -156,6 +156,7 @@ final class ShardSpawner {
         parts.live(),
         keyspace,
         appointed,
+        parts.orderlyStart(),
         parts.rules(),
         parts.replicaListener(),
         parts.memory(),

@@ -3,6 +3,7 @@ package dev.memdi.raft;
 import dev.memdi.api.NodeId;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableChange;
+import dev.memdi.raft.core.MembershipPlan;
 import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.ReplicaIdentity;
 import dev.memdi.raft.core.ShardBootstrap;
@@ -81,7 +82,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     if (replica.steppingAside) {
       replicator.tell(new Replicator.StepAside());
     }
-    if (isRecovered() && initialState.isAlone()) {
+    if (isRecovered() ? initialState.isAlone() : isFirstCandidate(initialState)) {
       elections.tell(new ElectionCoordinator.Suspect()); // there is no leader to wait for
     }
   }
@@ -199,6 +200,14 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
         .tell(
             new ShardReplica.BootstrapMessage(
                 blank.id(), new ShardBootstrap.Message.Born(ballot, founded.founders())));
+  }
+
+  /** Whether it has just founded the shard, and is the founder that should lead it. */
+  private boolean isFirstCandidate(InitialState state) {
+    return replica.environment.orderlyStart()
+        && state.core().term() == 0
+        && MembershipPlan.firstCandidate(founded.founders().configuration(), replica.shard)
+            .equals(founded.self());
   }
 
   /** Whether it was founded in an earlier run of the node, and recovered from its log. */

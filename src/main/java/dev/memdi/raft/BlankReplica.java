@@ -28,12 +28,16 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
   private static final long FOUNDING = 2;
   private static final Duration CANVASS_INTERVAL = Duration.ofMillis(200);
 
+  /** How long a replica leaves the proposal to the first node, after that node has asked it. */
+  private static final Duration HOLDS_BACK = Duration.ofSeconds(1);
+
   private final ReplicaContext replica;
   private final Optional<ActorRef<DurableLog.Command<LogEvent>>> log;
   private final Peer self;
   private boolean mayFound;
   private ShardBootstrap birth;
   private long canvassedAt;
+  private long askedAt; // by the first node
   private Optional<DurableChange.Founded> founding = Optional.empty();
 
   /**
@@ -54,6 +58,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     replica.environment.listener().unborn(replica.shard);
     replica.environment.use().left(replica.shard);
     canvassedAt = replica.environment.clock().nanos() - CANVASS_INTERVAL.toNanos();
+    askedAt = canvassedAt - HOLDS_BACK.toNanos();
     wake();
   }
 
@@ -157,6 +162,9 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     canvassedAt = replica.environment.clock().nanos();
     List<ShardBootstrap.Send> reports = reports();
     replica.send(reports);
+    if (replica.environment.orderlyStart() && canvassedAt - askedAt < HOLDS_BACK.toNanos()) {
+      return this;
+    }
     ShardBootstrap.Reaction proposal =
         mayFound
             ? birth.prepare(replica.view, replica.environment.cluster().expect())
@@ -194,6 +202,9 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     if (isAppointed()) {
       return canvass(); // it starts with its founders, and promises no others
     }
+    if (message instanceof ShardBootstrap.Message.Prepare prepare && isFirstOther(prepare.from())) {
+      askedAt = replica.environment.clock().nanos();
+    }
     if (message instanceof ShardBootstrap.Message.Born born
         && !born.founders().include(self.id())) {
       if (log.isPresent() && mayFound) {
@@ -206,6 +217,12 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     return mayFound || message instanceof ShardBootstrap.Message.Declare
         ? react(birth.receive(message, replica.view))
         : this;
+  }
+
+  /** Whether that is another node, and no node in view comes before it. */
+  private boolean isFirstOther(Peer proposer) {
+    return !proposer.equals(replica.environment.self())
+        && replica.view.nodes().stream().allMatch(node -> node.id().compareTo(proposer.id()) >= 0);
   }
 
   /**

@@ -28,6 +28,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  *
  * @param keyspace the keyspace of the shard
  * @param appointed the founders of the shard, if they are agreed on already
+ * @param orderlyStart whether one node founds a new shard and one campaigns at once, while the
+ *     others hold back. Without it all compete, which tests use
  * @param memory the memory that the data of all shards of the node takes
  * @param use what the keyspace holds, compared with its quota
  * @param caches the memory that their logs and histories may take
@@ -43,6 +45,7 @@ public record ReplicaEnvironment(
     LiveSettings settings,
     Keyspace keyspace,
     Optional<ShardBootstrap.Founders> appointed,
+    boolean orderlyStart,
     SafetyRules rules,
     ReplicaListener listener,
     DataMemory memory,

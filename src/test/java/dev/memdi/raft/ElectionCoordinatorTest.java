@@ -145,6 +145,7 @@ class ElectionCoordinatorTest {
         LiveSettings.fixed(settings),
         settings.cluster().keyspaces().byDefault(),
         Optional.empty(),
+        /* orderlyStart= */ false,
         SafetyRules.RAFT,
         new ReplicaListener() {
           @Override

@@ -108,6 +108,7 @@ final class Stage {
         LiveSettings.fixed(SETTINGS),
         SETTINGS.cluster().keyspaces().byDefault(),
         Optional.empty(),
+        /* orderlyStart= */ false,
         SafetyRules.RAFT,
         listener,
         new DataMemory(Long.MAX_VALUE),

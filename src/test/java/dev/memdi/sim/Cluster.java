@@ -143,6 +143,7 @@ final class Cluster {
             MembershipActions.NONE,
             DirectTransport.NONE,
             KeyspaceRecords.NONE,
+            /* orderlyStart= */ hasCatalog, // else all founders compete, which is harder
             hasCatalog,
             scenario.isOnDisk() ? Optional.of(catalogFiles(machine.name())) : Optional.empty(),
             scenario.bug().generations(),

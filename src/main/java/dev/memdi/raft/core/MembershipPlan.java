@@ -238,7 +238,7 @@ public final class MembershipPlan {
     if (!lead.isEmpty() && named.isEmpty()) {
       return Optional.empty();
     }
-    NodeId preferred = named.orElseGet(() -> voters.get(shard % voters.size()));
+    NodeId preferred = named.orElseGet(() -> inTurn(voters, shard));
     Optional<Progress> progress = Optional.ofNullable(leader.peers().get(preferred));
     return !preferred.equals(core.self())
             && view.reaches(preferred)
@@ -246,5 +246,14 @@ public final class MembershipPlan {
             && progress.filter(p -> answers(core, p, now)).isPresent()
         ? Optional.of(preferred)
         : Optional.empty();
+  }
+
+  /** The founder that campaigns first. It is the preferred leader, so no transfer has to follow. */
+  public static NodeId firstCandidate(Configuration founders, int shard) {
+    return inTurn(founders.voters().stream().map(Member::id).toList(), shard);
+  }
+
+  private static NodeId inTurn(List<NodeId> voters, int shard) {
+    return voters.get(shard % voters.size());
   }
 }

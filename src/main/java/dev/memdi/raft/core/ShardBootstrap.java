@@ -145,10 +145,10 @@ public record ShardBootstrap(
   public record Send(Peer to, Message message) {}
 
   /**
-   * Starts a new proposal if this node sees at least {@code expect} nodes, can reach all of them,
-   * and is the first of them by name. A node that has promised a set before may also do so, because
-   * those founders may have created the shard without it. Called periodically until the shard is
-   * created.
+   * Starts or repeats a proposal if this node sees at least {@code expect} nodes, can reach all of
+   * them, and is the first of them by name. A node that has promised a set before may also do so,
+   * because those founders may have created the shard without it. Called periodically until the
+   * shard is created.
    */
   public Reaction prepare(ClusterView view, int expect) {
     boolean all =
@@ -159,7 +159,13 @@ public record ShardBootstrap(
       return Reaction.nothing(this);
     }
     List<Peer> seen = view.nodes().stream().map(n -> new Peer(n.id(), n.address())).toList();
-    return ask(new Founders(seen.subList(0, expect)), seen, false);
+    Founders founders = new Founders(seen.subList(0, expect));
+    // A new ballot would void the promises on their way. On a slow machine, none would ever count.
+    return current(promised)
+        .filter(open -> !open.exist() && !open.promisedByEveryone())
+        .filter(open -> open.founders().equals(founders) && open.asked().equals(seen))
+        .map(this::send)
+        .orElseGet(() -> ask(founders, seen, false));
   }
 
   /**
@@ -168,13 +174,15 @@ public record ShardBootstrap(
    */
   private Reaction ask(Founders founders, List<Peer> asked, boolean exist) {
     Ballot ballot = new Ballot(promised.round() + 1, self.id());
-    Attempt next = new Attempt(ballot, founders, asked, new TreeMap<>(), exist);
-    List<Send> sends = new ArrayList<>();
-    for (Peer peer : asked) {
-      sends.add(new Send(peer, new Message.Prepare(ballot, founders, self)));
-    }
+    return send(new Attempt(ballot, founders, asked, new TreeMap<>(), exist));
+  }
+
+  private Reaction send(Attempt next) {
+    Message prepare = new Message.Prepare(next.ballot(), next.founders(), self);
     return new Reaction(
-        new ShardBootstrap(self, ballot, earlier, Optional.of(next)), sends, Optional.empty());
+        new ShardBootstrap(self, next.ballot(), earlier, Optional.of(next)),
+        next.asked().stream().map(peer -> new Send(peer, prepare)).toList(),
+        Optional.empty());
   }
 
   public Reaction receive(Message message, ClusterView view) {

@@ -106,6 +106,16 @@ class ShardBootstrapTest {
   }
 
   @Test
+  void proposerRepeatsItsBallotWhilePromisesAreMissing() {
+    nursery.start("a", "b", "c");
+    nursery.see("a", "b", "c");
+    ShardBootstrap.Reaction first =
+        nursery.blank.get(Given.id("a")).prepare(nursery.view, Nursery.EXPECT);
+
+    assertThat(first.next().prepare(nursery.view, Nursery.EXPECT)).isEqualTo(first);
+  }
+
+  @Test
   void aBallotIsNeverUsedForTwoSets() {
     nursery.start("a", "b", "c", "d");
     nursery.see("a", "b", "c");
