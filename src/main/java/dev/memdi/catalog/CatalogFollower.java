@@ -52,6 +52,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
   private Optional<ClusterCatalog> kept; // until it is known whether it is of this life
   private ClusterCatalog catalog = ClusterCatalog.NONE;
   private boolean isWhole;
+  private boolean hasAnswered; // the catalog's shard
 
   private CatalogFollower(
       ActorContext<Command> context,
@@ -96,9 +97,12 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
     return this;
   }
 
-  /** Asks for the changes since the copy, or for the present revision if there is none. */
+  /**
+   * Asks for the changes since the copy, or for the present revision if there is none. The first
+   * question is a read, since a read waits for the shard's leader and needs no polling.
+   */
   private void ask() {
-    if (kept.isPresent()) {
+    if (!hasAnswered) {
       submit(new Operation.Get(CatalogKeeper.CLUSTER), ClusterRead::new);
     } else {
       router.changes(0, Bytes.EMPTY, catalog.epoch(), changes -> self.tell(new Arrived(changes)));
@@ -113,8 +117,9 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
 
   /** Goes on from the copy that was kept, if it is of this life of the shard. */
   private void resume(Result present) {
-    ClusterCatalog copy = kept.orElseThrow();
+    ClusterCatalog copy = kept.orElse(ClusterCatalog.NONE);
     kept = Optional.empty();
+    hasAnswered = true;
     ClusterCatalog.Stored cluster = copy.entries().get(CatalogKeeper.CLUSTER);
     if (cluster != null
         && present instanceof Result.Found found

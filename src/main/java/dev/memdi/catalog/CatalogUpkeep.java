@@ -45,7 +45,8 @@ final class CatalogUpkeep {
         .or(() -> outdated(catalog));
   }
 
-  private static Optional<Operation.Write> joined(
+  /** Records a node that has joined or restarted. It is not ready before that. */
+  static Optional<Operation.Write> joined(
       ClusterCatalog catalog, ClusterView view, String recorder, long epochMillis) {
     for (ClusterView.Node node : view.nodes()) {
       NodeId id = node.id();

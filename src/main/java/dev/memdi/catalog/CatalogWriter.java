@@ -183,12 +183,14 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
       return Optional.empty();
     }
     long now = clock.epochMillis();
-    boolean knowsNodes = !view.nodes().isEmpty() && !timers.isTimerActive(ViewSettled.class);
     return KeyspaceRecovery.next(catalog, held, node, now)
-        .or(() ->
-            leads && knowsNodes
-                ? CatalogUpkeep.next(catalog, view, departures(), node, now)
-                : Optional.empty());
+        .or(() -> leads && !view.nodes().isEmpty() ? upkeepOfNodes(now) : Optional.empty());
+  }
+
+  private Optional<Operation.Write> upkeepOfNodes(long now) {
+    return timers.isTimerActive(ViewSettled.class)
+        ? CatalogUpkeep.joined(catalog, view, node, now)
+        : CatalogUpkeep.next(catalog, view, departures(), node, now);
   }
 
   /** A node that was lost during its removal counts as removed. */
