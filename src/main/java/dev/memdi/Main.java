@@ -95,13 +95,19 @@ public final class Main implements Runnable {
   }
 
   /**
-   * Returns the command for these arguments. For a node it has no other subcommands, because a node
-   * would start later if the options of all of them were read.
+   * Returns the command for these arguments. If they start nodes, it has no other subcommands,
+   * because reading the options of all of them takes a second.
    */
   static CommandLine commandLine(NodeCommand.Start start, String[] args) {
-    return args.length > 0 && args[0].equals("node")
-        ? prepared(new CommandLine(new Main()).addSubcommand(new NodeCommand(start)))
-        : commandLine(start);
+    return switch (args.length > 0 ? args[0] : "") {
+      case "node" -> only(new NodeCommand(start));
+      case "local" -> only(new LocalCommand(Main.class));
+      default -> commandLine(start);
+    };
+  }
+
+  private static CommandLine only(Object subcommand) {
+    return prepared(new CommandLine(new Main()).addSubcommand(subcommand));
   }
 
   public static CommandLine commandLine(NodeCommand.Start start) {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs nodes as child processes on this machine, and stops them. */
 final class LocalCluster {
-  private static final Duration ASK_PAUSE = Duration.ofMillis(100);
+  private static final Duration ASK_PAUSE = Duration.ofMillis(200);
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
 
   private final List<LocalNode> nodes;

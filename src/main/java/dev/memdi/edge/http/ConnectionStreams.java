@@ -17,11 +17,12 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.stream.TLSProtocol.SendBytes;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
 import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.TLSPlacebo;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -60,10 +61,14 @@ final class ConnectionStreams {
             duration(server.getTimeouts().lingerTimeout()));
   }
 
-  @SuppressWarnings("unchecked") // the actual output type is narrower than the declared one
+  /**
+   * Passes bytes through without a TLS session. Pekko's {@code TLSPlacebo} creates one, and reads
+   * all the JVM's root certificates for it, which delays each start.
+   */
   private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> plain() {
-    return (BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed>)
-        (BidiFlow<?, ?, ?, ?, ?>) TLSPlacebo.getInstance();
+    return BidiFlow.fromFunctions(
+        outbound -> ((SendBytes) outbound).bytes(), // Pekko HTTP sends nothing else
+        bytes -> new SessionBytes(null, bytes));
   }
 
   private static Duration duration(scala.concurrent.duration.Duration time) {
