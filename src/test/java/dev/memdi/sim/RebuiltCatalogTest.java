@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RebuiltCatalogTest {
   private static final Scenario SCENARIO =
       Scenario.withSpares().ofOneShard().onDisk().withoutClients();
-  private static final int REBUILT = Keyspaces.SYSTEM_SHARD + 1;
   private static final Duration WITHIN = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(20);
 
@@ -143,9 +142,10 @@ class RebuiltCatalogTest {
      * rebuilt catalog, which then has to be rebuilt again.
      */
     void findLost() {
+      int rebuilt = Keyspaces.SYSTEM_SHARD + copies().getFirst().generation(); // from the clock
       boolean losesMajority =
           areReplaced
-              && lost.stream().map(SimNode::name).allMatch(cluster.voters(REBUILT)::contains);
+              && lost.stream().map(SimNode::name).allMatch(cluster.voters(rebuilt)::contains);
       for (int i = 0; i < lost.size(); i++) {
         if (areReplaced) {
           lost.get(i).kill();
