@@ -6,7 +6,7 @@ COPY .mvn .mvn
 COPY pom.xml .
 COPY src/main src/main
 RUN --mount=type=cache,target=/root/.m2 \
-    mvn -B -ntp -Dmaven.test.skip=true -Dpackaging.skip package
+    mvn -B -ntp -Dmaven.test.skip=true package
 
 FROM eclipse-temurin:25-jre
 RUN useradd --system --uid 10001 --no-create-home memdi
@@ -17,7 +17,7 @@ COPY --from=build /memdi/target/memdi.jar .
 COPY conf/container.conf conf/container-start conf/container-health conf/jvm.options conf/
 # A cache of what the JVM loads and of which code is hot: nodes start in about half the time, and are
 # fast earlier. It fits this JVM, these options and these files only; the JVM passes over one that does
-# not fit, or is not there.
+# not fit, or is not there. conf/jvm.options keeps machine code out of it, so it fits any CPU.
 RUN java @conf/jvm.options -XX:AOTCacheOutput=memdi.aot -cp memdi.jar dev.memdi.Main rehearse || rm -f memdi.aot
 # /access is for users that several nodes share.
 RUN mkdir /data /access && chown memdi /data /access
