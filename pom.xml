@@ -840,6 +840,8 @@
                 <data>
                   <src>${project.build.directory}/memdi-${project.version}.tar.gz</src>
                   <type>archive</type>
+                  <!-- The installation makes a start cache for the machine's own Java. -->
+                  <excludes>*/memdi.aot</excludes>
                   <mapper>
                     <type>perm</type>
                     <strip>1</strip>

@@ -1,6 +1,7 @@
 #!/bin/sh
-# Installs the Debian package $1 in a copy of this machine's files that is gone afterwards, runs its
-# service as systemd would, and removes it. $2 is an empty folder, $3 the Java to run it with.
+# Installs the Debian package $1 in a copy of this machine's files that is gone afterwards. Then it
+# upgrades the package, runs its service as systemd would, and removes it. $2 is an empty folder,
+# and $3 is the Java to run it with.
 # To be run as root by: unshare --mount --net
 set -eu
 package=$1 folder=$2 java_home=$3
@@ -18,17 +19,100 @@ mount --bind /dev "$root/dev"
 ip link set lo up
 cp "$package" "$root/memdi.deb"
 
-say "install"
-chroot "$root" dpkg -i /memdi.deb
+cache=$root/usr/share/memdi/memdi.aot
+enabled=$root/etc/systemd/system/multi-user.target.wants/memdi.service
+
+# The copy seems to run systemd: this systemctl records what the package asks of it.
+mkdir -p "$root/run/systemd/system"
+rm -f "$root/usr/bin/systemctl" "$root/usr/sbin/policy-rc.d"
+program() {
+  printf '#!/bin/sh\n%s\n' "$2" >"$root$1"
+  chmod 755 "$root$1"
+}
+program /usr/bin/systemctl 'echo "$*" >>/asked'
+asked() { grep -Eq -- "$1" "$root/asked"; }
+
+# A Java that records its starts. It makes a cache, which fits as long as its build is the same.
+mkdir -p "$root/fake java/bin"
+echo 'JAVA_VERSION="25"' >"$root/fake java/release"
+echo first >"$root/fake java/build"
+program "/fake java/bin/java" 'echo "java $*" >>/asked
+for option; do
+  case $option in
+    -XX:AOTCacheOutput=*)
+      readlink /proc/self/ns/net >/network
+      cp "/fake java/build" "${option#*=}"
+      exec test ! -e /broken ;;
+    -XX:AOTMode=on) exec cmp -s "/fake java/build" /usr/share/memdi/memdi.aot ;;
+  esac
+done'
+
+dpkg() {
+  : >"$root/asked"
+  chroot "$root" dpkg "$@" || fail "dpkg $* has failed"
+}
+# How an administrator names the Java to use.
+use_java() { echo "MEMDI_JAVA_HOME=$1" >"$root/etc/default/memdi"; }
+update_java() {
+  chroot "$root" dpkg-trigger --no-await /usr/lib/jvm
+  dpkg --triggers-only memdi
+}
+
+dpkg-deb --contents "$package" >"$folder/contents"
+! grep '\.aot' "$folder/contents" || fail "the package has a start cache"
+
+say "install without Java"
+use_java /no/java
+dpkg --force-confold -i /memdi.deb
+[ ! -e "$cache" ] || fail "there is a start cache without a Java"
+! asked 'start' && [ ! -L "$enabled" ] || fail "the service starts before it is configured"
 [ "$(stat -c '%U %a' "$root/usr/share/memdi/memdi.jar")" = "root 644" ] || fail "who may write memdi.jar?"
 [ "$(chroot "$root" stat -c '%U %a' /var/lib/memdi)" = "memdi 750" ] || fail "whose is /var/lib/memdi?"
 if chroot "$root" sh -c 'command -v systemd-analyze' >/dev/null; then
   complaints=$(chroot "$root" systemd-analyze verify /usr/lib/systemd/system/memdi.service 2>&1 | grep memdi || true)
   [ -z "$complaints" ] || fail "$complaints"
 fi
-# How an administrator names the Java to use.
-echo "MEMDI_JAVA_HOME=$java_home" >>"$root/etc/default/memdi"
+mkdir -p "$(dirname "$enabled")"
+ln -s /usr/lib/systemd/system/memdi.service "$enabled" # as systemctl enable does
 
+say "install and update Java"
+use_java '"/fake java"'
+update_java
+[ "$(cat "$cache")" = first ] || fail "a new Java gets no start cache"
+update_java
+! asked rehearse || fail "a start cache that fits is made again"
+echo second >"$root/fake java/build"
+update_java
+[ "$(cat "$cache")" = second ] || fail "the start cache is that of the Java before"
+[ "$(cat "$root/network")" != "$(readlink /proc/self/ns/net)" ] || fail "others reach the rehearsal"
+! asked restart || fail "an update of Java restarts the node"
+
+say "upgrade while policy-rc.d forbids restarts, and the start cache fails"
+program /usr/sbin/policy-rc.d 'exit 101'
+echo third >"$root/fake java/build"
+touch "$root/broken"
+dpkg -i /memdi.deb
+asked rehearse && [ ! -e "$cache" ] || fail "a start cache that does not fit stays"
+! asked restart || fail "the node restarts against policy-rc.d"
+rm "$root/usr/sbin/policy-rc.d" "$root/broken"
+
+say "reconfigure"
+chroot "$root" dpkg-reconfigure -f noninteractive memdi
+[ "$(cat "$cache")" = third ] || fail "dpkg-reconfigure makes no start cache"
+
+say "remove and install again"
+dpkg --remove memdi
+asked '^stop memdi.service' || fail "the node runs on without its package"
+! asked disable || fail "a removal disables the service"
+[ ! -e "$root/usr/share/memdi" ] || fail "this stays: $(ls "$root/usr/share/memdi")"
+dpkg -i /memdi.deb
+[ -L "$enabled" ] || fail "the service is no longer enabled"
+
+say "upgrade with a real Java"
+use_java "$java_home"
+dpkg -i /memdi.deb
+asked '^try-restart memdi.service' || fail "the node runs on with the old version"
+[ "$(stat -c '%U %a' "$cache")" = "root 644" ] || fail "who may write the start cache?"
 # AOTMode=on ends a JVM whose start cache does not fit.
 chroot "$root" env "MEMDI_JAVA_HOME=$java_home" MEMDI_JAVA_OPTS=-XX:AOTMode=on memdi --version ||
   fail "the start cache does not fit"
@@ -67,8 +151,9 @@ start
 [ "$(curl -fsS http://127.0.0.1:3001/kv/greeting)" = kept ] || fail "the value is gone"
 stop
 
-say "remove"
-chroot "$root" dpkg --purge memdi
+say "purge"
+dpkg --purge memdi
+[ ! -L "$enabled" ] || fail "the service is still enabled"
 [ ! -e "$root/usr/share/memdi" ] && [ ! -e "$root/etc/memdi/memdi.conf" ] || fail "something stays"
 [ -n "$(ls "$root/var/lib/memdi")" ] || fail "the data is gone"
 say "done"

@@ -62,6 +62,18 @@ class ArchiveIT {
     }
   }
 
+  /** The cache knows the jars by their sizes and times, which the archive has to keep. */
+  @Test
+  void startCacheFitsTheJavaThatBuiltIt(@TempDir Path folder) throws Exception {
+    Path home = unpack(folder);
+    assertThat(home.resolve("memdi.aot")).isNotEmptyFile();
+
+    ProcessBuilder memdi = new ProcessBuilder(home.resolve("memdi").toString(), "--version");
+    memdi.environment().put("MEMDI_JAVA_HOME", System.getProperty("java.home"));
+    memdi.environment().put("MEMDI_JAVA_OPTS", "-XX:AOTMode=on"); // fails if it does not fit
+    assertThat(TestCommand.run(memdi)).contains(System.getProperty("memdi.version"));
+  }
+
   /** Nobody may write there. */
   private static Path unpack(Path folder) throws Exception {
     Path installed = Files.createDirectory(folder.resolve("installed programs"));

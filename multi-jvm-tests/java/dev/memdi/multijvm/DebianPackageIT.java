@@ -9,13 +9,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Debian package is installed, serves, keeps its data and is removed. */
+/**
+ * The Debian package is installed, upgraded and removed. It makes its start cache, obeys {@code
+ * policy-rc.d}, serves and keeps its data. The checks are in {@code debian-package.sh}.
+ */
 @Tag("long")
 class DebianPackageIT {
   private static final int NOT_POSSIBLE_HERE = 77;
 
   @Test
-  void isInstalledServesAndIsRemoved(@TempDir Path folder) throws Exception {
+  void isInstalledUpgradedServesAndIsRemoved(@TempDir Path folder) throws Exception {
     Assumptions.assumeTrue(
         System.getProperty("user.name").equals("root")
             && Path.of("/usr/bin/dpkg").toFile().exists(),
