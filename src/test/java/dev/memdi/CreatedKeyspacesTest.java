@@ -13,6 +13,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Quota;
 import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.testing.SharedClusters;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,11 @@ import org.junit.jupiter.api.Test;
 /** Keyspaces that come and go while three nodes with data in memory run. */
 @Tag("cluster")
 class CreatedKeyspacesTest extends OperatedCluster {
+  @Override
+  String settings() {
+    return SharedClusters.STEADY;
+  }
+
   private static Keyspace wanted(String name, int shards) {
     return new Keyspace(
         name,

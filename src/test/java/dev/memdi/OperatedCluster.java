@@ -20,9 +20,15 @@ abstract class OperatedCluster {
 
   MemdiTestKit cluster;
 
+  /** Further settings of the nodes. */
+  String settings() {
+    return "";
+  }
+
   @BeforeAll
   void start() {
-    cluster = MemdiTestKit.start(3, ConfigFactory.parseString("memdi.cluster.shards = 1"));
+    cluster =
+        MemdiTestKit.start(3, ConfigFactory.parseString(settings() + "memdi.cluster.shards = 1"));
     eventually(() -> get(cluster.node(0).administration().operations(0)));
   }
 

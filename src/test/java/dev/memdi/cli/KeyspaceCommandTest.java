@@ -7,6 +7,7 @@ import dev.memdi.KeyValues;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
 import dev.memdi.testkit.MemdiTestKit;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,10 +41,11 @@ class KeyspaceCommandTest {
         MemdiTestKit.start(
             2,
             ConfigFactory.parseString(
-                """
-                memdi.cluster.shards = 1
-                memdi.keyspaces = [ { name = default }, { name = presence, mode = leaderless } ]
-                """));
+                SharedClusters.STEADY
+                    + """
+                    memdi.cluster.shards = 1
+                    memdi.keyspaces = [ { name = default }, { name = presence, mode = leaderless } ]
+                    """));
     set(cluster.node(0).keyspace("presence"), "hello");
     url = HttpOf.url(cluster.node(0));
   }

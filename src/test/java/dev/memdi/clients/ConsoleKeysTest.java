@@ -6,6 +6,7 @@ import dev.memdi.KeyValues;
 import dev.memdi.Texts;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.testing.SharedClusters;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,13 +30,14 @@ class ConsoleKeysTest {
     browser = Browser.start();
     cluster =
         new ConsoleCluster(
-            """
-            memdi.keyspaces = [
-              { name = default }
-              { name = presence, mode = leaderless }
-              { name = lists, mode = leaderless, merge = siblings }
-            ]
-            """);
+            SharedClusters.STEADY
+                + """
+                memdi.keyspaces = [
+                  { name = default }
+                  { name = presence, mode = leaderless }
+                  { name = lists, mode = leaderless, merge = siblings }
+                ]
+                """);
     store = cluster.node(0).keyValues().texts();
   }
 

@@ -3,6 +3,7 @@ package dev.memdi.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Texts;
+import dev.memdi.testing.SharedClusters;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,7 +56,7 @@ class ConsoleSavingTest {
   @BeforeAll
   static void start() throws Exception {
     browser = Browser.start();
-    cluster = new ConsoleCluster("");
+    cluster = new ConsoleCluster(SharedClusters.STEADY);
     store = cluster.node(0).keyValues().texts();
   }
 

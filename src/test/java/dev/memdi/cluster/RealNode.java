@@ -76,13 +76,24 @@ final class RealNode {
             .withFallback(
                 ConfigFactory.parseMap(
                     Map.of(
-                        "memdi.cluster.port", port,
-                        "pekko.cluster.roles", List.of(role(id)),
-                        "pekko.cluster.failure-detector.acceptable-heartbeat-pause", "1s",
-                        "pekko.actor.testkit.typed.filter-leeway", "60s",
-                        "pekko.coordinated-shutdown.exit-jvm", "off",
-                        "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook", "off",
-                        "pekko.coordinated-shutdown.run-by-actor-system-terminate", "off")))
+                        "memdi.cluster.port",
+                        port,
+                        "pekko.cluster.roles",
+                        List.of(role(id)),
+                        "pekko.cluster.failure-detector.heartbeat-interval",
+                        "500ms",
+                        "pekko.cluster.failure-detector.acceptable-heartbeat-pause",
+                        "3s",
+                        "pekko.cluster.unreachable-nodes-reaper-interval",
+                        "200ms",
+                        "pekko.actor.testkit.typed.filter-leeway",
+                        "60s",
+                        "pekko.coordinated-shutdown.exit-jvm",
+                        "off",
+                        "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook",
+                        "off",
+                        "pekko.coordinated-shutdown.run-by-actor-system-terminate",
+                        "off")))
             .withFallback(ConfigFactory.parseResources("memdi-server.conf")));
   }
 

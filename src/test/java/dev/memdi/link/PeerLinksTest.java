@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two nodes on this machine, with links between them; offers go by Pekko's remoting. */
 @Tag("cluster")
+@Tag("long")
 class PeerLinksTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final ClusterSettings.Link SETTINGS = new ClusterSettings.Link(true, 0, 16 << 20);

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.config.Address;
+import dev.memdi.testing.SharedClusters;
 import dev.memdi.testkit.MemdiTestKit;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -29,7 +30,9 @@ class TlsClusterTest {
   void nodesWithCertificatesServeTogether() throws Exception {
     TestCertificates certificates = TestCertificates.in(directory);
     try (MemdiTestKit cluster =
-        MemdiTestKit.start(3, certificates.config().withFallback(ConfigFactory.empty()))) {
+        MemdiTestKit.start(
+            3,
+            certificates.config().withFallback(ConfigFactory.parseString(SharedClusters.STEADY)))) {
       for (int i = 0; i < 20; i++) {
         Key key = Key.utf8("k" + i);
         cluster.keyValues(i % 3).set(key, Bytes.utf8("v" + i)).toCompletableFuture().join();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.testing.SharedClusters;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ class KeyspaceEventsTest {
   @Test
   void eachNodeTellsWhatRedisTells() throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
-    try (RespNode nodes = RespNode.start(3);
+    try (RespNode nodes = RespNode.start(3, SharedClusters.STEADY);
         RedisServer redis = RedisServer.start(directory);
         RawRespClient theirs = redis.raw();
         RawRespClient one = nodes.raw(0);
@@ -111,7 +112,7 @@ class KeyspaceEventsTest {
 
   @Test
   void whatExpiresAndWhatOtherEdgesChangeIsTold() {
-    try (RespNode nodes = RespNode.start(3);
+    try (RespNode nodes = RespNode.start(3, SharedClusters.STEADY);
         RawRespClient listener = nodes.raw(0);
         RawRespClient writer = nodes.raw(1)) {
       listen(listener, "Ex$");

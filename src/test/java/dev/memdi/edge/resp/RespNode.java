@@ -182,10 +182,8 @@ final class RespNode implements AutoCloseable {
     Await.that(
         name + " leads shard " + shard,
         () -> {
-          if (!leads(
-              name,
-              shard,
-              await(cluster.node(to).administration().node()))) { // a transfer may come to nothing
+          Status.Node status = await(cluster.node(to).administration().node());
+          if (!leads(name, shard, status)) { // a transfer may come to nothing
             var _ = await(cluster.node(to).administration().transferLeadership(shard, name));
           }
           return allKnow(name, shard);
