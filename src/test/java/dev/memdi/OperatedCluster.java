@@ -29,7 +29,6 @@ abstract class OperatedCluster {
   void start() {
     cluster =
         MemdiTestKit.start(3, ConfigFactory.parseString(settings() + "memdi.cluster.shards = 1"));
-    eventually(() -> get(cluster.node(0).administration().operations(0)));
   }
 
   @AfterAll

@@ -46,7 +46,6 @@ final class KeyspaceOrders {
       ClusterSettings settings,
       BooleanSupplier createsLeaderless) {
     this.administration = administration;
-
     this.copies = copies;
     this.router = router;
     this.settings = settings;

@@ -39,7 +39,6 @@ final class NodeDrains {
       Clock clock,
       NewOrders orders) {
     this.cluster = cluster;
-
     this.router = router;
     this.clock = clock;
     this.writes = new NodeWrites(router);

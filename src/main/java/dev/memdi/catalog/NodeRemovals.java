@@ -37,7 +37,6 @@ final class NodeRemovals {
    */
   NodeRemovals(Administration administration, OrderRouter router, Clock clock, NewOrders orders) {
     this.administration = administration;
-
     this.router = router;
     this.clock = clock;
     this.writes = new NodeWrites(router);
