@@ -157,6 +157,7 @@ public final class MemdiTestKit implements AutoCloseable {
   /** Ends all nodes, as {@link #kill} does. */
   @Override
   public void close() {
+    runningNodes().forEach(node -> node.running().system().terminate()); // side by side
     runningNodes().forEach(MemdiTestKit::end);
   }
 
