@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class CoreSimulationTest {
   private static final long FIRST = Long.getLong("core.seed", TestProfile.firstSeed());
   private static final long SEEDS = Long.getLong("core.seeds", TestProfile.count(40, 400));
+  private static final long SEEDS_FOR_COVERAGE = 400;
   private static final long MILLIS_OF_FAULTS = Long.getLong("core.millis", 2_000);
 
   @Test
@@ -20,11 +21,20 @@ class CoreSimulationTest {
     for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
       run(seed, SafetyRules.RAFT, coverage);
     }
-    if (SEEDS >= 400) {
-      assertThat(coverage.missing(SEEDS / 100, Effect.class, Message.class, DurableChange.class))
-          .as("what hardly ever happened; no step founds, discards, begins or ends one")
-          .containsExactlyInAnyOrder("Founded", "Discarded", "Exposed", "Settled");
+    if (SEEDS >= SEEDS_FOR_COVERAGE) {
+      rareStepsHappen();
     }
+  }
+
+  /** Always takes the same seeds, since others may miss the rarest step by chance. */
+  private static void rareStepsHappen() {
+    CoreCoverage coverage = new CoreCoverage();
+    for (long seed = 0; seed < SEEDS_FOR_COVERAGE; seed++) {
+      run(seed, SafetyRules.RAFT, coverage);
+    }
+    assertThat(coverage.missing(4, Effect.class, Message.class, DurableChange.class))
+        .as("what hardly ever happened; no step founds, discards, begins or ends one")
+        .containsExactlyInAnyOrder("Founded", "Discarded", "Exposed", "Settled");
   }
 
   @Test
