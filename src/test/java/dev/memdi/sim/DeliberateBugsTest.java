@@ -1,9 +1,13 @@
 package dev.memdi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
+import dev.memdi.testing.PlantedBug;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,66 +17,85 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The test of the checks: memdi with one rule broken does not pass. Each bug is one that a
  * replicated store really had; {@code docs/internals/verification.md} says which.
  */
-@Execution(ExecutionMode.SAME_THREAD)
+@Execution(ExecutionMode.CONCURRENT)
 class DeliberateBugsTest {
   /** Far more than it takes to notice the bug that is hardest to notice. */
   private static final int MOST_SEEDS = 600;
 
-  static List<Bug> bugs() {
-    return named(Bugs.all());
+  /** Each row has a bug, the check that must catch it, and the seed that last did. */
+  private static final String CAUGHT =
+      """
+      acknowledges before the quorum | CommittedIsHeld | 1
+      removes entries that agree | is told to replace committed index | 1
+      votes although it has just answered a leader with a lease | LeasesNeverOverlap | 0
+      trusts its lease while leadership is transferred | LeasesNeverOverlap | 4
+      counts its lease longer than its voters refuse | LeasesNeverOverlap | 3
+      answers reads as a leader without asking whether it still is one | Linearizability | 3
+      answers reads before the term's first commit | Linearizability | 39
+      shows its table late, and does not compare it with what is committed | Linearizability | 1
+      leaves the members out of snapshots | MembersAgree | 1
+      comes back blank under its old identity | NoIdentityTwice | 1
+      does not note what it takes out of its log | LedgersTellTheTruth | 5
+      calls a write lost that was sent again and done | LedgersTellTheTruth | 5
+      does a repeated operation twice | Linearizability | 1
+      numbers a write anew that a client sends again through another node | Linearizability | 1
+      leaves kept outcomes out of snapshots | AppliedPrefixesAgree | 2
+      forgets outcomes that are still waited for | Linearizability | 1
+      cuts times to live short | Linearizability | 2
+      does half of a batch | Linearizability | 14
+      lets others between the steps of one write | Linearizability | 1
+      does steps although what they watch has changed | Linearizability | 1
+      does repeated steps twice | Linearizability | 1
+      does half of a batch among its steps | Linearizability | 1
+      answers reads while it replays its log | Linearizability | 13
+      tells of its vote before the vote is durable | NoIdentityTwice | 1
+      does not write its vote down | NoIdentityTwice | 1
+      acknowledges entries before they are on its disk | CommittedNeverLost | 53
+      does not write down that entries were replaced | the cluster does not recover | 28
+      keeps a snapshot without its term and its vote | NoIdentityTwice | 1
+      keeps a snapshot without its members | the cluster does not recover | 1
+      votes although it may have forgotten what it acknowledged | NoVoteAfterAmnesia | 0
+      """;
+
+  private static Stream<PlantedBug> table() {
+    return CAUGHT.lines().map(PlantedBug::parse);
   }
 
-  static List<Bug> bugsOfSteps() {
-    return named(StepBugs.all());
-  }
-
-  static List<Bug> bugsOnDisk() {
-    return named(Bugs.onDisk());
-  }
-
-  /** All of them, or with {@code -Dsim.bug=WORDS} those with these words in their names. */
-  private static List<Bug> named(List<Bug> bugs) {
+  /** Returns all bugs, or with {@code -Dsim.bug=WORDS} those with these words in their names. */
+  static Stream<PlantedBug> bugs() {
     String words = System.getProperty("sim.bug", "");
-    return bugs.stream().filter(bug -> bug.name().contains(words)).toList();
+    return table().filter(bug -> bug.name().contains(words));
   }
 
-  static List<Bug> bugsOfLaggingDisks() {
-    return Bugs.ofLaggingDisks();
+  /** Returns the scenario of each bug, by the bug's name. */
+  private static Map<String, Scenario> scenarios() {
+    Map<String, Scenario> scenarios = new LinkedHashMap<>();
+    plant(Bugs.all(), Scenario.threeNodes(), scenarios);
+    plant(StepBugs.all(), Scenario.threeNodes(), scenarios);
+    plant(Bugs.onDisk(), Scenario.threeNodes().onDisk(), scenarios);
+    plant(Bugs.ofLaggingDisks(), Scenario.threeNodes().lagging(), scenarios);
+    return scenarios;
+  }
+
+  private static void plant(List<Bug> bugs, Scenario scenario, Map<String, Scenario> scenarios) {
+    bugs.forEach(bug -> scenarios.put(bug.name(), scenario.with(bug)));
+  }
+
+  @Test
+  void everyBugHasItsCheck() {
+    assertThat(table().map(PlantedBug::name)).containsExactlyElementsOf(scenarios().keySet());
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("bugs")
-  void isCaught(Bug bug) {
-    isCaughtIn(Scenario.threeNodes().with(bug));
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("bugsOfSteps")
-  void isCaughtAmongSteps(Bug bug) {
-    isCaughtIn(Scenario.threeNodes().with(bug));
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("bugsOnDisk")
-  void isCaughtOnDisk(Bug bug) {
-    isCaughtIn(Scenario.threeNodes().onDisk().with(bug));
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("bugsOfLaggingDisks")
-  void isCaughtWhereDisksLagBehind(Bug bug) {
-    isCaughtIn(Scenario.threeNodes().lagging().with(bug));
-  }
-
-  private static void isCaughtIn(Scenario scenario) {
-    for (long seed = 1; seed <= MOST_SEEDS; seed++) {
-      try (Simulation simulation = new Simulation(seed, scenario)) {
-        simulation.run();
-      } catch (AssertionError | RuntimeException caught) {
-        assertThat(caught).hasMessageNotContaining("UNDECIDED");
-        return;
-      }
-    }
-    fail("nothing noticed in %d seeds that memdi %s", MOST_SEEDS, scenario.bug().name());
+  void isCaught(PlantedBug bug) {
+    Scenario scenario = scenarios().get(bug.name());
+    bug.assertCaught(
+        MOST_SEEDS,
+        seed -> {
+          try (Simulation simulation = new Simulation(seed, scenario)) {
+            simulation.run();
+          }
+        });
   }
 }

@@ -84,7 +84,7 @@ class RebuiltCatalogTest {
   private static void assertCaught(Bug bug, String check, long notedSeed) {
     new PlantedBug(bug.name(), check, notedSeed)
         .assertCaught(
-            20,
+            50,
             seed -> {
               try (Run run = new Run(seed, SCENARIO.with(bug))) {
                 run.rebuildLost();

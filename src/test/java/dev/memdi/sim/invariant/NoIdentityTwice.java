@@ -28,6 +28,13 @@ public final class NoIdentityTwice implements Invariant {
         before.self(),
         before.term(),
         told);
+    // Votes must wait for the disk. One that does not is never reported as settled.
+    settled(shard, before.self(), step.now().stream().filter(NoIdentityTwice::isVote).toList());
+  }
+
+  private static boolean isVote(Effect effect) {
+    return effect instanceof Effect.TermBegun
+        || (effect instanceof Effect.Answer answer && answer.granted() && !answer.preVote());
   }
 
   @Override
