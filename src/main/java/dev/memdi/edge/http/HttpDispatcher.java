@@ -116,7 +116,7 @@ final class HttpDispatcher {
    */
   private static HttpResponse current(HttpRequest request, HttpResponse response) {
     return request.method().isSafe() && response.entity().isStrict()
-        ? response.addHeader(ASK_AGAIN)
+        ? ZeroContentLength.addIfOmitted(request, response.addHeader(ASK_AGAIN))
         : response;
   }
 

@@ -32,6 +32,14 @@ class ValidRequestsTest extends HttpEdgeFixture {
 
   /** As load balancers and {@code curl -I} ask. */
   @Test
+  void headReportsTheSizeOfAnEmptyValue() throws Exception {
+    put("/kv/empty", "").is(201);
+    assertThat(
+            send("HEAD", "/kv/empty", "").is(200).response().headers().allValues("Content-Length"))
+        .containsExactly("0");
+  }
+
+  @Test
   void whatGetAnswersHeadDoesWithoutTheBody() throws Exception {
     put("/kv/a", "value").is(201);
     for (Route route : HttpEdge.routes(administration, meters, beat()).routes()) {
