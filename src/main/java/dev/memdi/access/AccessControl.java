@@ -35,7 +35,6 @@ public final class AccessControl implements Access, AutoCloseable {
       new SignIn.Busy("too many passwords are being checked: try again in some seconds");
 
   private final UserSource users;
-
   private final AuditTrail audit;
   private final AddressLimits limits;
 
@@ -128,7 +127,6 @@ public final class AccessControl implements Access, AutoCloseable {
 
   /** Answers at once. A right secret also counts while its address has to wait. */
   private CompletionStage<SignIn> now(Origin origin, String user, Optional<Match> match) {
-
     boolean mustWait =
         limits.mustWait(origin.address()) || limitsOfOthers.mustWait(origin.address());
     return CompletableFuture.completedFuture(
