@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
@@ -36,15 +38,18 @@ public final class DurableFile {
   }
 
   /**
-   * Fsyncs a directory, which makes the names in it durable. Does nothing if the system denies
-   * opening the directory, as Windows always does: Java has no other way to fsync it.
+   * Fsyncs a directory, which makes the names in it durable. Does nothing if the file system does
+   * not open directories, as on Windows: Java has no other way to fsync one.
    */
   public static void forceNames(Path directory) throws IOException {
     FileChannel names;
     try {
       names = FileChannel.open(directory, StandardOpenOption.READ);
-    } catch (AccessDeniedException e) {
-      return;
+    } catch (AccessDeniedException | NoSuchFileException e) {
+      if (Files.isDirectory(directory)) {
+        return;
+      }
+      throw e;
     }
     try (names) {
       names.force(true);
