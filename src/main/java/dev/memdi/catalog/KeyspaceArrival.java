@@ -26,7 +26,7 @@ record KeyspaceArrival(
   /** Then it asks anew: a node that has just failed may no longer count as reachable. */
   private static final Duration ANSWERS_IN = Duration.ofSeconds(1);
 
-  /** Fails if a node may still lack the keyspace at the deadline. */
+  /** At the deadline, the answer says that some nodes may still lack the keyspace. */
   CompletionStage<Verdict> await(Verdict.Accepted accepted) {
     return copies
         .get()
@@ -38,10 +38,7 @@ record KeyspaceArrival(
             return untilLed(accepted);
           }
           return deadline.isNear()
-              ? CompletableFuture.failedFuture(
-                  new IllegalStateException(
-                      accepted.message()
-                          + ", but some nodes may not have it yet; the order can be repeated"))
+              ? notEverywhere(accepted)
               : Deadline.again(() -> await(accepted));
         });
   }
@@ -55,7 +52,12 @@ record KeyspaceArrival(
             && copy.revision() <= entry.revision().index());
   }
 
-  /** Requests wait for a leader, so the order is accepted at the deadline also without one. */
+  /** The keyspace exists, so the order must not fail because a node has just died. */
+  private static CompletionStage<Verdict> notEverywhere(Verdict.Accepted accepted) {
+    return CompletableFuture.completedFuture(
+        new Verdict.Accepted(accepted.message() + "; not all nodes can use all of it yet"));
+  }
+
   private CompletionStage<Verdict> untilLed(Verdict.Accepted accepted) {
     if (created.leaderless().isPresent()) {
       return CompletableFuture.completedFuture(accepted);
@@ -67,9 +69,7 @@ record KeyspaceArrival(
             return CompletableFuture.completedFuture(accepted);
           }
           return deadline.isNear()
-              ? CompletableFuture.completedFuture(
-                  new Verdict.Accepted(
-                      accepted.message() + "; not all nodes can use all of it yet"))
+              ? notEverywhere(accepted)
               : Deadline.again(() -> untilLed(accepted));
         });
   }

@@ -150,7 +150,7 @@ public interface Administration {
 
   /**
    * Creates a keyspace while the cluster runs. It gets other numbers for its shards than {@code
-   * wanted} has. The order is accepted only when all reachable nodes know the keyspace.
+   * wanted} has. The order waits until all reachable nodes know the keyspace.
    */
   default CompletionStage<Verdict> createKeyspace(Keyspace wanted) {
     return CompletableFuture.completedFuture(new Verdict.Impossible("there is no catalog"));

@@ -168,14 +168,14 @@ class KeyspaceOrdersTest {
   }
 
   @Test
-  void aCreationFailsAtItsTimeoutIfAReachableNodeIsSilent() {
+  void aCreationWarnsAtItsTimeoutIfAReachableNodeIsSilent() {
     copies = CompletableFuture::new;
     timeout = Duration.ofMillis(1);
 
     assertThat(orders("sync").create(wanted("cache", 4)))
-        .failsWithin(Duration.ofSeconds(30))
-        .withThrowableThat()
-        .withMessageContaining("keyspace cache is created, but some nodes may not have it yet");
+        .succeedsWithin(Duration.ofSeconds(30))
+        .isEqualTo(
+            new Verdict.Accepted("keyspace cache is created; not all nodes can use all of it yet"));
   }
 
   @Test
