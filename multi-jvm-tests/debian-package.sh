@@ -77,8 +77,16 @@ ln -s /usr/lib/systemd/system/memdi.service "$enabled" # as systemctl enable doe
 
 say "install and update Java"
 use_java '"/fake java"'
+echo 'MEMDI_JAVA_OPTS="-Xms1g -Xmx40g"' >>"$root/etc/default/memdi"
+mkdir -p "$root/fake java/conf/security"
+ln -s /etc/java.security "$root/fake java/conf/security/java.security"
 update_java
+! asked rehearse || fail "a Java runs before it is configured"
+touch "$root/etc/java.security"
+chroot "$root" dpkg-trigger --no-await update-ca-certificates-java
+dpkg --triggers-only memdi
 [ "$(cat "$cache")" = first ] || fail "a new Java gets no start cache"
+asked 'Xmx40g.*rehearse' && ! asked Xms1g || fail "the start cache is not for the heap of the service"
 update_java
 ! asked rehearse || fail "a start cache that fits is made again"
 echo second >"$root/fake java/build"
