@@ -50,7 +50,6 @@ class ClientExamplesTest {
 
   @Test
   void cartsAreFilledAtEveryNode() {
-
     for (String keyspace : List.of("default", "carts")) {
       Ack ack =
           keyspace.equals("carts") ? Ack.ALL : Ack.QUORUM; // so that every node has each write
