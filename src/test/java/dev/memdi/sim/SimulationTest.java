@@ -25,13 +25,16 @@ class SimulationTest {
   private static final int ALL_SEEDS = 120;
 
   static LongStream seeds() {
-    return Seeds.any(QUICK_SEEDS, ALL_SEEDS);
+    return withNewSeeds(Seeds.fixed(0, ALL_SEEDS));
   }
 
-  /** Returns every third seed, unless there are only a few. */
   static LongStream fewerSeeds() {
-    boolean areFew = seeds().count() <= QUICK_SEEDS;
-    return seeds().filter(seed -> areFew || seed % 3 == 0);
+    return withNewSeeds(Seeds.fixed(0, ALL_SEEDS).filter(seed -> seed % 3 == 0));
+  }
+
+  /** The fixed seeds take all rare paths. The seeds of the build try new schedules. */
+  private static LongStream withNewSeeds(LongStream fixed) {
+    return LongStream.concat(fixed, Seeds.any(QUICK_SEEDS, QUICK_SEEDS)).distinct();
   }
 
   @ParameterizedTest(name = "seed {0}")
