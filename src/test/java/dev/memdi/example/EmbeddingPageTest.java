@@ -27,6 +27,9 @@ class EmbeddingPageTest {
   private static final Pattern SHOWN =
       Pattern.compile("<!-- (\\S+/\\S+) -->\n```(\\w+)\n(.*?)```\n", Pattern.DOTALL);
 
+  /** The tags of memdi's own build mean nothing to a reader. */
+  private static final String TAGS = "(?m)^(import org.junit.jupiter.api.Tag;|@Tag\\(.*)\n";
+
   @ParameterizedTest
   @ValueSource(strings = {"embedding.md", "frameworks.md", "java-client.md"})
   void thePageShowsTheExampleAsItIsTested(String name) throws IOException {
@@ -101,7 +104,7 @@ class EmbeddingPageTest {
   /** A file without the package of a class. */
   private static String body(String file) {
     try {
-      String text = Files.readString(Path.of(file));
+      String text = Files.readString(Path.of(file)).replaceAll(TAGS, "");
       return text.substring(text.indexOf("\nimport ") + 1); // all, if there is none
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
