@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("long")
 class PowerLossIT {
-  private static final int ROUNDS = Integer.getInteger("powerloss.rounds", 2);
+  private static final int ROUNDS = Integer.getInteger("powerloss.rounds", 5);
 
   private static final String FIRST_SEGMENT = "journal-0000000000000001";
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("long")
 class RepeatedFailoverIT {
-  private static final int FAILOVERS = Integer.getInteger("failovers", 4);
+  private static final int FAILOVERS = Integer.getInteger("failovers", 10);
 
   @RegisterExtension
   static final RealCluster CLUSTER = RealCluster.direct(8).noticingSilence().on(new PlainDisks());
