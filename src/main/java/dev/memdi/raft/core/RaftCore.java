@@ -164,7 +164,8 @@ public record RaftCore(
 
   /**
    * Whether it leads, and the shard has replaced the candidate by another replica on its node. The
-   * candidate's disk was away then, and has been put back.
+   * candidate's disk was away then, and has been put back. A removed candidate with a later term
+   * counts too: it ignores the leader's other notices, so its node would never get a new replica.
    *
    * <p>It campaigns, so it was a voter at its last entry, and the change that added it had been
    * committed by then. A leader of that term or a later one has this change in its log. If its
@@ -176,8 +177,9 @@ public record RaftCore(
         && commit >= log.configurationIndex()
         && rules.knowsMembershipOf(candidate, term)
         && !active.isMember(candidate.candidate())
-        && active.members().stream()
-            .anyMatch(member -> member.id().name().equals(candidate.candidate().name()));
+        && (candidate.term() > term + 1 // it asks for the term after its own
+            || active.members().stream()
+                .anyMatch(member -> member.id().name().equals(candidate.candidate().name())));
   }
 
   /**

@@ -19,6 +19,20 @@ class ReplacedCandidateTest {
     leader.acknowledged("b");
   }
 
+  /** It ignores the notices that come with heartbeats, because their term is below its own. */
+  @Test
+  void removedCandidateOfALaterTermIsDismissedWithoutASuccessor() {
+    long term = leader.core.term();
+    VoteRequest ahead = new VoteRequest(Given.id("c"), term + 2, term, 1, false);
+    assertThat(leader.core.hasReplaced(ahead)).as("a member").isFalse();
+    leader.tell(new Input.Change(new MembershipChange.Remove(Given.id("c"), false)));
+    assertThat(leader.core.hasReplaced(ahead)).as("not committed").isFalse();
+    committed();
+
+    assertThat(leader.core.hasReplaced(ahead)).isTrue();
+    assertThat(isReplaced(Given.id("c"), term + 1)).as("known to a later leader").isFalse();
+  }
+
   @Test
   void candidateIsReplacedOnceThatIsCommitted() {
     long term = leader.core.term();
