@@ -1,24 +1,18 @@
 package dev.memdi.cli;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
+import dev.memdi.config.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** Reads the configuration file of {@code --config}, and checks it for likely mistakes. */
 final class ConfigFile {
@@ -43,34 +37,30 @@ final class ConfigFile {
       throw new ConfigException.Generic(
           "--config %s: user %s cannot read it".formatted(file, System.getProperty("user.name")));
     }
-    if (Files.isRegularFile(file) && isUtf16(file)) { // a pipe can be read once only
-      throw new ConfigException.Generic("--config " + file + ": is in UTF-16; save it as UTF-8");
+    try {
+      var _ = text(file);
+    } catch (IOException e) {
+      if (!(e instanceof TextFile.NotUtf8Exception other) || other.isUtf16()) {
+        throw new ConfigException.Generic("--config " + e.getMessage(), e);
+      }
+      // a doubt, since the letters may stand in a comment
     }
     return ConfigFactory.parseFile(
         file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
   }
 
-  /** UTF-16 starts with a byte order mark. Without it, every other byte of ASCII text is 0. */
-  private static boolean isUtf16(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] first = in.readNBytes(2);
-      if (first.length < 2) {
-        return false;
-      }
-      boolean isMarked = Set.of("feff", "fffe").contains(HexFormat.of().formatHex(first));
-      return isMarked || (first[0] == 0) != (first[1] == 0);
-    } catch (IOException e) {
-      throw new ConfigException.Generic("--config " + file + ": " + e.getMessage(), e);
-    }
+  /** Empty for a pipe, which can be read once only. */
+  private static String text(Path file) throws IOException {
+    return Files.isRegularFile(file) ? TextFile.read(file) : "";
   }
 
   /** Lists settings that have no effect but were probably meant to have one. */
   static List<String> doubts(Path file, Config read) {
     ConfigObject root = read.root();
+    List<String> doubts = new ArrayList<>(misread(file));
     if (root.isEmpty()) {
-      return List.of(file + " has no settings: all defaults apply");
+      doubts.add(file + " has no settings: all defaults apply");
     }
-    List<String> doubts = new ArrayList<>(notUtf8(file));
     ConfigObject sections = ConfigFactory.defaultReferenceUnresolved().getObject(SECTION);
     for (Map.Entry<String, ConfigValue> entry : root.entrySet()) {
       if (sections.containsKey(entry.getKey())) {
@@ -86,23 +76,14 @@ final class ConfigFile {
     return doubts;
   }
 
-  /** Reports the first line that is not valid UTF-8, if there is one. */
-  private static List<String> notUtf8(Path file) {
-    if (!Files.isRegularFile(file)) {
-      return List.of();
-    }
+  /** Reports text that HOCON's parser reads otherwise than an editor shows it. */
+  private static List<String> misread(Path file) {
     try {
-      List<String> lines = Files.readAllLines(file, ISO_8859_1); // one character for each byte
-      for (int i = 0; i < lines.size(); i++) {
-        byte[] line = lines.get(i).getBytes(ISO_8859_1);
-        if (!Arrays.equals(new String(line, UTF_8).getBytes(UTF_8), line)) {
-          return List.of(
-              "%s: %d is not valid UTF-8; save the file as UTF-8".formatted(file, i + 1));
-        }
-      }
-      return List.of();
+      return text(file).contains("\n") && !Files.readString(file).contains("\n")
+          ? List.of(file + ": its lines end with CR only, so a comment hides the rest; use LF")
+          : List.of();
     } catch (IOException e) {
-      return List.of(file + ": " + e.getMessage());
+      return List.of(String.valueOf(e.getMessage()));
     }
   }
 }

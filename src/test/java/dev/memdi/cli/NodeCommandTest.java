@@ -197,8 +197,10 @@ class NodeCommandTest {
     Path utf8 = Files.writeString(directory.resolve("utf-8.conf"), "memdi {\n# für\n}");
 
     assertThat(ConfigFile.doubts(latin, ConfigFile.read(latin)))
-        .containsExactly(latin + ": 2 is not valid UTF-8; save the file as UTF-8");
+        .containsExactly(latin + ": line 2 is not valid UTF-8; save the file as UTF-8");
     assertThat(ConfigFile.doubts(utf8, ConfigFile.read(utf8))).isEmpty();
+    Path mac = Files.writeString(directory.resolve("cr.conf"), "memdi {}\r# a\rmemdi.b = 1\r");
+    assertThat(ConfigFile.doubts(mac, ConfigFile.read(mac)).getFirst()).contains("CR only");
   }
 
   private static List<String> doubts(String text) {
