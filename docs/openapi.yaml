@@ -2392,6 +2392,10 @@ components:
           type: array
           description: Everything that is wrong, the worst first
           items: {type: string}
+        warnings:
+          type: array
+          description: What an operator should know, although the cluster may be well. Missing if there are none
+          items: {type: string}
     Load:
       type: object
       required: [nodes]

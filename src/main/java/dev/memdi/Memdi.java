@@ -92,8 +92,8 @@ public final class Memdi implements Extension {
     this.id = role.id();
     Settings.doubts(system.settings().config()).forEach(LoggerFactory.getLogger(Memdi.class)::warn);
     this.access = NodeAccess.open(system, settings, new SystemClock(), meters);
-    StoredKeyspaces stored = DataClaim.make(system, settings);
     this.board = new StatusBoard(id, version(), settings, new SystemClock(), meters);
+    StoredKeyspaces stored = DataClaim.make(system, settings);
     Tls.of(system).measure(meters);
     NodeGuardian.Sessions parts =
         new NodeStart(system, new Peer(id, address()), live, settings, board)
@@ -119,7 +119,7 @@ public final class Memdi implements Extension {
             .catalog()
             .map(catalog -> catalog.addTo(own, settings.cluster(), new SystemClock()))
             .orElse(own);
-    ReadinessMonitor.start(system, administration, meters);
+    ReadinessMonitor.start(system, administration, board.findings(), meters);
     LeaderlessMeters.start(system, routers, meters);
     this.channels = Broadcaster.channels(parts.broadcaster());
     this.placement = parts.leaders();

@@ -44,8 +44,11 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that can have leaderless keyspaces created at run time. */
     public static final int CREATES_LEADERLESS = 2;
 
+    /** The lowest level of a node that reports its {@link Finding}s. */
+    public static final int FINDINGS = 3;
+
     /** That of this version. */
-    public static final int LATEST = CREATES_LEADERLESS;
+    public static final int LATEST = FINDINGS;
 
     /** A node of the first versions. */
     public Node(

@@ -31,6 +31,7 @@ public final class StatusCommand extends ClusterCommand {
       if (health.path("problems").size() > 1) {
         health.path("problems").forEach(problem -> out().println("  " + problem.asText()));
       }
+      health.path("warnings").forEach(warning -> out().println("Warning: " + warning.asText()));
     }
     if (!health.path("well").asBoolean()) {
       fail();

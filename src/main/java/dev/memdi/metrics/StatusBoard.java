@@ -2,6 +2,7 @@ package dev.memdi.metrics;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
@@ -48,6 +49,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   private final long startedAt;
   private final Map<Integer, Shard> shards = new ConcurrentSkipListMap<>();
   private final LeaderlessBoard leaderless = new LeaderlessBoard();
+  private final Findings findings = new Findings();
   private final MeterRegistry registry;
   private final Shard catalog;
   private final LoadMeter load;
@@ -89,12 +91,18 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     settings.keyspaces().inOrder().forEach(this::created);
     catalog = shard(Keyspaces.SYSTEM_SHARD, settings.keyspaces().system());
     MemoryMeters.register(registry, memory);
+    FindingMeters.register(registry, findings);
     load = new LoadMeter(clock, registry, LoadMeter::ofProcess);
   }
 
   /** The memory that the data of all shards takes. The {@link #storeListener}s update it. */
   public DataMemory memory() {
     return memory;
+  }
+
+  @Override
+  public Findings findings() {
+    return findings;
   }
 
   /** What clients can't write at the moment. */

@@ -1,5 +1,6 @@
 package dev.memdi.node;
 
+import dev.memdi.api.Findings;
 import dev.memdi.api.Status;
 import dev.memdi.routing.Administration;
 import io.micrometer.core.instrument.Gauge;
@@ -12,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Says in the log and in the metric {@code memdi_ready} when this node can't serve, whatever it
- * waits for. Otherwise only a status request would show it.
+ * waits for. Also logs its findings. Otherwise only a status request would show them.
  */
 public final class ReadinessMonitor {
   /** A node that starts or loses a leader is usually ready again before the second look. */
@@ -20,6 +21,7 @@ public final class ReadinessMonitor {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReadinessMonitor.class);
 
+  private final FindingLog findingLog = new FindingLog(LOG::warn, LOG::info);
   private boolean wasReady = true; // at the last look
   private String told = ""; // why it is not ready, as the log has it
   private volatile boolean ready;
@@ -28,25 +30,31 @@ public final class ReadinessMonitor {
 
   /** Looks at the node until its actor system stops. */
   public static void start(
-      ActorSystem<?> system, Administration administration, MeterRegistry meters) {
+      ActorSystem<?> system,
+      Administration administration,
+      Findings findings,
+      MeterRegistry meters) {
     ReadinessMonitor monitor = new ReadinessMonitor();
     Gauge.builder("memdi.ready", monitor, each -> each.ready ? 1 : 0)
         .strongReference(true)
         .register(meters);
-    monitor.look(system, administration);
+    monitor.look(system, administration, findings);
   }
 
-  private void look(ActorSystem<?> system, Administration administration) {
+  private void look(ActorSystem<?> system, Administration administration, Findings findings) {
     var _ =
         administration
             .node()
             .thenAccept(node -> {
               ready = node.ready();
               seen(node).ifPresent(node.ready() ? LOG::info : LOG::warn);
+              findingLog.seen(findings.current());
               system
                   .scheduler()
                   .scheduleOnce(
-                      PERIOD, () -> look(system, administration), system.executionContext());
+                      PERIOD,
+                      () -> look(system, administration, findings),
+                      system.executionContext());
             });
   }
 

@@ -2,6 +2,7 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
@@ -52,10 +53,21 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   /** A question to all nodes, an answer, or the end of the time for answers. */
   sealed interface SurveyMessage extends Command {}
 
-  /** Asks for the state of the receiver's node; {@code survey} is the sender's number for this. */
-  record Describe(long survey, ActorRef<Command> replyTo) implements Remote, SurveyMessage {}
+  /**
+   * Asks for the state of the receiver's node.
+   *
+   * @param survey the sender's number for this question
+   * @param findings whether the answer may have findings; earlier versions know none
+   */
+  record Describe(long survey, ActorRef<Command> replyTo, boolean findings)
+      implements Remote, SurveyMessage {}
 
-  record Report(long survey, Status.Node node) implements Remote, SurveyMessage {}
+  record Report(long survey, Status.Node node, List<Finding> findings)
+      implements Remote, SurveyMessage {
+    Report {
+      findings = List.copyOf(findings);
+    }
+  }
 
   /** Asks for the lost writes that the receiver's node has noted. */
   record DescribeLosses(long survey, ActorRef<Command> replyTo) implements Remote, SurveyMessage {}
@@ -217,7 +229,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
         reports -> {
           reports.keySet().removeIf(id -> !id.equals(self) && view.node(id).isEmpty());
           ClusterReport clusterReport =
-              new ClusterReport(parts.settings().keyspaces().shards(), view, reports);
+              ClusterReport.of(parts.settings().keyspaces().shards(), view, reports.values());
           health.found(clusterReport, asked);
           whenDone.accept(clusterReport);
         });

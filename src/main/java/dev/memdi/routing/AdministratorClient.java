@@ -35,7 +35,8 @@ public final class AdministratorClient implements Administration {
 
   @Override
   public CompletionStage<ClusterHealth> health(int replicas) {
-    return survey((cluster, report) -> ClusterHealth.of(cluster, report::hasReported, replicas));
+    return survey((cluster, report) ->
+        ClusterHealth.of(cluster, report::hasReported, report.findings(), replicas));
   }
 
   @Override

@@ -1,14 +1,17 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.FindingCodec;
 import dev.memdi.api.codec.StatusCodec;
 import dev.memdi.cluster.ActorMessageSerializer;
 import dev.memdi.cluster.RefCodec;
 import java.io.NotSerializableException;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -20,6 +23,8 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
 
   private static final String DESCRIBE = "d1";
   private static final String REPORT = "r1";
+  private static final String DESCRIBE_WITH_FINDINGS = "d2";
+  private static final String REPORT_WITH_FINDINGS = "r2";
   private static final String DESCRIBE_LOSSES = "e1";
   private static final String LOSS_REPORT = "s1";
   private static final String DESCRIBE_USAGE = "f1";
@@ -35,11 +40,15 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   }
 
   /** Approximate size of a report in bytes. */
-  static int sizeEstimate(Status.Node node) {
+  static int sizeEstimate(Administrator.Report report) {
+    Status.Node node = report.node();
     int name = node.id().name().length() + 16; // the names of other nodes are about as long
     int bytes = 256;
     for (Status.Replica replica : node.replicas()) {
       bytes += 64 + name * (replica.peers().size() + 2);
+    }
+    for (Finding finding : report.findings()) {
+      bytes += 32 + finding.text().length() + 64 * finding.keyspaces().size();
     }
     return bytes;
   }
@@ -59,8 +68,10 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   @Override
   protected String nameOf(Administrator.Remote message) {
     return switch (message) {
-      case Administrator.Describe _ -> DESCRIBE;
-      case Administrator.Report _ -> REPORT;
+      case Administrator.Describe describe ->
+          describe.findings() ? DESCRIBE_WITH_FINDINGS : DESCRIBE;
+      case Administrator.Report report ->
+          report.findings().isEmpty() ? REPORT : REPORT_WITH_FINDINGS;
       case Administrator.DescribeLosses _ -> DESCRIBE_LOSSES;
       case Administrator.LossReport _ -> LOSS_REPORT;
       case Administrator.DescribeUsage _ -> DESCRIBE_USAGE;
@@ -80,6 +91,9 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       case Administrator.Report report -> {
         out.putVarint(report.survey());
         StatusCodec.writeNode(report.node(), out);
+        if (!report.findings().isEmpty()) {
+          FindingCodec.write(report.findings(), out);
+        }
       }
       case Administrator.DescribeLosses describe -> {
         out.putVarint(describe.survey());
@@ -108,8 +122,13 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   @Override
   protected Administrator.Remote read(String name, ByteReader in) throws NotSerializableException {
     return switch (name) {
-      case DESCRIBE -> new Administrator.Describe(in.takeVarint(), refs.read(in));
-      case REPORT -> new Administrator.Report(in.takeVarint(), StatusCodec.readNode(in));
+      case DESCRIBE -> new Administrator.Describe(in.takeVarint(), refs.read(in), false);
+      case DESCRIBE_WITH_FINDINGS ->
+          new Administrator.Describe(in.takeVarint(), refs.read(in), true);
+      case REPORT -> new Administrator.Report(in.takeVarint(), StatusCodec.readNode(in), List.of());
+      case REPORT_WITH_FINDINGS ->
+          new Administrator.Report(
+              in.takeVarint(), StatusCodec.readNode(in), FindingCodec.read(in));
       case DESCRIBE_LOSSES -> new Administrator.DescribeLosses(in.takeVarint(), refs.read(in));
       case LOSS_REPORT -> new Administrator.LossReport(in.takeVarint(), StatusCodec.readLosses(in));
       case DESCRIBE_USAGE -> new Administrator.DescribeUsage(in.takeVarint(), refs.read(in));

@@ -1,9 +1,13 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -15,13 +19,15 @@ import java.util.stream.Collectors;
  *
  * @param summary one sentence
  * @param problems everything that is wrong, the worst first; empty if the cluster is well
+ * @param warnings what an operator should know, although the cluster may be well
  */
-public record ClusterHealth(String summary, List<String> problems) {
+public record ClusterHealth(String summary, List<String> problems, List<String> warnings) {
   /** A copy that lacks more entries of the log does not count: a busy one lacks a few. */
   private static final long FAR_BEHIND = 100_000;
 
   public ClusterHealth {
     problems = List.copyOf(problems);
+    warnings = List.copyOf(warnings);
   }
 
   public boolean isWell() {
@@ -34,16 +40,21 @@ public record ClusterHealth(String summary, List<String> problems) {
    * @param replicas how many copies each shard should have
    */
   public static ClusterHealth of(Status.Cluster cluster, int replicas) {
-    return of(cluster, _ -> true, replicas);
+    return of(cluster, _ -> true, Map.of(), replicas);
   }
 
   /**
    * The same, if it is known which nodes have just reported. The membership takes a crashed node
    * for reachable for many seconds.
    */
-  static ClusterHealth of(Status.Cluster cluster, Predicate<NodeId> reported, int replicas) {
+  static ClusterHealth of(
+      Status.Cluster cluster,
+      Predicate<NodeId> reported,
+      Map<NodeId, List<Finding>> findings,
+      int replicas) {
     List<String> problems = new ArrayList<>();
     leaderless(cluster).ifPresent(problems::add);
+    problems.addAll(lines(findings, true));
     TreeSet<String> answering = new TreeSet<>();
     for (Status.Member node : cluster.nodes()) {
       if (node.reachable() && reported.test(node.id())) {
@@ -59,7 +70,21 @@ public record ClusterHealth(String summary, List<String> problems) {
                   answering.size(), replicas, replicas, answering.size() == 1 ? "is" : "are"));
     }
     problems.addAll(missingCopies(cluster, answering, replicas));
-    return new ClusterHealth(summary(cluster, problems, replicas), problems);
+    return new ClusterHealth(
+        summary(cluster, problems, replicas), problems, lines(findings, false));
+  }
+
+  /** Nodes with the same finding share a line. */
+  private static List<String> lines(Map<NodeId, List<Finding>> findings, boolean problems) {
+    Map<Finding, List<String>> nodes = new LinkedHashMap<>();
+    findings.forEach((node, own) ->
+        own.forEach(
+            finding -> nodes.computeIfAbsent(finding, _ -> new ArrayList<>()).add(node.name())));
+    return nodes.entrySet().stream()
+        .filter(entry -> entry.getKey().kind().isProblem() == problems)
+        .sorted(Comparator.comparing(entry -> entry.getKey().kind().effect()))
+        .map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey().text())
+        .toList();
   }
 
   private static String summary(Status.Cluster cluster, List<String> problems, int replicas) {

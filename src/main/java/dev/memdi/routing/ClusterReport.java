@@ -1,11 +1,14 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +27,7 @@ final class ClusterReport {
   private final List<Integer> shards;
   private final ClusterView view;
   private final SortedMap<NodeId, Status.Node> reports;
+  private final SortedMap<NodeId, List<Finding>> findings = new TreeMap<>();
 
   /**
    * @param configured the number of shards in the configuration; those that were created at run
@@ -43,6 +47,20 @@ final class ClusterReport {
                     .distinct())
             .boxed()
             .toList();
+  }
+
+  /** Combines the answers to a survey, which also have the findings of the nodes. */
+  static ClusterReport of(int configured, ClusterView view, Collection<Administrator.Report> all) {
+    SortedMap<NodeId, Status.Node> nodes = new TreeMap<>();
+    all.forEach(report -> nodes.put(report.node().id(), report.node()));
+    ClusterReport combined = new ClusterReport(configured, view, nodes);
+    all.forEach(report -> combined.findings.put(report.node().id(), report.findings()));
+    return combined;
+  }
+
+  /** The problems and warnings of each node that has reported. */
+  SortedMap<NodeId, List<Finding>> findings() {
+    return Collections.unmodifiableSortedMap(findings);
   }
 
   /** The numbers of all shards. */

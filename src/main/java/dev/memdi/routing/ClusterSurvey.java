@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -24,7 +25,7 @@ final class ClusterSurvey<R> {
   private long last;
   private final NodeId self;
   private final Supplier<R> ownReport;
-  private final LongFunction<Administrator.Remote> question;
+  private final BiFunction<Long, ClusterView.Node, Administrator.Remote> question;
   private final LongFunction<Administrator.Command> timeIsUp;
   private final TimerScheduler<Administrator.Command> timers;
   private final NodeRefs refs;
@@ -35,13 +36,13 @@ final class ClusterSurvey<R> {
       Consumer<SortedMap<NodeId, R>> whenDone) {}
 
   /**
-   * @param question makes the message that asks other nodes, from the survey's number
+   * @param question makes the message that asks another node, from the survey's number
    * @param timeIsUp makes the message that has the administrator {@link #close} the survey
    */
   ClusterSurvey(
       NodeId self,
       Supplier<R> ownReport,
-      LongFunction<Administrator.Remote> question,
+      BiFunction<Long, ClusterView.Node, Administrator.Remote> question,
       LongFunction<Administrator.Command> timeIsUp,
       TimerScheduler<Administrator.Command> timers,
       NodeRefs refs) {
@@ -64,7 +65,11 @@ final class ClusterSurvey<R> {
             .collect(Collectors.toCollection(TreeSet::new));
     long number = ++last;
     open.put(number, new Open<>(awaited, new TreeMap<>(), whenDone));
-    refs.tellOthers(view, self, question.apply(number));
+    for (ClusterView.Node node : view.nodes()) {
+      if (!node.id().equals(self)) {
+        refs.administrator(node.address()).tell(question.apply(number, node));
+      }
+    }
     Administrator.Command over = timeIsUp.apply(number);
     timers.startSingleTimer(over, over, PATIENCE);
     answered(number, self, ownReport.get());

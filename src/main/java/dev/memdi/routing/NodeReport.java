@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Findings;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import java.util.List;
@@ -9,6 +10,11 @@ import java.util.Optional;
 @FunctionalInterface
 public interface NodeReport {
   Status.Node node();
+
+  /** The problems and warnings of this node. Any part of the node may add some. */
+  default Findings findings() {
+    return new Findings();
+  }
 
   /** What the data of this node takes. */
   default NodeUsage usage() {

@@ -1,6 +1,7 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Findings;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
@@ -22,8 +23,9 @@ final class NodeSurveys {
   private final Supplier<Status.Node> ownState;
   private final Supplier<Status.NodeLosses> ownLosses;
   private final Supplier<NodeUsage> ownUsage;
+  private final Findings ownFindings;
   private final MessageSender sender;
-  private final ClusterSurvey<Status.Node> states;
+  private final ClusterSurvey<Administrator.Report> states;
   private final ClusterSurvey<Status.NodeLosses> losses;
   private final ClusterSurvey<NodeUsage> usage;
 
@@ -38,12 +40,15 @@ final class NodeSurveys {
     this.ownState = ownState;
     this.ownLosses = parts.losses();
     this.ownUsage = parts.board()::usage;
+    this.ownFindings = parts.board().findings();
     this.sender = sender;
     this.states =
         new ClusterSurvey<>(
             self,
-            ownState,
-            number -> new Administrator.Describe(number, administrator),
+            () -> ownReport(0, true),
+            (number, node) ->
+                new Administrator.Describe(
+                    number, administrator, node.level() >= ClusterView.Node.FINDINGS),
             Administrator.SurveyOver::new,
             timers,
             refs);
@@ -51,7 +56,7 @@ final class NodeSurveys {
         new ClusterSurvey<>(
             self,
             ownLosses,
-            number -> new Administrator.DescribeLosses(number, administrator),
+            (number, _) -> new Administrator.DescribeLosses(number, administrator),
             Administrator.LossSurveyOver::new,
             timers,
             refs);
@@ -59,7 +64,7 @@ final class NodeSurveys {
         new ClusterSurvey<>(
             self,
             ownUsage,
-            number -> new Administrator.DescribeUsage(number, administrator),
+            (number, _) -> new Administrator.DescribeUsage(number, administrator),
             Administrator.UsageSurveyOver::new,
             timers,
             refs);
@@ -67,12 +72,9 @@ final class NodeSurveys {
 
   void on(SurveyMessage message) {
     switch (message) {
-      case Administrator.Describe(long survey, ActorRef<Command> replyTo) -> {
-        Status.Node own = ownState.get();
-        sender.send(
-            replyTo,
-            new Administrator.Report(survey, own),
-            AdministratorSerializer.sizeEstimate(own));
+      case Administrator.Describe(long survey, ActorRef<Command> replyTo, boolean findings) -> {
+        Administrator.Report own = ownReport(survey, findings);
+        sender.send(replyTo, own, AdministratorSerializer.sizeEstimate(own));
       }
       case Administrator.DescribeLosses(long survey, ActorRef<Command> replyTo) -> {
         Status.NodeLosses own = ownLosses.get();
@@ -88,8 +90,8 @@ final class NodeSurveys {
             new Administrator.UsageReport(survey, own),
             AdministratorSerializer.sizeEstimate(own));
       }
-      case Administrator.Report(long survey, Status.Node node) ->
-          states.answered(survey, node.id(), node);
+      case Administrator.Report report ->
+          states.answered(report.survey(), report.node().id(), report);
       case Administrator.LossReport(long survey, Status.NodeLosses report) ->
           losses.answered(survey, report.node(), report);
       case Administrator.UsageReport(long survey, NodeUsage report) ->
@@ -100,8 +102,13 @@ final class NodeSurveys {
     }
   }
 
+  private Administrator.Report ownReport(long survey, boolean findings) {
+    return new Administrator.Report(
+        survey, ownState.get(), findings ? ownFindings.current() : List.of());
+  }
+
   /** Collects the states of all nodes that answer. */
-  void states(ClusterView view, Consumer<SortedMap<NodeId, Status.Node>> whenDone) {
+  void states(ClusterView view, Consumer<SortedMap<NodeId, Administrator.Report>> whenDone) {
     states.begin(view, whenDone);
   }
 

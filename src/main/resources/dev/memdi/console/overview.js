@@ -46,7 +46,7 @@ async function refresh() {
     load: load.nodes.find(({ node: name }) => name === member.node),
     leads: cluster.shards.filter(({ leader }) => leader?.node === member.node).length,
   }));
-  showHealth(health, cluster.warnings ?? []);
+  showHealth(health, [...(health.warnings ?? []), ...(cluster.warnings ?? [])]);
   showNodes(nodes);
   showShards(cluster.shards, nodes);
   showLeaderless(keyspaces);

@@ -1,9 +1,11 @@
 package dev.memdi.routing;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Finding;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeLoad;
@@ -36,6 +38,8 @@ class AdministratorSerializerTest {
   private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.load());
   private static final Serialization SERIALIZATION =
       SerializationExtension.get(Adapter.toClassic(KIT.system()));
+  private static final Finding FINDING =
+      new Finding(Finding.Kind.DUPLICATE_NODE, "twice", List.of("carts"));
 
   @AfterContainer
   static void stop() {
@@ -60,7 +64,37 @@ class AdministratorSerializerTest {
   @Domain(ApiArbitraries.class)
   @Domain(DomainContext.Global.class)
   void reports(@ForAll long survey, @ForAll Status.Node node) {
-    roundtrip(new Administrator.Report(survey, node));
+    roundtrip(new Administrator.Report(survey, node, List.of()));
+    roundtrip(new Administrator.Report(survey, node, List.of(FINDING)));
+  }
+
+  /** Release 0.1.0 knows only these two manifests, and refuses further bytes. */
+  @Example
+  void messagesWithoutFindingsKeepTheirFormat() {
+    var describe =
+        new Administrator.Describe(
+            3, KIT.createTestProbe(Administrator.Command.class).getRef(), false);
+    var report = new Administrator.Report(3, Reports.node("a"), List.of());
+
+    roundtrip(describe);
+    assertThat(serializer(describe).manifest(describe)).isEqualTo("d1");
+    assertThat(serializer(report).manifest(report)).isEqualTo("r1");
+  }
+
+  @Example
+  void problemOfALaterVersionStaysAProblem() {
+    var report = new Administrator.Report(3, Reports.node("a"), List.of(FINDING));
+    byte[] later =
+        new String(serializer(report).toBinary(report), ISO_8859_1)
+            .replace("duplicate-node", "something-else")
+            .getBytes(ISO_8859_1);
+
+    assertThat(SERIALIZATION.deserialize(later, AdministratorSerializer.IDENTIFIER, "r2").get())
+        .isEqualTo(
+            new Administrator.Report(
+                3,
+                report.node(),
+                List.of(new Finding(Finding.Kind.OTHER_PROBLEM, "twice", List.of("carts")))));
   }
 
   @Example
@@ -68,7 +102,8 @@ class AdministratorSerializerTest {
     NodeId a = new NodeId("a", -1);
     NodeId b = new NodeId("b:25521", Long.MIN_VALUE);
     roundtrip(
-        new Administrator.Describe(3, KIT.createTestProbe(Administrator.Command.class).getRef()));
+        new Administrator.Describe(
+            3, KIT.createTestProbe(Administrator.Command.class).getRef(), true));
     roundtrip(
         new Administrator.DescribeLosses(
             4, KIT.createTestProbe(Administrator.Command.class).getRef()));

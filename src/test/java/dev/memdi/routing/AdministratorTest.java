@@ -12,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Finding;
+import dev.memdi.api.Findings;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
@@ -54,6 +56,7 @@ class AdministratorTest {
   private final LinkedBlockingQueue<Object> told = new LinkedBlockingQueue<>();
   private volatile Status.Node board =
       node("a", leader(0, 1, "a", "b", "c"), follower(1, 1, "b", "a", "b", "c"));
+  private final Findings findings = new Findings();
   private final ActorRef<Administrator.Command> administrator =
       kit.spawn(
           Administrator.create(
@@ -61,12 +64,24 @@ class AdministratorTest {
                   new Peer(id("a"), Reports.address("a")),
                   new SlowClock(),
                   Reports.SETTINGS,
-                  () -> board,
+                  new Board(),
                   () -> losses("a"),
                   told::add,
                   new Notes(),
                   new Whereabouts())));
   private final AdministratorClient desk = new AdministratorClient(administrator);
+
+  private final class Board implements NodeReport {
+    @Override
+    public Status.Node node() {
+      return board;
+    }
+
+    @Override
+    public Findings findings() {
+      return findings;
+    }
+  }
 
   private final class SlowClock implements Clock {
     @Override
@@ -127,7 +142,7 @@ class AdministratorTest {
   /** The colleague is asked how its node is, and says this. */
   private void answer(String name, Status.Replica... replicas) {
     Administrator.Describe asked = colleague(name).expectMessageClass(Administrator.Describe.class);
-    asked.replyTo().tell(new Administrator.Report(asked.survey(), node(name, replicas)));
+    asked.replyTo().tell(new Administrator.Report(asked.survey(), node(name, replicas), List.of()));
   }
 
   private static <T> T result(CompletionStage<T> stage) throws Exception {
@@ -165,6 +180,50 @@ class AdministratorTest {
   private static NodeUsage usage(String name) {
     return new NodeUsage(
         id(name), new Status.Memory(5, 9), 3, List.of(new NodeUsage.ShardSize(0, 1, 2)));
+  }
+
+  @Test
+  void healthHasTheFindingsOfAllNodesThatKnowSome() throws Exception {
+    Finding unused = new Finding(Finding.Kind.UNUSED_DATA, "carts is unused");
+    Finding twice = new Finding(Finding.Kind.DUPLICATE_NODE, "b runs twice");
+    findings.raise("carts", unused);
+    ClusterView.Node b = THREE.nodes().get(1);
+    ClusterView.Node upgraded =
+        new ClusterView.Node(
+            b.id(),
+            b.address(),
+            b.http(),
+            b.resp(),
+            true,
+            false,
+            b.memory(),
+            false,
+            ClusterView.Node.FINDINGS);
+    see(new ClusterView(List.of(THREE.nodes().get(0), upgraded, THREE.nodes().get(2))));
+
+    CompletionStage<ClusterHealth> health = desk.health(3);
+    Administrator.Describe later = colleague("b").expectMessageClass(Administrator.Describe.class);
+    Administrator.Describe earlier =
+        colleague("c").expectMessageClass(Administrator.Describe.class);
+    Status.Node ofB = node("b", follower(0, 1, "a", "a", "b", "c"), leader(1, 1, "a", "b", "c"));
+    administrator.tell(new Administrator.Report(later.survey(), ofB, List.of(unused, twice)));
+    administrator.tell(new Administrator.Report(earlier.survey(), node("c"), List.of()));
+
+    assertThat(later.findings()).isTrue();
+    assertThat(earlier.findings()).isFalse();
+    assertThat(result(health).problems()).containsExactly("b: b runs twice");
+    assertThat(result(health).warnings()).containsExactly("a, b: carts is unused");
+  }
+
+  @Test
+  void nodeOfAnEarlierVersionGetsNoFindings() {
+    findings.raise("carts", new Finding(Finding.Kind.UNUSED_DATA, "carts is unused"));
+
+    administrator.tell(new Administrator.Describe(1, colleague("c").getRef(), false));
+    administrator.tell(new Administrator.Describe(2, colleague("b").getRef(), true));
+
+    assertThat(colleague("c").expectMessageClass(Administrator.Report.class).findings()).isEmpty();
+    assertThat(colleague("b").expectMessageClass(Administrator.Report.class).findings()).hasSize(1);
   }
 
   @Test
@@ -232,7 +291,7 @@ class AdministratorTest {
   @Test
   void tellsColleaguesOfItsNode() {
     TestProbe<Administrator.Command> asking = kit.createTestProbe(Administrator.Command.class);
-    administrator.tell(new Administrator.Describe(17, asking.getRef()));
+    administrator.tell(new Administrator.Describe(17, asking.getRef(), false));
 
     Administrator.Report report = asking.expectMessageClass(Administrator.Report.class);
     assertThat(report.survey()).isEqualTo(17);

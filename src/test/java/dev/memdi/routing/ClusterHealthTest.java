@@ -43,6 +43,7 @@ class ClusterHealthTest {
         .isEqualTo(
             new ClusterHealth(
                 "All is well: 3 nodes, 2 shards; every shard has a leader and 3 copies.",
+                List.of(),
                 List.of()));
   }
 

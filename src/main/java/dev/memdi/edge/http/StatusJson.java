@@ -30,11 +30,10 @@ final class StatusJson {
     json.writeStartObject();
     json.writeBooleanField("well", health.isWell());
     json.writeStringField("summary", health.summary());
-    json.writeArrayFieldStart("problems");
-    for (String problem : health.problems()) {
-      json.writeString(problem);
+    texts(json, "problems", health.problems());
+    if (!health.warnings().isEmpty()) {
+      texts(json, "warnings", health.warnings());
     }
-    json.writeEndArray();
     json.writeEndObject();
   }
 
@@ -114,11 +113,7 @@ final class StatusJson {
     }
     json.writeEndArray();
     if (!warnings.isEmpty()) {
-      json.writeArrayFieldStart("warnings");
-      for (String warning : warnings) {
-        json.writeString(warning);
-      }
-      json.writeEndArray();
+      texts(json, "warnings", warnings);
     }
     json.writeEndObject();
   }
@@ -164,8 +159,8 @@ final class StatusJson {
     for (ReplicaMove move : moves) {
       json.writeStartObject();
       number(json, move.shard());
-      names(json, "from", move.from());
-      names(json, "to", move.to());
+      texts(json, "from", move.from());
+      texts(json, "to", move.to());
       if (move.lag().isPresent()) {
         json.writeNumberField("lag", move.lag().get());
       }
@@ -194,11 +189,11 @@ final class StatusJson {
     }
   }
 
-  private static void names(JsonGenerator json, String field, List<String> nodes)
+  private static void texts(JsonGenerator json, String field, List<String> texts)
       throws IOException {
     json.writeArrayFieldStart(field);
-    for (String node : nodes) {
-      json.writeString(node);
+    for (String text : texts) {
+      json.writeString(text);
     }
     json.writeEndArray();
   }

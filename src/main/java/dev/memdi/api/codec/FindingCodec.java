@@ -1,0 +1,49 @@
+package dev.memdi.api.codec;
+
+import dev.memdi.api.Finding;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Encodes and decodes the {@link Finding}s of a node. */
+public final class FindingCodec {
+  private FindingCodec() {}
+
+  public static void write(List<Finding> findings, ByteWriter out) {
+    out.putVarint(findings.size());
+    for (Finding finding : findings) {
+      out.putText(finding.kind().label());
+      out.putBoolean(finding.kind().isProblem());
+      out.putText(finding.text());
+      out.putVarint(finding.keyspaces().size());
+      finding.keyspaces().forEach(out::putText);
+    }
+  }
+
+  /** A kind of a later version stays a problem or a warning, and keeps its text. */
+  public static List<Finding> read(ByteReader in) {
+    int count = in.takeCount("findings");
+    List<Finding> findings = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      findings.add(
+          new Finding(kind(in.takeText(), in.takeBoolean()), in.takeText(), keyspaces(in)));
+    }
+    return findings;
+  }
+
+  private static Finding.Kind kind(String label, boolean isProblem) {
+    return Arrays.stream(Finding.Kind.values())
+        .filter(kind -> kind.label().equals(label))
+        .findFirst()
+        .orElse(isProblem ? Finding.Kind.OTHER_PROBLEM : Finding.Kind.OTHER_WARNING);
+  }
+
+  private static List<String> keyspaces(ByteReader in) {
+    int count = in.takeCount("keyspaces");
+    List<String> keyspaces = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      keyspaces.add(in.takeText());
+    }
+    return keyspaces;
+  }
+}
