@@ -1833,8 +1833,9 @@ components:
           description: The name of its cluster, which is the address of the oldest node in it; missing if it is in none
     Duration:
       type: string
-      pattern: '^\d{1,15}(ms|s|m|h|d)$'
-      examples: [250ms, 30s, 7d]
+      description: One or more numbers with a unit (ms, s, m or min, h, d, or their full names), the largest unit first
+      pattern: '^(\d[\d,]*(\.\d+)? ?[a-z]+ ?)+$'
+      examples: [250ms, 30s, 1h30m, 7d]
     Problem:
       type: object
       required: [type, title, status, detail, outcome]

@@ -87,7 +87,7 @@ final class ConfigReader {
         "a duration, such as 75ms or 2s",
         Duration.ZERO,
         path -> {
-          Duration value = config.getDuration(path);
+          Duration value = Durations.read(config, path);
           durations.add(key);
           return value;
         });

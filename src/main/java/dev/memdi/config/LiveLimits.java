@@ -32,7 +32,7 @@ final class LiveLimits {
 
     long read(Config config, String path) {
       return switch (this) {
-        case DURATION -> config.getDuration(path).toNanos();
+        case DURATION -> Durations.read(config, path).toNanos();
         case SIZE -> Sizes.read(config, path);
         case COUNT -> config.getLong(path);
       };

@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import dev.memdi.config.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -24,7 +25,7 @@ record JournalSettings(
     return new JournalSettings(
         Path.of(config.getString("directory")),
         new SegmentedLog.Limits(segmentBytes, config.getBytes("unforced-flush-bytes")),
-        config.getDuration("unforced-flush-interval"),
+        Durations.read(config, "unforced-flush-interval"),
         config.getBoolean("compression"),
         config.getString("writer-dispatcher"),
         config.getString("reader-dispatcher"));

@@ -1,44 +1,29 @@
 package dev.memdi.edge.http;
 
+import dev.memdi.config.Durations;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.time.temporal.ChronoUnit;
 
-/** Parses durations with a unit: {@code 250ms}, {@code 30s}, {@code 5m}, {@code 2h}, {@code 7d}. */
+/** Reads the durations in requests. */
 final class DurationText {
-  private static final Pattern FORM = Pattern.compile("(\\d{1,15})(ms|s|m|h|d)");
-  private static final Map<String, Long> MILLIS =
-      Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
-
   /** A century, so that deadlines in milliseconds can't overflow. */
-  private static final long LONGEST_MILLIS = 36_500L * 86_400_000L;
+  private static final Duration LONGEST = Duration.ofDays(36_500);
 
   private DurationText() {}
 
-  /** Empty if {@code text} is not a duration from 1 ms to 36500 days with its unit. */
-  static Optional<Duration> parse(String text) {
-    Matcher form = FORM.matcher(text);
-    if (!form.matches()) {
-      return Optional.empty();
-    }
-    long count = Long.parseLong(form.group(1));
-    long unit = MILLIS.getOrDefault(form.group(2), 1L);
-    return count < 1 || count > LONGEST_MILLIS / unit
-        ? Optional.empty()
-        : Optional.of(Duration.ofMillis(count * unit));
-  }
-
   /**
-   * Like {@link #parse}, but rejects the request if {@code text} is invalid; {@code name} is the
-   * parameter.
+   * Returns whole milliseconds. Rejects the request unless {@code text} is a duration from 1 ms to
+   * 36500 days.
+   *
+   * @param name the parameter, for the message
    */
   static Duration require(String name, String text) {
-    return parse(text)
+    return Durations.parse(text)
+        .map(duration -> duration.truncatedTo(ChronoUnit.MILLIS))
+        .filter(duration -> duration.isPositive() && duration.compareTo(LONGEST) <= 0)
         .orElseThrow(() ->
             Rejection.invalid(
-                "%s: '%s' is not a duration of at least 1ms with a unit, such as 250ms or 30s"
+                "%s: '%s' is not a duration of at least 1ms with a unit, such as 250ms, 30s or 1h30m"
                     .formatted(name, text)));
   }
 }

@@ -92,7 +92,8 @@ class KeyRoutesTest extends HttpEdgeFixture {
     router.clock.advance(Duration.ofMillis(1500));
     get("/kv/a").is(404);
 
-    put("/kv/b?ttl=1d", "1").is(201);
+    put("/kv/b?ttl=23h44m43s", "1").is(201);
+    assertThat(get("/kv/b").header("Memdi-Ttl-Millis")).isEqualTo("85483000");
     put("/kv/b", "2").is(200);
     assertThat(get("/kv/b").header("Memdi-Ttl-Millis")).isEmpty();
   }
