@@ -1,9 +1,8 @@
 package dev.memdi.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.memdi.api.Bytes;
 import dev.memdi.config.DurableFile;
+import dev.memdi.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,7 @@ public final class FirstAdmin {
 
   /** Makes the file {@code users} with a secret that the operator has chosen. */
   public static void create(Path users, String secret) throws IOException {
-    new UserFileEditor(users).create(NAME, ROLES, () -> stored(secret));
+    new UserFileEditor(users).create(NAME, ROLES, () -> Secrets.stored(secret));
   }
 
   /**
@@ -35,13 +34,19 @@ public final class FirstAdmin {
   }
 
   static void create(Path users, UserFileEditor editor) throws IOException {
-    editor.create(NAME, ROLES, () -> stored(secretIn(secretFile(users))));
+    editor.create(NAME, ROLES, () -> Secrets.stored(secretIn(secretFile(users))));
   }
 
-  private static String stored(String secret) {
-    return Secrets.isGenerated(Bytes.utf8(secret))
-        ? Secrets.storedGenerated(secret)
-        : Secrets.storedPassword(secret);
+  /** Whether {@link #NAME} can sign in with {@code secret}, by the file {@code users}. */
+  public static boolean hasSecret(Path users, String secret) throws IOException {
+    String text = TextFile.decodeLeniently(Files.readAllBytes(users));
+    UserList list = new UserList(new UserText(text, users.toString()).accounts(), User.NOBODY);
+    Bytes given = Bytes.utf8(secret);
+    return (Secrets.isGenerated(given)
+            ? list.withGenerated(given)
+            : list.withPassword(NAME, given, Secrets::pbkdf2))
+        .filter(match -> match.account().user().name().equals(NAME))
+        .isPresent();
   }
 
   /**
@@ -60,7 +65,7 @@ public final class FirstAdmin {
         Files.deleteIfExists(draft);
       }
     }
-    return Files.readString(file, UTF_8).strip();
+    return TextFile.read(file).strip();
   }
 
   /** The file with the secret, beside the file of users. */

@@ -26,12 +26,16 @@ public record Grant(Set<Verb> verbs, Optional<String> keyspace, Bytes prefix) {
    * @throws IllegalArgumentException says what is wrong with it
    */
   public static Grant parse(String text) {
-    String[] words = text.stripLeading().split("\\s+", 2);
+    String[] words = text.stripLeading().split("(?<![,\\s])\\s+", 2); // a comma continues the verbs
     if (!text.equals(text.stripTrailing())) {
       throw new IllegalArgumentException("'%s' ends with a space: remove it".formatted(text));
     }
+    if (text.indexOf('\uFFFD') >= 0) { // what a decoder makes of a letter in another encoding
+      throw new IllegalArgumentException(
+          "'%s' is not valid UTF-8; save the file as UTF-8".formatted(text));
+    }
     EnumSet<Verb> verbs = EnumSet.noneOf(Verb.class);
-    for (String word : words[0].split(",", -1)) {
+    for (String word : words[0].split(",\\s*", -1)) {
       verbs.add(Verb.named(word).orElseThrow(() -> unknownVerb(text, word)));
     }
     if (words.length == 1) {

@@ -46,6 +46,12 @@ public final class Secrets {
     if (secret.chars().anyMatch(Character::isISOControl)) { // RFC 7617 forbids them
       return Optional.of("has a line break or another control character: leave it out");
     }
+    if (secret.indexOf('\uFEFF') >= 0) {
+      return Optional.of("has an invisible byte order mark: save its file without one");
+    }
+    if (secret.indexOf('\uFFFD') >= 0) {
+      return Optional.of("is not valid UTF-8: give it in UTF-8, and set LC_ALL=C.UTF-8");
+    }
     return Bytes.utf8(secret).length() > LONGEST
         ? Optional.of("has more than %d bytes: choose a shorter one".formatted(LONGEST))
         : Optional.empty();
@@ -54,6 +60,11 @@ public final class Secrets {
   /** Whether a secret looks generated. No password may look so. */
   public static boolean isGenerated(Bytes secret) {
     return secret.length() == GENERATED_LENGTH && secret.startsWith(PREFIX);
+  }
+
+  /** The text to store for a generated secret or a password. */
+  public static String stored(String secret) {
+    return isGenerated(Bytes.utf8(secret)) ? storedGenerated(secret) : storedPassword(secret);
   }
 
   /** The text to store for a generated secret. */

@@ -187,7 +187,9 @@ final class UserFile {
   }
 
   private String unknownRole() {
-    return "choose one of " + String.join(", ", roles.keySet());
+    return "choose one of "
+        + String.join(", ", roles.keySet())
+        + ", or add it to the section roles";
   }
 
   private void checkName(String name, ConfigValue value, String path) {

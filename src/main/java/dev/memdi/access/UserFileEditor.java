@@ -2,6 +2,7 @@ package dev.memdi.access;
 
 import dev.memdi.access.UserList.Account;
 import dev.memdi.config.DurableFile;
+import dev.memdi.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,16 +70,38 @@ public final class UserFileEditor {
     return users().stream().anyMatch(user -> user.name().equals(name));
   }
 
+  /** The names of all roles: the built-in ones, and those in the file. */
+  public List<String> roles() throws IOException {
+    return read().roles();
+  }
+
+  /** Adds a user without grants of its own. */
+  public void add(String name, List<String> roles, String secret) throws IOException {
+    add(name, roles, List.of(), secret);
+  }
+
   /**
    * Adds a user, and creates the file if there is none.
    *
-   * @param secret as from {@link Secrets#storedGenerated} or {@link Secrets#storedPassword}
+   * @param grants become a role for this user alone, so that earlier releases can read the file
+   * @param secret as from {@link Secrets#stored}
    */
-  public void add(String name, List<String> roles, String secret) throws IOException {
+  public void add(String name, List<String> roles, List<Grant> grants, String secret)
+      throws IOException {
     try (UserFileLock _ = lock()) {
       requireNew(name);
-      write(read().with(name, roles, secret));
+      UserText text = read();
+      List<String> all = new ArrayList<>(roles);
+      if (!grants.isEmpty()) {
+        text = text.withRole(ownRole(name), grants);
+        all.add(ownRole(name));
+      }
+      write(text.with(name, all, secret));
     }
+  }
+
+  private static String ownRole(String user) {
+    return "grants-of-" + user;
   }
 
   /** Makes a secret as {@link #add} takes it. */
@@ -124,10 +147,11 @@ public final class UserFileEditor {
     }
   }
 
+  /** Removes a user with its own grants. */
   public void remove(String name) throws IOException {
     try (UserFileLock _ = lock()) {
       requireUser(name);
-      write(read().without(name));
+      write(read().without(name).withoutUnusedRole(ownRole(name)));
     }
   }
 
@@ -143,7 +167,7 @@ public final class UserFileEditor {
   }
 
   private UserText read() throws IOException {
-    String text = Files.exists(file) ? Files.readString(file) : "";
+    String text = Files.exists(file) ? TextFile.read(file) : "";
     return new UserText(text, file.toString());
   }
 

@@ -1,10 +1,9 @@
 package dev.memdi.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.memdi.access.UserFile.Reading;
 import dev.memdi.config.AccessSettings;
 import dev.memdi.config.InvalidConfigException;
+import dev.memdi.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -66,7 +65,10 @@ final class UserSource {
       return new Content("", Optional.empty());
     }
     try {
-      return new Content(new String(Files.readAllBytes(Path.of(file)), UTF_8), Optional.empty());
+      return new Content(
+          TextFile.decodeLeniently(Files.readAllBytes(Path.of(file))), Optional.empty());
+    } catch (TextFile.NotUtf8Exception e) {
+      return unreadable(file, String.valueOf(e.getMessage()));
     } catch (NoSuchFileException e) {
       return unreadable(
           file,

@@ -10,6 +10,7 @@ import dev.memdi.access.UserList.Account;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -30,28 +31,49 @@ record UserText(String text, String place) {
     };
   }
 
-  UserText with(String name, List<String> roles, String secret) throws UserFileException {
-    String end = text.isEmpty() || text.endsWith("\n") ? "" : "\n";
-    String line =
-        "%s { roles = [%s], secrets = [%s] }\n"
-            .formatted(
-                path(name),
-                roles.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(", ")),
-                ConfigUtil.quoteString(secret));
-    if (new UserText(text + end + "users {}", place).isValid()) { // not if all of it is in braces
-      UserText longer = new UserText(text + end + line, place);
-      longer.accounts(); // names what is wrong, such as a role that does not exist
-      return longer;
+  /** The names of the built-in roles, and of those in the text. */
+  List<String> roles() throws UserFileException {
+    accounts(); // names what is wrong with the text
+    List<String> roles = new ArrayList<>(Roles.builtIn().keySet());
+    Config file = parsed().resolve();
+    if (file.hasPath("roles")) {
+      roles.addAll(new TreeSet<>(file.getObject("roles").keySet()));
     }
-    UserText anew =
-        rendered(
-            parsed()
-                .withValue(
-                    path(name),
-                    ConfigValueFactory.fromMap(
-                        Map.of("roles", roles, "secrets", List.of(secret)))));
-    anew.accounts();
-    return anew;
+    return roles;
+  }
+
+  UserText with(String name, List<String> roles, String secret) throws UserFileException {
+    return with(
+        path(name),
+        "{ roles = %s, secrets = %s }".formatted(list(roles), list(List.of(secret))),
+        Map.of("roles", roles, "secrets", List.of(secret)));
+  }
+
+  UserText withRole(String role, List<Grant> grants) throws UserFileException {
+    if (roles().contains(role)) {
+      throw new UserFileException(
+          List.of("%s: there is a role %s already: remove it first".formatted(place, role)));
+    }
+    List<String> texts = grants.stream().map(Grant::toString).toList();
+    return with(rolePath(role), "= " + list(texts), texts);
+  }
+
+  /**
+   * @param written the rest of the line, which says the same as {@code value}
+   */
+  private UserText with(String path, String written, Object value) throws UserFileException {
+    String lineEnd = text.contains("\r\n") ? "\r\n" : "\n";
+    String before = text.isEmpty() || text.endsWith("\n") ? text : text + lineEnd;
+    UserText longer =
+        new UserText(before + "users {}", place).isValid() // not if all of it is in braces
+            ? new UserText(before + path + " " + written + lineEnd, place)
+            : rendered(parsed().withValue(path, ConfigValueFactory.fromAnyRef(value)));
+    longer.accounts(); // names what is wrong, such as a role that does not exist
+    return longer;
+  }
+
+  private static String list(List<String> texts) {
+    return texts.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(", ", "[", "]"));
   }
 
   /** The secrets of a user, as they are stored. */
@@ -68,11 +90,9 @@ record UserText(String text, String place) {
     Pattern list =
         Pattern.compile(
             "(?m)^(" + Pattern.quote(path(name)) + " \\{[^{}\\n]*secrets = )\\[[^]\\n]*]");
-    String all = secrets.stream().map(ConfigUtil::quoteString).collect(Collectors.joining(", "));
     UserText changed =
         new UserText(
-            list.matcher(text).replaceFirst("$1" + Matcher.quoteReplacement("[" + all + "]")),
-            place);
+            list.matcher(text).replaceFirst("$1" + Matcher.quoteReplacement(list(secrets))), place);
     return changed.isValid() && same(changed.accounts(), expected) ? changed : anew;
   }
 
@@ -95,6 +115,29 @@ record UserText(String text, String place) {
     throw new UserFileException(
         List.of(
             "%s: user %s is written in several places: remove it by hand".formatted(place, name)));
+  }
+
+  /** Removes a role, unless there is none of that name or a user has it. */
+  UserText withoutUnusedRole(String role) throws UserFileException {
+    if (!roles().contains(role)) {
+      return this;
+    }
+    Pattern line = Pattern.compile("(?m)^" + Pattern.quote(rolePath(role)) + " = \\[.*\"]$\\R?");
+    for (UserText shorter :
+        List.of(
+            new UserText(line.matcher(text).replaceFirst(""), place),
+            rendered(parsed().withoutPath(rolePath(role))))) {
+      if (shorter.isValid()
+          && !shorter.roles().contains(role)
+          && same(shorter.accounts(), accounts())) {
+        return shorter;
+      }
+    }
+    return this;
+  }
+
+  private static String rolePath(String role) {
+    return "roles." + ConfigUtil.joinPath(role);
   }
 
   private boolean isValid() {

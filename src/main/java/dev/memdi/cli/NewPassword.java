@@ -1,16 +1,12 @@
 package dev.memdi.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.memdi.access.Secrets;
 import dev.memdi.api.Bytes;
-import java.io.BufferedReader;
+import dev.memdi.config.TextFile;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Asks for a new password. It is never an option, since everyone can list those. */
 final class NewPassword {
@@ -22,13 +18,27 @@ final class NewPassword {
   static String ask(PrintWriter err) throws IOException {
     Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
     if (terminal.isEmpty()) {
-      return checked(new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine());
+      return checked(firstLine());
     }
     String first = read(terminal.get(), err, "Password: ");
     if (!first.equals(read(terminal.get(), err, "Again: "))) {
       throw new IOException("the two passwords differ: try again");
     }
     return checked(first);
+  }
+
+  /** Reads a generated secret or a password from the first line of standard input. */
+  static String given() throws IOException {
+    String secret = firstLine();
+    return Secrets.isGenerated(Bytes.utf8(secret)) ? secret : checked(secret);
+  }
+
+  private static String firstLine() throws IOException {
+    try {
+      return new TextFile(System.in).nextLine().orElse("");
+    } catch (TextFile.NotUtf8Exception e) {
+      throw new IOException("standard input: " + e.getMessage(), e);
+    }
   }
 
   private static String read(Console console, PrintWriter err, String prompt) {
@@ -38,8 +48,8 @@ final class NewPassword {
     return typed == null ? "" : new String(typed);
   }
 
-  static String checked(@Nullable String password) throws IOException {
-    if (password == null || password.length() < LEAST_CHARACTERS) {
+  static String checked(String password) throws IOException {
+    if (password.length() < LEAST_CHARACTERS) {
       throw new IOException("a password needs at least %d characters".formatted(LEAST_CHARACTERS));
     }
     Optional<String> flaw = Secrets.flaw(password);

@@ -1,5 +1,6 @@
 package dev.memdi.cli;
 
+import dev.memdi.access.Grant;
 import dev.memdi.access.Secrets;
 import dev.memdi.access.UserFileEditor;
 import dev.memdi.access.UserFileException;
@@ -12,11 +13,14 @@ import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code memdi user}: changes the file of users. */
 @Command(
@@ -53,7 +57,11 @@ public final class UserCommand implements Runnable {
       description = {
         "Adds a user, and prints its secret. It is not stored, so keep it now.",
         "",
-        "Built-in roles: reader, writer, monitor (status and metrics), operator, admin."
+        "Built-in roles: reader, writer, monitor (status and metrics), operator, admin.",
+        "",
+        "  memdi user add ada --role admin",
+        "  memdi user add shop --grant 'read,write default/orders:'",
+        ""
       },
       mixinStandardHelpOptions = true)
   int add(
@@ -64,6 +72,14 @@ public final class UserCommand implements Runnable {
               description = "What the user may do. Can be repeated.")
           List<String> roles,
       @Option(
+              names = "--grant",
+              paramLabel = "GRANT",
+              converter = GrantText.class,
+              description =
+                  "Verbs and the start of the keys or channels that they apply to, such as 'read"
+                      + " cache/' or 'subscribe news.'. Can be repeated.")
+          List<Grant> grants,
+      @Option(
               names = "--password",
               description =
                   "Ask for a password in place of a generated secret, or read it from standard"
@@ -73,9 +89,34 @@ public final class UserCommand implements Runnable {
       editor.requireNew(name); // before it asks for a password
       boolean isNew = !Files.exists(file);
       List<String> all = roles == null ? List.of() : roles;
-      newSecret(password, stored -> editor.add(name, all, stored));
-      explain(name, all, isNew);
+      List<Grant> own = grants == null ? List.of() : grants;
+      requireRoles(all, editor.roles());
+      newSecret(password, stored -> editor.add(name, all, own, stored));
+      explain(name, all.isEmpty() && own.isEmpty(), isNew);
     });
+  }
+
+  /** Reads the value of {@code --grant}. */
+  static final class GrantText implements ITypeConverter<Grant> {
+    @Override
+    public Grant convert(String text) {
+      try {
+        return Grant.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private void requireRoles(List<String> wanted, List<String> known) throws IOException {
+    for (String role : wanted) {
+      if (!known.contains(role)) {
+        throw new IOException(
+            ("there is no role %s: choose one of %s. For keys with one prefix, use --grant"
+                    + " 'read,write default/PREFIX'. Roles of your own stand in %s")
+                .formatted(role, String.join(", ", known), file));
+      }
+    }
   }
 
   /** Stores a secret in the file. */
@@ -95,12 +136,13 @@ public final class UserCommand implements Runnable {
   }
 
   /** Standard output has the secret alone, for scripts. */
-  private void explain(String name, List<String> roles, boolean isNew) {
+  private void explain(String name, boolean hasNoRights, boolean isNew) {
     PrintWriter err = spec.commandLine().getErr();
     Path path = file.toAbsolutePath().normalize();
     err.println("Added user " + name + " to " + path + ".");
-    if (roles.isEmpty()) {
-      err.println("It has no role and may do nothing: add one to the file.");
+    if (hasNoRights) {
+      err.println(
+          "It has no role and may do nothing: remove it, and add it with --role or --grant.");
     }
     if (isNew) {
       err.println(
@@ -155,19 +197,32 @@ public final class UserCommand implements Runnable {
               description = "Ask for a password in place of a generated secret.")
           boolean password,
       @Option(
+              names = "--stdin",
+              description = "Add the secret or password in the first line of standard input.")
+          boolean stdin,
+      @Option(
               names = "--keep-newest",
               description = "Add none. Remove all secrets but the one that was added last.")
           boolean keepNewest) {
+    if (keepNewest && (stdin || password)) {
+      throw new ParameterException(
+          spec.subcommands().get("secret"),
+          "--keep-newest adds no secret: add it first, in a command of its own");
+    }
     return change(editor -> {
       editor.requireUser(name);
       PrintWriter err = spec.commandLine().getErr();
       if (keepNewest) {
         int removed = editor.keepNewestSecret(name);
         err.printf("User %s keeps its newest secret. Removed: %d.%n", name, removed);
+        return;
+      }
+      if (stdin) {
+        editor.addSecret(name, Secrets.stored(NewPassword.given()));
       } else {
         newSecret(password, stored -> editor.addSecret(name, stored));
-        err.println("Added a secret to user " + name + ". Its earlier ones stay valid.");
       }
+      err.println("Added a secret to user " + name + ". Its earlier ones stay valid.");
     });
   }
 

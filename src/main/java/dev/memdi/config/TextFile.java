@@ -65,6 +65,21 @@ public final class TextFile {
     return withoutMark(new String(bytes, UTF_8)).replaceAll("\r(?!\n)", "\n");
   }
 
+  /**
+   * Like {@link #decode}, but refuses only UTF-16. Other invalid bytes become U+FFFD. This is for
+   * files whose comments may have any encoding.
+   */
+  public static String decodeLeniently(byte[] bytes) throws IOException {
+    try {
+      return decode(bytes);
+    } catch (NotUtf8Exception e) {
+      if (e.isUtf16) {
+        throw e;
+      }
+      return decode(new String(bytes, UTF_8).getBytes(UTF_8));
+    }
+  }
+
   /** Returns the next line without its end; empty at the end of the text. */
   public Optional<String> nextLine() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();

@@ -112,4 +112,11 @@ class GrantTest {
   private static List<Bytes> names(String... texts) {
     return List.of(texts).stream().map(Bytes::utf8).toList();
   }
+
+  @Test
+  void spaceMayFollowTheCommaBetweenVerbs() {
+    assertThat(Grant.parse("read, write default/a, b")).hasToString("read,write default/a, b");
+    assertThat(Grant.parse("read,  write")).hasToString("read,write");
+    assertThat(Grant.parse("subscribe ,a")).hasToString("subscribe ,a");
+  }
 }

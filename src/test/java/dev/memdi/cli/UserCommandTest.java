@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Main;
 import dev.memdi.access.AccessControl;
+import dev.memdi.access.Grant;
 import dev.memdi.access.Origin;
+import dev.memdi.access.Secrets;
 import dev.memdi.access.SignIn;
 import dev.memdi.api.Bytes;
 import dev.memdi.config.AccessSettings;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -173,5 +176,74 @@ class UserCommandTest {
     assertThat(out.toString()).isEmpty();
     assertThat(user("remove", "shap")).isEqualTo(1);
     assertThat(Files.readString(file())).isEqualTo(before);
+  }
+
+  @Test
+  void grantsBecomeARoleThatIsRemovedWithItsUser() throws IOException {
+    for (String before : List.of("# ours\n", "# ours\r\n")) {
+      Files.writeString(file(), before);
+      assertThat(user("add", "shop", "--grant=read, write default/a]:", "--grant=status")).isZero();
+
+      SignIn shop = signIn("shop", out.toString().strip());
+      assertThat(((SignIn.Accepted) shop).caller().user().grants().list())
+          .containsExactly(Grant.parse("read,write default/a]:"), Grant.parse("status"));
+      assertThat(err.toString()).doesNotContain("may do nothing");
+      assertThat(user("remove", "shop")).isZero();
+      assertThat(Files.readString(file())).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void grantsOfAUserStayWhileAnotherUserHasThem() throws IOException {
+    Files.writeString(file(), "{ users {} }");
+    assertThat(user("add", "shop", "--grant=read cache/")).isZero();
+    assertThat(user("add", "till", "--role=grants-of-shop")).isZero();
+
+    assertThat(user("remove", "shop")).isZero();
+
+    assertThat(Files.readString(file())).contains("read cache/");
+    assertThat(user("add", "shop", "--grant=write")).isEqualTo(1);
+    assertThat(err.toString()).contains("there is a role grants-of-shop already");
+  }
+
+  @Test
+  void unknownRoleAndWrongGrantSayWhatToWrite() {
+    assertThat(user("add", "shop", "--role=shop")).isEqualTo(1);
+    assertThat(err.toString()).contains("--grant 'read,write default/PREFIX'");
+    assertThat(user("add", "shop", "--grant=read orders:")).isEqualTo(2);
+    assertThat(err.toString()).contains("write keys as KEYSPACE/PREFIX");
+    assertThat(file()).doesNotExist();
+  }
+
+  @Test
+  void fileInAnotherEncodingIsNamedAndNotChanged() throws IOException {
+    String text = "users.ada.roles = [admin]\n# für den Laden\n";
+    Files.writeString(file(), text, StandardCharsets.ISO_8859_1);
+    assertThat(user("add", "shop", "--role=reader")).isEqualTo(1);
+    assertThat(err.toString()).startsWith("memdi: " + file() + ": line 2 is not valid UTF-8");
+    assertThat(Files.readString(file(), StandardCharsets.ISO_8859_1)).isEqualTo(text);
+
+    Files.writeString(file(), text, StandardCharsets.UTF_16LE);
+    assertThat(user("list")).isEqualTo(1);
+    assertThat(err.toString()).startsWith("memdi: " + file() + ": is in UTF-16");
+  }
+
+  @Test
+  @ResourceLock("System.in")
+  void secretsFromWindowsAreReadOrRefusedWithTheCause() {
+    String generated = Secrets.generate();
+    user("add", "ada", "--role=admin");
+    InputStream before = System.in;
+    try {
+      System.setIn(new ByteArrayInputStream(("\uFEFF" + generated + "\r\n").getBytes(UTF_8)));
+      assertThat(user("secret", "ada", "--stdin")).isZero();
+      System.setIn(
+          new ByteArrayInputStream("Grüße aus Köln".getBytes(StandardCharsets.ISO_8859_1)));
+      assertThat(user("secret", "ada", "--password")).isEqualTo(1);
+    } finally {
+      System.setIn(before);
+    }
+    assertThat(err.toString()).startsWith("memdi: standard input: line 1 is not valid UTF-8");
+    assertThat(signIn("ada", generated)).isInstanceOf(SignIn.Accepted.class);
   }
 }
