@@ -109,8 +109,7 @@ public final class AccessControl implements Access, AutoCloseable {
     Bytes code = KnownPasswords.codeOf(user, secret);
     return list.passwords()
         .find(code)
-        .<CompletionStage<SignIn>>map(
-            check -> check.thenApply(match -> answer(origin, user, match, limits)))
+        .map(check -> known(origin, user, check))
         .orElseGet(() -> slowly(origin, user, secret, code, list));
   }
 
@@ -134,19 +133,30 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   /**
+   * While other passwords get {@code busy} unchecked, a known one takes as long as that answer.
+   * Otherwise a client could guess at full speed, and take each late answer for a wrong guess.
+   */
+  private CompletionStage<SignIn> known(
+      Origin origin, String user, CompletionStage<Optional<Match>> check) {
+    boolean isCrowded = limits.isFull(origin.address()) || passwords.isFull();
+    return (isCrowded ? limits.afterPause().thenCompose(_ -> check) : check)
+        .thenApply(match -> answer(origin, user, match, limits));
+  }
+
+  /**
    * A password may be right although its address has just failed. So it waits and is not refused.
    */
   private CompletionStage<SignIn> slowly(
       Origin origin, String user, Bytes password, Bytes code, UserList list) {
     Optional<CompletionStage<Void>> turn = limits.begin(origin.address());
     if (turn.isEmpty()) {
-      return CompletableFuture.completedFuture(refuse(PAUSE));
+      return limits.afterPause().thenApply(_ -> refuse(PAUSE));
     }
     Optional<CompletableFuture<Optional<Match>>> check =
         passwords.check(list, user, password, code, turn.get());
     if (check.isEmpty()) {
       var _ = turn.get().thenRun(() -> limits.end(origin.address()));
-      return CompletableFuture.completedFuture(refuse(FULL));
+      return limits.afterPause().thenApply(_ -> refuse(FULL));
     }
     return check
         .get()

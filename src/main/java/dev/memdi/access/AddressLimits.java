@@ -103,11 +103,19 @@ final class AddressLimits {
     }
   }
 
+  /** Returns a stage that completes after the pause that a wrong secret costs. */
+  CompletionStage<Void> afterPause() {
+    CompletableFuture<Void> passed = new CompletableFuture<>();
+    timer.after(PAUSE, () -> passed.complete(null));
+    return passed;
+  }
+
   synchronized boolean mustWait(String from) {
     return pause(from) > 0 || isFull(from);
   }
 
-  private synchronized boolean isFull(String from) {
+  /** Whether no further attempt of the address can wait for a turn. */
+  synchronized boolean isFull(String from) {
     Deque<CompletableFuture<Void>> turns = underway.get(network(from));
     return turns != null && turns.size() >= MOST_UNDERWAY;
   }

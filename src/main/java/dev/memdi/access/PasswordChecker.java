@@ -37,6 +37,11 @@ final class PasswordChecker implements AutoCloseable {
     thread.allowCoreThreadTimeOut(true); // most nodes never need it, and others rarely
   }
 
+  /** Whether no further password can wait. */
+  boolean isFull() {
+    return room.availablePermits() == 0;
+  }
+
   /** Checks a password when {@code turn} has completed. Empty if too many passwords are waiting. */
   Optional<CompletableFuture<Optional<Match>>> check(
       UserList users, String name, Bytes password, Bytes code, CompletionStage<Void> turn) {

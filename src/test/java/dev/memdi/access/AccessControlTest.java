@@ -10,6 +10,7 @@ import dev.memdi.config.AccessSettings;
 import dev.memdi.config.InvalidConfigException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -188,11 +189,69 @@ class AccessControlTest {
     for (String password : List.of("one", "two", "three", "correct horse", "too many")) {
       answers.add(access.signIn(HOME, "ada", Bytes.utf8(password)));
     }
-    allSent.countDown();
+    allSent.countDown(); // the refusal of the last one has taken a second
 
     accepted(answer(answers.get(3)));
     assertThat(answer(answers.get(4))).isInstanceOf(SignIn.Busy.class);
-    assertThat(hashedAt).containsExactly(0L, SECOND, 2 * SECOND, 3 * SECOND);
+    assertThat(hashedAt).containsExactly(SECOND, 2 * SECOND, 3 * SECOND, 4 * SECOND);
+  }
+
+  /** Otherwise the speed of an answer would tell a guess from the password. */
+  @Test
+  void knownPasswordAndBusyTakeASecondWhileTheAddressHasNoTurnLeft() throws IOException {
+    write(ada("correct horse"));
+    List<Runnable> timers = new CopyOnWriteArrayList<>();
+    AccessControl access =
+        new AccessControl(
+            new AccessSettings(file().toString(), false, "", false, false),
+            "a",
+            clock,
+            meters,
+            Secrets::pbkdf2,
+            (pause, task) -> {
+              pauses.add(pause);
+              timers.add(task);
+            });
+    opened.add(access);
+    accepted(signIn(access, AWAY, "ada", "correct horse"));
+    assertThat(signIn(access, HOME, "ada", "wrong")).isInstanceOf(SignIn.Rejected.class);
+    for (int i = 0; i < AddressLimits.MOST_UNDERWAY; i++) {
+      var _ = access.signIn(HOME, "ada", Bytes.utf8("guess " + i));
+    }
+    timers.clear();
+    pauses.clear();
+
+    CompletionStage<SignIn> wrong = access.signIn(HOME, "ada", Bytes.utf8("one more"));
+    CompletionStage<SignIn> right = access.signIn(HOME, "ada", Bytes.utf8("correct horse"));
+
+    assertThat(wrong).isNotDone();
+    assertThat(right).isNotDone();
+    assertThat(access.signIn(AWAY, "ada", Bytes.utf8("correct horse"))).isDone();
+    assertThat(pauses).containsExactly(SECOND, SECOND);
+    timers.forEach(Runnable::run);
+    assertThat(answer(wrong)).isInstanceOf(SignIn.Busy.class);
+    accepted(answer(right));
+  }
+
+  @Test
+  void filesFromWindowsAreReadOrRefusedWithTheCause() throws IOException {
+    String text = "# für den Laden\nroles.shop = [\"read default/größe:\"]\n" + shop("shop");
+    for (String saved :
+        List.of("\uFEFF" + text, text.replace("\n", "\r\n"), text.replace("\n", "\r"))) {
+      write(saved);
+      assertThat(accepted(signIn(open(), HOME, "shop", secret)).user().grants().list())
+          .containsExactly(Grant.parse("read default/größe:"));
+    }
+
+    Files.writeString(file(), text, StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(this::open)
+        .hasMessageContainingAll(file() + ": 2: roles.shop: ", "save the file as UTF-8");
+    Files.writeString(file(), text, StandardCharsets.UTF_16);
+    assertThatThrownBy(this::open).hasMessageContaining(file() + ": is in UTF-16; save it as");
+
+    // a comment does no harm, and such a node started before
+    Files.writeString(file(), "# für den Laden\n" + shop("reader"), StandardCharsets.ISO_8859_1);
+    accepted(signIn(open(), HOME, "shop", secret));
   }
 
   /** A program with an old secret may try it all the time, at the address of a proxy. */
