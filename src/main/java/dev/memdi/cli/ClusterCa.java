@@ -1,5 +1,9 @@
 package dev.memdi.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.memdi.config.TextFile;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -28,6 +32,8 @@ final class ClusterCa {
   /** The CAs that this machine trusts. */
   static final ClusterCa USUAL = new ClusterCa(Optional.empty());
 
+  private static final byte DER_SEQUENCE = 0x30;
+
   private final Optional<SSLSocketFactory> sockets;
 
   private ClusterCa(Optional<SSLSocketFactory> sockets) {
@@ -44,7 +50,7 @@ final class ClusterCa {
 
   /** Trusts the certificates in a PEM file, and no others. */
   static ClusterCa in(Path file) throws IOException {
-    try (InputStream pem = Files.newInputStream(file)) {
+    try (InputStream pem = new ByteArrayInputStream(content(file))) {
       KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
       trusted.load(null, null);
       for (Certificate ca : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
@@ -61,6 +67,17 @@ final class ClusterCa {
       return new ClusterCa(Optional.of(context.getSocketFactory()));
     } catch (GeneralSecurityException e) {
       throw new IOException(file + " is no PEM file with certificates: " + e.getMessage(), e);
+    }
+  }
+
+  /** The JDK finds no certificate behind a byte order mark. It also reads DER, which is no text. */
+  private static byte[] content(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    try {
+      boolean isDer = bytes.length > 0 && bytes[0] == DER_SEQUENCE;
+      return isDer ? bytes : TextFile.decodeLeniently(bytes).getBytes(UTF_8);
+    } catch (TextFile.NotUtf8Exception e) {
+      throw new IOException(file + ": " + e.getMessage(), e);
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Runs nodes as child processes on this machine, and stops them. */
 final class LocalCluster {
@@ -46,7 +47,7 @@ final class LocalCluster {
   /**
    * Starts the nodes, waits until all are ready, and then until all have ended.
    *
-   * @return whether all nodes became ready
+   * @return whether all nodes became ready, and then were stopped in order
    */
   boolean run() throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop-nodes"));
@@ -62,7 +63,11 @@ final class LocalCluster {
     for (int left = nodes.size(); left > 0; left--) {
       reportEnd(ended.take());
     }
-    return true;
+    return endedInOrder();
+  }
+
+  private synchronized boolean endedInOrder() {
+    return stopping || running.stream().allMatch(one -> one.process.exitValue() == 0);
   }
 
   private synchronized void startAll() throws IOException {
@@ -162,6 +167,15 @@ final class LocalCluster {
     hints.add("  %s %s/kv/hello".formatted(curl, other.url()));
     hints.add("  %s -p %d get hello".formatted(redisCli, first.respPort()));
     hints.add("  %s %s/status".formatted(curl, first.url()));
+    hints.add("or, with memdi's own commands:");
+    hints.add(
+        "  export %s=%s%s"
+            .formatted(
+                ClusterCommand.VARIABLE,
+                nodes.stream().map(node -> node.url().toString()).collect(Collectors.joining(",")),
+                security.map(files -> " " + files.variables()).orElse("")));
+    hints.add("  %s status".formatted(memdi));
+    hints.add("  %s cli get hello".formatted(memdi));
     if (nodes.size() > 1) {
       hints.add("and after a node has failed:");
       hints.add("  kill -9 %d".formatted(running.getFirst().process.pid()));

@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs a cluster on this machine, each node in its own process.",
       "",
-      "Only clients on this machine can connect. Ctrl-C stops all nodes."
+      "Only clients on this machine can connect. Ctrl-C stops all nodes. If they all end"
+          + " otherwise, and one has failed or was killed, the exit code is 1."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)

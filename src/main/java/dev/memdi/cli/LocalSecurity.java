@@ -2,6 +2,7 @@ package dev.memdi.cli;
 
 import com.typesafe.config.ConfigUtil;
 import dev.memdi.access.FirstAdmin;
+import dev.memdi.config.TextFile;
 import dev.memdi.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ record LocalSecurity(Path directory) {
             .formatted(
                 ConfigUtil.quoteString(ca().toAbsolutePath().normalize().toString()),
                 FirstAdmin.NAME,
-                Files.readString(secret()).strip()));
+                TextFile.read(secret()).strip()));
     Files.move(draft, curl(), StandardCopyOption.REPLACE_EXISTING);
   }
 
@@ -81,6 +82,16 @@ record LocalSecurity(Path directory) {
   String redisCommand() {
     return "REDISCLI_AUTH=$(cat %s) redis-cli --tls --cacert %s"
         .formatted(LocalNode.quote(secret().toString()), LocalNode.quote(ca().toString()));
+  }
+
+  /** The variables with which the commands of memdi trust the CA and sign in. */
+  String variables() {
+    return "%s=%s %s=$(cat %s)"
+        .formatted(
+            ClusterCa.VARIABLE,
+            LocalNode.quote(ca().toAbsolutePath().normalize().toString()),
+            NodeSignIn.SECRET,
+            LocalNode.quote(secret().toString()));
   }
 
   /** What a person needs to know to connect in another way. */

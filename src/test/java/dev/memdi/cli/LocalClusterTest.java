@@ -17,6 +17,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class LocalClusterTest {
@@ -41,8 +43,10 @@ class LocalClusterTest {
         .contains("to start it again:\n  ./memdi node --name node-1");
   }
 
-  @Test
-  void saysWhenAllAreReadyAndWhatToTypeNext() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"exit 0, 0", "kill -9 $$, 137"})
+  void saysWhenAllAreReadyAndSucceedsOnlyIfTheyEndInOrder(String end, int exitCode)
+      throws Exception {
     HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 1);
     http.createContext(
         "/health/ready",
@@ -55,9 +59,9 @@ class LocalClusterTest {
       int port = http.getAddress().getPort();
       Path ready = directory.resolve("ready");
       LocalNode node =
-          node(port, List.of("sh", "-c", "until [ -e " + ready + " ]; do sleep 0.1; done"));
+          node(port, List.of("sh", "-c", "until [ -e " + ready + " ]; do sleep 0.1; done; " + end));
 
-      boolean allReady =
+      boolean succeeded =
           new LocalCluster(
                   List.of(node),
                   new PrintWriter(out) {
@@ -73,11 +77,12 @@ class LocalClusterTest {
                   Optional.empty())
               .run();
 
-      assertThat(allReady).isTrue();
+      assertThat(succeeded).isEqualTo(exitCode == 0);
       assertThat(out.toString())
           .containsPattern("ready in [0-9]+[.][0-9] s")
           .contains("curl -X PUT http://127.0.0.1:" + port + "/kv/")
-          .contains("ended with exit code 0");
+          .contains("export MEMDI_URL=http://127.0.0.1:" + port + "\n  ./memdi status\n")
+          .contains("ended with exit code " + exitCode);
     } finally {
       http.stop(0);
     }

@@ -1,6 +1,7 @@
 package dev.memdi.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
@@ -11,6 +12,7 @@ import dev.memdi.tls.CertificateAuthority;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -121,6 +123,10 @@ class LocalSecurityTest {
     LocalSecurity security = new LocalSecurity(Path.of("my data"));
 
     assertThat(security.curlCommand()).isEqualTo("curl -K 'my data/curl.conf'");
+    assertThat(security.variables())
+        .isEqualTo(
+            "MEMDI_CA_FILE='%s' MEMDI_SECRET=$(cat 'my data/admin-secret')"
+                .formatted(Path.of("my data/ca.crt").toAbsolutePath()));
     assertThat(security.redisCommand())
         .isEqualTo(
             "REDISCLI_AUTH=$(cat 'my data/admin-secret')"
@@ -135,5 +141,19 @@ class LocalSecurityTest {
         .hasMessageContaining("notes.txt is no PEM file");
     assertThatThrownBy(() -> ClusterCa.of(Map.of("MEMDI_CA_FILE", "missing.pem")))
         .hasMessage("cannot read the file missing.pem (MEMDI_CA_FILE)");
+  }
+
+  @Test
+  void secretAndCaMayHaveAByteOrderMark(@TempDir Path folder) throws IOException {
+    LocalSecurity security = LocalSecurity.in(folder, List.of());
+    String secret = Files.readString(security.secret()).strip();
+    Files.writeString(security.secret(), "\uFEFF" + secret + "\r\n");
+    String pem = Files.readString(security.ca());
+    Path copy = Files.writeString(folder.resolve("copy.crt"), "\uFEFF" + pem);
+
+    assertThat(LocalSecurity.in(folder, List.of()).curl()).content().contains("admin:" + secret);
+    assertThatCode(() -> ClusterCa.in(copy)).doesNotThrowAnyException();
+    Files.writeString(copy, pem, StandardCharsets.UTF_16);
+    assertThatThrownBy(() -> ClusterCa.in(copy)).hasMessageContaining(copy + ": is in UTF-16");
   }
 }
