@@ -36,7 +36,7 @@ class OperatorCommandsIT {
     Said drained = memdi(spare, "drain", old.name(), "--wait");
     assertThat(drained.exitCode()).as(drained.text()).isZero();
     assertThat(drained.text()).endsWith(old + " has no replica any more.\n");
-    awaitText(spare, "(?s)NODE .*\n%s +draining .* 0 +0\n.*".formatted(old), "nodes");
+    awaitText(spare, "(?s)NODE .*\n%s +drained .* 0 +0\n.*".formatted(old), "nodes");
     awaitText(spare, "(?s)SHARD .*\n0 +default +[a-d] .*\\bd\\b.*", "shards");
 
     Node leader = CLUSTER.awaitLeader(0, CLUSTER.without(old));

@@ -7,6 +7,7 @@ import dev.memdi.cli.CertsCommand;
 import dev.memdi.cli.ChangeSettingCommand;
 import dev.memdi.cli.CliCommand;
 import dev.memdi.cli.DrainCommand;
+import dev.memdi.cli.HelpCommand;
 import dev.memdi.cli.KeyspaceCommand;
 import dev.memdi.cli.LeadCommand;
 import dev.memdi.cli.LocalCommand;
@@ -15,6 +16,7 @@ import dev.memdi.cli.MoveCommand;
 import dev.memdi.cli.MovesCommand;
 import dev.memdi.cli.NodeCommand;
 import dev.memdi.cli.NodesCommand;
+import dev.memdi.cli.NodesOption;
 import dev.memdi.cli.OperationsCommand;
 import dev.memdi.cli.RegistryCommand;
 import dev.memdi.cli.RehearseCommand;
@@ -25,6 +27,7 @@ import dev.memdi.cli.ShardsCommand;
 import dev.memdi.cli.StatusCommand;
 import dev.memdi.cli.StopCommand;
 import dev.memdi.cli.TopCommand;
+import dev.memdi.cli.UnknownCommand;
 import dev.memdi.cli.UserCommand;
 import dev.memdi.cli.VersionCommand;
 import dev.memdi.config.InvalidConfigException;
@@ -46,11 +49,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeoutException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
@@ -58,12 +62,16 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "memdi",
     header = "A distributed in-memory key-value store.",
-    footer = {"", "To try it:  memdi local", "Help for a command:  memdi node --help"},
+    footer = {"", "To try it:  memdi local", "Help for a command:  memdi help node"},
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class,
     subcommands = HelpCommand.class)
 public final class Main implements Runnable {
   @Spec private CommandSpec spec;
+
+  @SuppressWarnings("unused") // subcommands read it
+  @Mixin
+  private NodesOption at = new NodesOption();
 
   /** The system property with the path of the logging configuration. Operators can set it. */
   private static final String LOGGING_KEY = "logback.configurationFile";
@@ -143,6 +151,7 @@ public final class Main implements Runnable {
 
   private static CommandLine prepared(CommandLine memdi) {
     memdi
+        .setExecutionStrategy(Main::execute)
         .setParameterExceptionHandler(Main::explain)
         .setExecutionExceptionHandler(Main::explain)
         .setUsageHelpWidth(80)
@@ -153,6 +162,11 @@ public final class Main implements Runnable {
         .values()
         .forEach(command -> command.getCommandSpec().versionProvider(new Version()));
     return memdi;
+  }
+
+  private static int execute(ParseResult parsed) {
+    NodesOption.requireUse(parsed);
+    return new RunLast().execute(parsed);
   }
 
   /** Keeps the names of settings on one line: picocli also breaks lines at dots and hyphens. */
@@ -189,7 +203,7 @@ public final class Main implements Runnable {
   /** Reports an error in the command line. */
   private static int explain(ParameterException e, String[] args) {
     PrintWriter err = e.getCommandLine().getErr();
-    err.println("memdi: " + e.getMessage());
+    err.println("memdi: " + UnknownCommand.message(e));
     err.println("Try: " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
     return CommandLine.ExitCode.USAGE;
   }

@@ -38,6 +38,8 @@ class DocumentedCommandsTest {
   private static final Pattern MEMDI =
       Pattern.compile("(?:\\./memdi|dev\\.memdi\\.Main)((?: +(?:'[^']*'|[^\\s|&'>]+))+)");
 
+  private static final Pattern WORD = Pattern.compile("(?:'[^']*'|[^ '])+");
+
   private static final Pattern FILE =
       Pattern.compile("(?<![\\w/.-])(?:bench|conf|docs|src)/[\\w./-]*\\w");
 
@@ -86,7 +88,11 @@ class DocumentedCommandsTest {
       for (String command : ShellPage.commands(page)) {
         String line = command.replace("\\\n", " ").replaceAll("\\d?>+\\S+", "");
         for (MatchResult memdi : MEMDI.matcher(line).results().toList()) {
-          String[] arguments = memdi.group(1).strip().replace("'", "").split(" +");
+          String[] arguments =
+              WORD.matcher(memdi.group(1))
+                  .results()
+                  .map(word -> word.group().replace("'", ""))
+                  .toArray(String[]::new);
           assertThat(Main.commandLine(_ -> {}).parseArgs(arguments).errors())
               .as(page + ": " + command)
               .isEmpty();

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 @Isolated("it looks at the whole JVM")
@@ -102,6 +104,44 @@ class MainTest {
   void anUnknownCommandIsNamed() {
     assertThat(run(config -> {}, "nod")).isEqualTo(2);
     assertThat(err.toString()).contains("memdi: ", "'nod'", "Try: memdi --help");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          get greeting                | for keys, use: memdi cli get
+          help get                    | for keys, use: memdi cli get
+          set greeting hello          | to store a key, use: memdi cli set KEY VALUE
+          set greeting hello --ttl 5s | to store a key, use: memdi cli set KEY VALUE
+          STATUS                      | did you mean: memdi status
+          keyspace lis                | did you mean: memdi keyspace list
+          user help                   | did you mean: memdi help user
+          --at http://a user list     | memdi user list asks no node: leave out --at
+          backup --at=a --from=b file | --from is another name for --at
+          """)
+  void commandAtTheWrongPlaceNamesTheRightOne(String typed, String advice) {
+    assertThat(run(_ -> {}, typed.split(" "))).isEqualTo(2);
+    assertThat(err.toString()).contains(advice);
+  }
+
+  @Test
+  void helpFindsASubcommandOfASubcommand() {
+    assertThat(run(_ -> {}, "help", "keyspace", "create")).isZero();
+    assertThat(out.toString()).contains("Usage: memdi keyspace create");
+  }
+
+  @Test
+  void nodeMayBeNamedBeforeTheCommand() {
+    String url = "http://127.0.0.1:" + Ports.free();
+
+    assertThat(run(_ -> {}, "--at", url, "keyspace", "list")).isEqualTo(1);
+    assertThat(run(_ -> {}, "keyspace", "--at", url, "list")).isEqualTo(1);
+
+    assertThat(err.toString().lines())
+        .hasSize(2)
+        .allMatch(line -> line.startsWith("memdi: " + url + "/: cannot connect"));
   }
 
   @Test

@@ -8,7 +8,6 @@ import dev.memdi.cli.backup.Part;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -19,6 +18,7 @@ import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
       "",
       "Exit codes: 0 the backup is complete, 1 there is none, 2 the command line is wrong.",
       "",
-      "  memdi backup --from http://127.0.0.1:3001 monday.backup"
+      "  memdi backup --at http://127.0.0.1:3001 monday.backup"
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
@@ -56,12 +56,10 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Option(
-      names = "--from",
-      paramLabel = "URL",
-      required = true,
-      description = "Any node of the cluster, as in http://127.0.0.1:3001.")
-  private String from = "";
+  @Mixin private NodesOption at = new NodesOption();
+
+  @Option(names = "--from", paramLabel = "URL", description = "The same as --at.")
+  private Optional<String> from = Optional.empty();
 
   @Option(
       names = "--overwrite",
@@ -81,20 +79,18 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    URI url = NodeUrl.of(from, "--from", spec);
-    NodeSignIn user = NodeSignIn.of(NodeUrl.user(from), environment, spec);
+    NodesOption.Nodes nodes = at.nodes(environment, "--from", from);
     PrintWriter err = spec.commandLine().getErr();
     try {
       if (Files.exists(BackupWriter.target(file)) && !overwrite) {
         throw new IOException(file + " exists; choose another name, or add --overwrite");
       }
-      try (Run run =
-          new Run(new NodeClient(url, user, ClusterCa.of(environment)), new ProgressPrinter(err))) {
+      try (Run run = new Run(nodes.client(environment), new ProgressPrinter(err))) {
         run.all();
       }
       return ExitCode.OK;
     } catch (IOException | MalformedBytesException e) {
-      err.println("memdi: no backup was made of " + url + ": " + NodeUrl.reason(e));
+      err.println("memdi: no backup was made of " + nodes + ": " + NodeUrl.reason(e));
       return ExitCode.SOFTWARE;
     }
   }
@@ -105,7 +101,6 @@ public final class BackupCommand implements Callable<Integer> {
     private final ProgressPrinter progress;
     private Optional<BackupWriter> written = Optional.empty(); // created when a node has answered
     private List<Part.Keyspace> keyspaces = List.of();
-    private int shards;
     private int copied;
     private Instant begun = Instant.EPOCH;
     private long keys;
@@ -119,7 +114,6 @@ public final class BackupCommand implements Callable<Integer> {
     void all() throws IOException, InterruptedException {
       SortedMap<Integer, Part.Keyspace> found = node.keyspaces();
       keyspaces = List.copyOf(found.values());
-      shards = keyspaces.stream().mapToInt(Part.Keyspace::shards).sum();
       for (Map.Entry<Integer, Part.Keyspace> keyspace : found.entrySet()) {
         for (int i = 0; i < keyspace.getValue().shards(); i++) {
           copy(keyspace.getKey() + i, expectedShards(keyspace, found));
@@ -134,7 +128,7 @@ public final class BackupCommand implements Callable<Integer> {
           "%s: %s of %s, %s, started at %s by the node's clock%n",
           file,
           ProgressPrinter.keys(keys),
-          ProgressPrinter.shards(keyspaces),
+          BackupText.contents(keyspaces),
           ProgressPrinter.bytes(bytes),
           begun);
       out.flush();
@@ -183,7 +177,9 @@ public final class BackupCommand implements Callable<Integer> {
           if (lasting || attempt == ATTEMPTS) {
             throw e;
           }
-          progress.say("memdi: copying shard %d again: %s".formatted(shard, NodeUrl.reason(e)));
+          progress.say(
+              "memdi: copying %s again: %s"
+                  .formatted(BackupText.part(keyspaces, copied), NodeUrl.reason(e)));
         }
         Thread.sleep(PAUSE_MILLIS);
       }
@@ -199,29 +195,26 @@ public final class BackupCommand implements Callable<Integer> {
         writer.beginShard(new Part.Shard(copied, head.revision(), head.madeAtMillis()));
         keysOfShard = 0;
         try {
-          copyKeys(shard, parts, writer);
+          copyKeys(parts, writer);
         } catch (IOException | MalformedBytesException e) {
           writer.abandonShard();
           throw e;
         }
         writer.endShard();
         keys += keysOfShard;
-        progress.at(where(shard, writer));
+        progress.at(where(writer));
       }
     }
 
-    private String where(int shard, BackupWriter writer) throws IOException {
-      return "shard %d (%d of %d): %s; %s in total so far"
+    private String where(BackupWriter writer) throws IOException {
+      return "%s: %s; %s in total so far"
           .formatted(
-              shard,
-              copied + 1,
-              shards,
+              BackupText.part(keyspaces, copied),
               ProgressPrinter.keys(keysOfShard),
               ProgressPrinter.bytes(writer.bytes()));
     }
 
-    private void copyKeys(int shard, CopyStream.Decoder parts, BackupWriter writer)
-        throws IOException {
+    private void copyKeys(CopyStream.Decoder parts, BackupWriter writer) throws IOException {
       while (true) {
         switch (parts.next()) {
           case CopyStream.Head again ->
@@ -229,7 +222,7 @@ public final class BackupCommand implements Callable<Integer> {
           case CopyStream.Page page -> {
             writer.page(new Part.Page(page.entries(), page.collections()));
             keysOfShard += page.keys();
-            progress.at(where(shard, writer));
+            progress.at(where(writer));
           }
           case CopyStream.End(long told) -> {
             if (told != keysOfShard) {

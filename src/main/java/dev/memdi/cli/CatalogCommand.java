@@ -1,6 +1,7 @@
 package dev.memdi.cli;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
@@ -14,6 +15,10 @@ import picocli.CommandLine.Spec;
     subcommands = RebuildCatalogCommand.class)
 public final class CatalogCommand implements Runnable {
   @Spec private CommandSpec spec;
+
+  @SuppressWarnings("unused") // subcommands read it
+  @Mixin
+  private NodesOption at = new NodesOption();
 
   @Override
   public void run() {

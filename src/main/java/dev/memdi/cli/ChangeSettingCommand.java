@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "set",
     description = {
-      "Changes a setting on all nodes while they run.",
+      "Changes a setting on all nodes while they run. For keys, see memdi cli.",
       "",
       "The value goes before the configuration file of a node, and after its command line. Settings"
           + " that need a restart are refused.",
@@ -21,6 +21,8 @@ import picocli.CommandLine.Parameters;
       ""
     })
 public final class ChangeSettingCommand extends ClusterCommand {
+  static final String FOR_KEYS = "to store a key, use: memdi cli set KEY VALUE";
+
   @Option(names = "--default", description = "Go back to what the configuration of each node says.")
   private boolean toDefault;
 
@@ -44,6 +46,10 @@ public final class ChangeSettingCommand extends ClusterCommand {
 
   @Override
   void run(NodeClient node) throws IOException {
+    if (!key.startsWith("memdi.") && !key.startsWith("pekko.")) {
+      throw wrong(
+          "'%s' is no setting, such as memdi.requests.timeout; %s".formatted(key, FOR_KEYS));
+    }
     if (toDefault == value.isPresent()) {
       throw wrong("give a value or --default, as in: memdi set memdi.requests.timeout 9s");
     }

@@ -8,17 +8,15 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -37,11 +35,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false)
 abstract class ClusterCommand implements Callable<Integer> {
-  static final String VARIABLE = "MEMDI_URL";
-
-  /** The nodes of {@code memdi local}. */
-  private static final String DEFAULT =
-      "http://127.0.0.1:3001,http://127.0.0.1:3002,http://127.0.0.1:3003";
+  static final String VARIABLE = NodesOption.VARIABLE;
 
   /** Longer than a change of leader takes, also on a busy machine. */
   private static final Duration SETTLES_IN = Duration.ofSeconds(2);
@@ -56,13 +50,7 @@ abstract class ClusterCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Option(
-      names = "--at",
-      paramLabel = "URL,…",
-      description =
-          "Nodes of the cluster. The first one that can be reached is asked (default: MEMDI_URL in"
-              + " the environment, or the nodes of memdi local).")
-  private String at = "";
+  @Mixin private NodesOption at = new NodesOption();
 
   @Option(names = "--json", description = "Print the answer of the node, which is JSON.")
   private boolean json;
@@ -73,22 +61,14 @@ abstract class ClusterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    String text = at.isEmpty() ? environment.getOrDefault(VARIABLE, DEFAULT) : at;
-    List<String> each = List.of(text.split(","));
-    List<URI> urls =
-        each.stream().map(one -> NodeUrl.of(one, at.isEmpty() ? VARIABLE : "--at", spec)).toList();
-    NodeSignIn user =
-        NodeSignIn.of(
-            each.stream().flatMap(one -> NodeUrl.user(one).stream()).findFirst(),
-            environment,
-            spec);
+    NodesOption.Nodes nodes = at.nodes(environment);
     try {
-      run(new NodeClient(urls, user, ClusterCa.of(environment)));
+      run(nodes.client(environment));
       out().flush();
       return exitCode;
     } catch (IOException e) {
       out().flush();
-      err().println("memdi: " + explain(e, urls));
+      err().println("memdi: " + explain(e, nodes));
       return exitCode(e);
     }
   }
@@ -106,15 +86,14 @@ abstract class ClusterCommand implements Callable<Integer> {
     exitCode = ExitCode.SOFTWARE;
   }
 
-  private String explain(IOException e, List<URI> urls) {
+  private String explain(IOException e, NodesOption.Nodes nodes) {
     String reason = NodeUrl.reason(e);
-    String url = urls.stream().map(URI::toString).collect(Collectors.joining(", "));
     return switch (e) {
       case NodeClient.RefusedException _ -> inWordsOfTheCommand(reason);
       case Confirmation.DeclinedException _ -> reason;
       case ConnectException _, UnknownHostException _ ->
-          "%s: %s; name a running node with --at URL".formatted(url, reason);
-      default -> "%s: %s".formatted(url, reason);
+          "%s: %s; name a running node with --at URL".formatted(nodes, reason);
+      default -> "%s: %s".formatted(nodes, reason);
     };
   }
 

@@ -1,6 +1,7 @@
 package dev.memdi.cli;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
@@ -17,6 +18,10 @@ import picocli.CommandLine.Spec;
     })
 public final class KeyspaceCommand implements Runnable {
   @Spec private CommandSpec spec;
+
+  @SuppressWarnings("unused") // subcommands read it
+  @Mixin
+  private NodesOption at = new NodesOption();
 
   @Override
   public void run() {

@@ -56,7 +56,7 @@ public final class MovesCommand extends ClusterCommand {
           move.path("keyspace").asText(),
           PlacementAnswer.names(move.path("from")),
           PlacementAnswer.names(move.path("to")),
-          move.path("why").asText(),
+          PlacementAnswer.reason(move.path("why")),
           percent(move),
           PlacementAnswer.bytes(move.path("bytesPerSecond")),
           move.path("waitsFor").asText());

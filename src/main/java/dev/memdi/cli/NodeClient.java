@@ -56,6 +56,11 @@ final class NodeClient {
     this.ca = ca;
   }
 
+  /** The node that was reached last, or else the first one. */
+  URI reached() {
+    return nodes.get(current);
+  }
+
   /** A node answered with an error. */
   static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;

@@ -12,6 +12,9 @@ import picocli.CommandLine.Command;
       "Lists the nodes of a cluster: how full they are, how many shards they hold a replica of, and"
           + " how many they lead.",
       "",
+      "STATE is up, or no answer. A node that was stopped in order is restarting, and one that has"
+          + " died is down. It is draining while its replicas move away, and then drained.",
+      "",
       "Below is what the balancer is doing, what it can't move, and what anybody may do who reaches"
           + " the node that answers.",
       ""
@@ -32,6 +35,14 @@ public final class NodesCommand extends ClusterCommand {
       return;
     }
     JsonNode placement = parse(answer);
+    table(placement).print(out());
+    PlacementAnswer.printBalancer(placement, out());
+    parse(node.send("GET", "/cluster"))
+        .path("warnings")
+        .forEach(warning -> out().println("warning: " + warning.asText()));
+  }
+
+  static TextTable table(JsonNode placement) {
     TextTable table =
         new TextTable("NODE", "STATE", "ZONE", "MEMORY", "DISK", "REPLICAS", "LEADERS");
     for (JsonNode each : placement.path("nodes")) {
@@ -44,18 +55,21 @@ public final class NodesCommand extends ClusterCommand {
           each.path("holds").asText(),
           each.path("leads").asText());
     }
-    table.print(out());
-    PlacementAnswer.printBalancer(placement, out());
-    parse(node.send("GET", "/cluster"))
-        .path("warnings")
-        .forEach(warning -> out().println("warning: " + warning.asText()));
+    return table;
   }
 
+  /**
+   * In the words of the console. Membership notices a crash late, but a report is missing at once.
+   */
   private static String state(JsonNode node) {
-    String state = PlacementAnswer.text(node.path("state"));
-    return node.path("reachable").asBoolean()
-        ? state
-        : state.isEmpty() ? "unreachable" : state + ", unreachable";
+    boolean answers =
+        node.path("reachable").asBoolean() && node.path("memory").path("used").isNumber();
+    boolean isEmpty = node.path("drained").asBoolean() && node.path("holds").asInt() == 0;
+    String state = isEmpty ? "drained" : PlacementAnswer.text(node.path("state"));
+    if (state.isEmpty() || state.equals("in")) {
+      return answers ? "up" : PlacementAnswer.NO_ANSWER;
+    }
+    return answers ? state : state + ", " + PlacementAnswer.NO_ANSWER;
   }
 
   private static String space(JsonNode space) {

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 /** Reads the parts of a node's answer about placement, as text for a terminal. */
 final class PlacementAnswer {
   static final String ROUTE = "/cluster/placement";
+  static final String NO_ANSWER = "no answer";
 
   private PlacementAnswer() {}
 
@@ -21,6 +22,22 @@ final class PlacementAnswer {
 
   static String names(JsonNode nodes) {
     return nodes.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
+  }
+
+  /** Says why the balancer has changed a shard. An unknown reason stays as it is. */
+  static String reason(JsonNode why) {
+    return switch (text(why)) {
+      case "adopted" -> ""; // the replicas are where they were
+      case "copies" -> "a copy was missing";
+      case "drain" -> "a node is drained";
+      case "zones" -> "spread over zones";
+      case "full" -> "a node was full";
+      case "space" -> "more room elsewhere";
+      case "leaders" -> "spread the leaders";
+      case "requests" -> "leader follows requests";
+      case "stalled" -> "a move got stuck";
+      default -> text(why);
+    };
   }
 
   /** Prints what the balancer does and what it can't do, if there is one. */

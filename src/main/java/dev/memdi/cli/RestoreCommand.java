@@ -7,7 +7,6 @@ import dev.memdi.cli.backup.Part;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintWriter;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
       "",
       "Exit codes: 0 all keys were written, 1 some or all were not, 2 the command line is wrong.",
       "",
-      "  memdi restore --to http://127.0.0.1:3001 monday.backup",
+      "  memdi restore --at http://127.0.0.1:3001 monday.backup",
       "  memdi restore --check monday.backup"
     },
     mixinStandardHelpOptions = true,
@@ -66,10 +66,9 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Option(
-      names = "--to",
-      paramLabel = "URL",
-      description = "Any node of the cluster, as in http://127.0.0.1:3001.")
+  @Mixin private NodesOption at = new NodesOption();
+
+  @Option(names = "--to", paramLabel = "URL", description = "The same as --at.")
   private Optional<String> to = Optional.empty();
 
   @Option(
@@ -100,28 +99,29 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (to.isPresent() == check) {
+    if (check && (to.isPresent() || at.given().isPresent())) {
       throw new ParameterException(
-          spec.commandLine(), "give either --to URL, or --check to write nothing");
+          spec.commandLine(), "--check reads only the file: give either a node or --check");
     }
-    Optional<URI> url = to.map(text -> NodeUrl.of(text, "--to", spec));
-    NodeSignIn user =
-        to.map(text -> NodeSignIn.of(NodeUrl.user(text), environment, spec))
-            .orElse(NodeSignIn.NONE);
     PrintWriter err = spec.commandLine().getErr();
-    BackupReader.Summary summary;
-    ClusterCa ca;
     try {
-      ca = ClusterCa.of(environment);
-      summary = BackupReader.read(file, (keyspace, shard, page) -> {});
-      describe(summary);
+      if (check) {
+        read();
+        return ExitCode.OK;
+      }
+      NodeClient node = at.nodes(environment, "--to", to).client(environment);
+      return restore(node, read(), err);
     } catch (IOException e) {
       err.println("memdi: " + e.getMessage());
       return ExitCode.SOFTWARE;
     }
-    return url.isEmpty()
-        ? ExitCode.OK
-        : restore(new NodeClient(url.get(), user, ca), url.get(), summary, err);
+  }
+
+  /** Checks the whole file, and prints what is in it. */
+  private BackupReader.Summary read() throws IOException {
+    BackupReader.Summary summary = BackupReader.read(file, (keyspace, shard, page) -> {});
+    describe(summary);
+    return summary;
   }
 
   private void describe(BackupReader.Summary summary) {
@@ -130,7 +130,7 @@ public final class RestoreCommand implements Callable<Integer> {
         "%s: complete; %s of %s, started at %s by the node's clock%n",
         file,
         ProgressPrinter.keys(summary.keys()),
-        ProgressPrinter.shards(summary.header().keyspaces()),
+        BackupText.contents(summary.header().keyspaces()),
         Instant.ofEpochMilli(summary.header().madeAtMillis()));
     if (check) {
       for (Part.Keyspace keyspace : summary.header().keyspaces()) {
@@ -145,9 +145,8 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       for (BackupReader.ShardSummary shard : summary.shards()) {
         out.printf(
-            "  shard %d of %s: %s, revision %d%n",
-            shard.shard().number(),
-            summary.header().keyspaceOf(shard.shard().number()),
+            "  %s: %s, revision %d%n",
+            BackupText.part(summary.header().keyspaces(), shard.shard().number()),
             ProgressPrinter.keys(shard.keys()),
             shard.shard().revision());
       }
@@ -155,7 +154,7 @@ public final class RestoreCommand implements Callable<Integer> {
     out.flush();
   }
 
-  private int restore(NodeClient node, URI url, BackupReader.Summary summary, PrintWriter err)
+  private int restore(NodeClient node, BackupReader.Summary summary, PrintWriter err)
       throws InterruptedException {
     Run run = new Run(node, summary.keys(), new ProgressPrinter(err));
     try {
@@ -168,7 +167,7 @@ public final class RestoreCommand implements Callable<Integer> {
         err.printf(
             "memdi: %s has no keyspace %s: nothing was written. Create it with memdi keyspace"
                 + " create%s%n",
-            url,
+            node.reached(),
             missing.stream().map(Part.Keyspace::name).collect(Collectors.joining(", ")),
             known ? ", or add --create-keyspaces" : "; the backup does not have its settings");
         return ExitCode.SOFTWARE;
@@ -184,7 +183,7 @@ public final class RestoreCommand implements Callable<Integer> {
         err.printf(
             "memdi: %s has %s already: nothing was written. To overwrite those that are in the"
                 + " backup, add --into-existing%n",
-            url, ProgressPrinter.keys(present));
+            node.reached(), ProgressPrinter.keys(present));
         return ExitCode.SOFTWARE;
       }
       for (Part.Keyspace keyspace : missing) {
@@ -194,14 +193,14 @@ public final class RestoreCommand implements Callable<Integer> {
     } catch (IOException e) {
       err.printf(
           "memdi: %d of %s were written to %s, then: %s%n",
-          run.written, ProgressPrinter.keys(summary.keys()), url, NodeUrl.reason(e));
+          run.written, ProgressPrinter.keys(summary.keys()), node.reached(), NodeUrl.reason(e));
       if (run.written > 0) {
         err.println("memdi: run it again with --into-existing to write all of them");
       }
       return ExitCode.SOFTWARE;
     }
     PrintWriter out = spec.commandLine().getOut();
-    out.printf("%s were written to %s%n", ProgressPrinter.keys(run.written), url);
+    out.printf("%s were written to %s%n", ProgressPrinter.keys(run.written), node.reached());
     out.flush();
     return ExitCode.OK;
   }
@@ -246,8 +245,7 @@ public final class RestoreCommand implements Callable<Integer> {
         bytes += size;
       }
       write(keyspace, burst, page.collections());
-      progress.at(
-          "shard %d: %d of %s written".formatted(shard, written, ProgressPrinter.keys(keys)));
+      progress.at("%s: %d of %s written".formatted(keyspace, written, ProgressPrinter.keys(keys)));
     }
 
     private void write(String keyspace, List<Result.Entry> burst, boolean collections)

@@ -3,6 +3,8 @@ package dev.memdi.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** {@code memdi shards}: lists the shards of a cluster. */
@@ -11,8 +13,8 @@ import picocli.CommandLine.Command;
     description = {
       "Lists the shards of a cluster with the nodes that hold their replicas.",
       "",
-      "Seats are the nodes that should hold them. Where the two differ, a replica is moving.",
-      "WHY is the reason of the last change of seats or leader.",
+      "While replicas move, MOVING TO has the nodes that will hold them in the end. LAST CHANGE"
+          + " says why a replica or the leader last moved.",
       ""
     })
 public final class ShardsCommand extends ClusterCommand {
@@ -27,22 +29,32 @@ public final class ShardsCommand extends ClusterCommand {
   @Override
   void run(NodeClient node) throws IOException {
     String answer = node.send("GET", PlacementAnswer.ROUTE);
-    if (printed(answer)) {
-      return;
+    if (!printed(answer)) {
+      table(parse(answer)).print(out());
     }
+  }
+
+  static TextTable table(JsonNode placement) {
     TextTable table =
-        new TextTable("SHARD", "KEYSPACE", "LEADER", "REPLICAS", "SEATS", "KEYS", "SIZE", "WHY");
-    for (JsonNode shard : parse(answer).path("shards")) {
+        new TextTable(
+            "SHARD", "KEYSPACE", "LEADER", "REPLICAS", "MOVING TO", "KEYS", "SIZE", "LAST CHANGE");
+    for (JsonNode shard : placement.path("shards")) {
       table.add(
           shard.path("shard").asText(),
           PlacementAnswer.text(shard.path("keyspace")),
           PlacementAnswer.text(shard.path("leader")),
           PlacementAnswer.names(shard.path("members")),
-          PlacementAnswer.names(shard.path("seats")),
+          movingTo(shard),
           PlacementAnswer.text(shard.path("keys")),
           PlacementAnswer.bytes(shard.path("bytes")),
-          PlacementAnswer.text(shard.path("why")));
+          PlacementAnswer.reason(shard.path("why")));
     }
-    table.print(out());
+    return table;
+  }
+
+  private static String movingTo(JsonNode shard) {
+    Set<JsonNode> members = shard.path("members").valueStream().collect(Collectors.toSet());
+    Set<JsonNode> seats = shard.path("seats").valueStream().collect(Collectors.toSet());
+    return seats.equals(members) ? "" : PlacementAnswer.names(shard.path("seats"));
   }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
           + " it once.",
       "",
       "MEDIAN and P99 are the latencies of requests for which the node had to ask a shard's leader."
-          + " CPU is the number of processors that it keeps busy.",
+          + " CPU is the number of cores that it keeps busy.",
       ""
     })
 public final class TopCommand extends ClusterCommand {
@@ -54,10 +54,11 @@ public final class TopCommand extends ClusterCommand {
         return;
       }
       String health = parse(ask(node, "/cluster/health")).path("summary").asText();
+      JsonNode placement = parse(ask(node, PlacementAnswer.ROUTE));
       out().print(repeats ? CLEAR : "");
       out().println(health);
       out().println();
-      table(parse(answer)).print(out());
+      table(parse(answer), placement).print(out());
       out().flush();
     } while (repeats);
   }
@@ -70,7 +71,8 @@ public final class TopCommand extends ClusterCommand {
     return answers.getFirst();
   }
 
-  static TextTable table(JsonNode load) {
+  /** {@code load} has only the nodes that have answered, and {@code placement} has all. */
+  static TextTable table(JsonNode load, JsonNode placement) {
     TextTable table =
         new TextTable("NODE", "REQUESTS/S", "MEDIAN", "P99", "CPU", "HEAP", "DATA", "LEADS");
     for (JsonNode node : load.path("nodes")) {
@@ -79,10 +81,17 @@ public final class TopCommand extends ClusterCommand {
           node.has("requestsPerSecond") ? number("%.0f", node.path("requestsPerSecond")) : "",
           latency(node.path("latencyMillis").path("median")),
           latency(node.path("latencyMillis").path("p99")),
-          node.has("processors") ? number("%.2f", node.path("processors")) : "",
+          node.has("processors") ? number("%.2f cores", node.path("processors")) : "",
           space(node.path("heap")),
           space(node.path("memory")),
           node.path("leads").size());
+    }
+    List<String> answering = load.findValuesAsText("node");
+    for (JsonNode node : placement.path("nodes")) {
+      String name = node.path("node").asText();
+      if (!answering.contains(name)) {
+        table.add(name, PlacementAnswer.NO_ANSWER, "", "", "", "", "", "");
+      }
     }
     return table;
   }

@@ -265,7 +265,7 @@ class BackupRestoreTest {
     Ended check = Ended.run(new RestoreCommand(), "--check", file.toString());
     assertThat(check.out())
         .contains("complete; 4 keys of 3 shards")
-        .contains("shard 2 of default: ");
+        .contains("default, shard 3 of 3: ");
     Ended restored = restore(file);
 
     assertThat(restored.out()).contains("4 keys were written");
@@ -351,7 +351,7 @@ class BackupRestoreTest {
       assertThat(ended.code()).isEqualTo(2);
       assertThat(ended.err()).contains("expected the address of a node");
     }
-    assertThat(Ended.run(new RestoreCommand(), "file").err())
-        .contains("give either --to URL, or --check");
+    assertThat(Ended.run(new RestoreCommand(), "--check", "--to=http://x", "file").err())
+        .contains("give either a node or --check");
   }
 }

@@ -53,7 +53,7 @@ class ClusterCommandsTest {
     return run(new NodesCommand(ALICE), url)
             .out()
             .lines()
-            .filter(line -> line.matches("node-\\d +in .*"))
+            .filter(line -> line.matches("node-\\d +up .*"))
             .count()
         == 4;
   }
@@ -162,12 +162,12 @@ class ClusterCommandsTest {
     List<String> nodes = run(new NodesCommand(ALICE), first).out().lines().toList();
     assertThat(nodes.getFirst()).matches("NODE +STATE +ZONE +MEMORY +DISK +REPLICAS +LEADERS");
     assertThat(nodes.subList(1, 5))
-        .allMatch(line -> line.matches("node-\\d +in +\\S+ +\\S+ \\w+ of .*iB +.* [01] +[01]"));
+        .allMatch(line -> line.matches("node-\\d +up +\\S+ +\\S+ \\w+ of .*iB +.* [01] +[01]"));
     assertThat(nodes.subList(1, 5)).filteredOn(line -> line.matches(".* 1 +1")).hasSize(1);
     assertThat(run(new ShardsCommand(ALICE), last).out())
         .matches(
-            "SHARD +KEYSPACE +LEADER +REPLICAS +SEATS +KEYS +SIZE +WHY\n"
-                + "0 +default +node-\\d +node-\\d,node-\\d,node-\\d +\\S+ +0 +0 B +\\S+\n");
+            "SHARD +KEYSPACE +LEADER +REPLICAS +MOVING TO +KEYS +SIZE +LAST CHANGE\n"
+                + "0 +default +node-\\d +node-\\d,node-\\d,node-\\d +\\S+ +0 +0 B +\\S.*\n");
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.testkit.MemdiTestKit;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,13 +56,14 @@ class KeyspaceBackupTest {
       set(source.node(0).keyValues(), "of default");
       set(source.node(0).keyspace("cache"), "of cache");
 
-      Ended backup = Ended.run(new BackupCommand(), "--from", HttpOf.url(source.node(0)), file);
+      Ended backup =
+          Ended.run(new BackupCommand(Map.of("MEMDI_URL", HttpOf.url(source.node(0)))), file);
 
       assertThat(backup.code()).as(backup.err()).isZero();
       assertThat(backup.out()).contains("2 keys of 5 shards (default, cache)");
     }
     try (MemdiTestKit target = start("{ name = other }, { name = cache, shards = 1 }")) {
-      Ended restore = Ended.run(new RestoreCommand(), "--to", HttpOf.url(target.node(0)), file);
+      Ended restore = Ended.run(new RestoreCommand(), "--at", HttpOf.url(target.node(0)), file);
 
       assertThat(restore.code()).as(restore.err()).isZero();
       assertThat(get(target.node(0).keyValues())).isEqualTo("of default");

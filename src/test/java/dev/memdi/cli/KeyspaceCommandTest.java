@@ -207,7 +207,8 @@ class KeyspaceCommandTest {
     set(cluster.node(0).keyspace("kept"), "value");
     Ended backup = Ended.run(new BackupCommand(Map.of()), "--from", url, file);
     assertThat(backup.err()).isEmpty();
-    assertThat(backup.out()).contains("2 keys of 19 shards (default, kept, presence)");
+    assertThat(backup.out())
+        .contains("2 keys of 3 shards and 16 partitions (default, kept, presence)");
 
     drop("kept");
     create("kept", "--shards", "1");

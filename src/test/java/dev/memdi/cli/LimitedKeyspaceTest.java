@@ -74,7 +74,7 @@ class LimitedKeyspaceTest {
 
       String file = folder.resolve("backup").toString();
       Ended backup = Ended.run(new BackupCommand(ALICE), "--from", url, file);
-      assertThat(backup.out()).as(backup.err()).contains("1 key of 33 shards");
+      assertThat(backup.out()).as(backup.err()).contains("1 key of 1 shard and 32 partitions");
       order(new DropKeyspaceCommand(ALICE), "carts", "--yes");
       assertThat(ask("GET", "b:1", "carts").body()).contains("there is no keyspace 'carts'");
       Ended refused = Ended.run(new RestoreCommand(ALICE), "--to", url, file);

@@ -1,0 +1,56 @@
+package dev.memdi.cli;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Explains a word that is no command at its place, and names the command that was meant. */
+public final class UnknownCommand {
+  private UnknownCommand() {}
+
+  /** The message for an error in the command line. */
+  public static String message(ParameterException e) {
+    CommandLine command = e.getCommandLine();
+    if (e instanceof UnmatchedArgumentException unmatched) {
+      if (command.getCommand() instanceof ChangeSettingCommand) {
+        return e.getMessage() + "; " + ChangeSettingCommand.FOR_KEYS;
+      }
+      if (!command.getSubcommands().isEmpty() && !unmatched.isUnknownOption()) {
+        return explain(command, unmatched.getUnmatched().getFirst());
+      }
+    }
+    return String.valueOf(e.getMessage());
+  }
+
+  /** {@code typed} is no subcommand of {@code command}. */
+  static String explain(CommandLine command, String typed) {
+    String name = command.getCommandSpec().qualifiedName();
+    String word = typed.toLowerCase(Locale.ROOT);
+    String problem = "there is no command '%s'".formatted(typed);
+    if (command.getSubcommands().containsKey(word)) {
+      return "%s; did you mean: %s %s".formatted(problem, name, word);
+    }
+    if (word.equals("help")) {
+      return "%s; did you mean: %s".formatted(problem, name.replaceFirst("( |$)", " help$1"));
+    }
+    boolean isForKeys =
+        Optional.ofNullable(command.getSubcommands().get("cli"))
+            .filter(cli -> cli.getSubcommands().containsKey(word))
+            .isPresent();
+    if (isForKeys) {
+      return "%s; for keys, use: %s cli %s".formatted(problem, name, word);
+    }
+    String start = word.substring(0, Math.min(3, word.length()));
+    String similar =
+        command.getSubcommands().values().stream()
+            .map(CommandLine::getCommandSpec)
+            .filter(below -> !below.usageMessage().hidden() && below.name().startsWith(start))
+            .map(below -> name + " " + below.name())
+            .distinct()
+            .collect(Collectors.joining(" or "));
+    return similar.isEmpty() ? problem : problem + "; did you mean: " + similar;
+  }
+}
