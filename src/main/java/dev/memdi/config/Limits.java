@@ -10,6 +10,11 @@ import com.typesafe.config.ConfigException;
  */
 public record Limits(
     int key, int value, int batchOperations, int scan, long sessionPendingBytes, long memory) {
+  static final String TOO_SMALL_FOR_WRITE =
+      "is less than the largest write (memdi.limits.value, and up to 1KiB for the key), which would"
+          + " always be refused";
+
+  private static final int USUAL_KEY = 1024;
   private static final int LARGEST_KEY = 64 * 1024;
   private static final String LARGEST_FRAME =
       "pekko.remote.artery.advanced.maximum-large-frame-size";
@@ -72,6 +77,11 @@ public record Limits(
     return Math.min(configured, memory / part / shards);
   }
 
+  /** The size of the largest value with a key of usual length. Every queue must hold that. */
+  long usualLargestWrite() {
+    return (long) value + Math.min(key, USUAL_KEY);
+  }
+
   void check(Problems problems) {
     problems.expect(
         key >= 1 && key <= LARGEST_KEY, "memdi.limits.key", key, "must be from 1 byte to 64KiB");
@@ -87,11 +97,10 @@ public record Limits(
         "must be at least 1");
     problems.expect(scan >= 1, "memdi.limits.scan", scan, "must be at least 1");
     problems.expect(
-        sessionPendingBytes >= (long) key + value,
+        sessionPendingBytes >= usualLargestWrite(),
         "memdi.limits.session-pending-bytes",
         sessionPendingBytes,
-        "is less than the largest write (memdi.limits.key + memdi.limits.value), which would always"
-            + " be refused",
+        TOO_SMALL_FOR_WRITE,
         "memdi.limits.key",
         "memdi.limits.value");
     problems.expect(memory >= 1, "memdi.limits.memory", memory, "must be at least 1 byte");

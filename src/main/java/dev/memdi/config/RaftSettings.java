@@ -147,11 +147,10 @@ public record RaftSettings(
         "must hold at least one batch (memdi.raft.batch-bytes = " + batchBytes + ")",
         "memdi.raft.batch-bytes");
     problems.expect(
-        pendingBytes >= (long) limits.key() + limits.value(),
+        pendingBytes >= limits.usualLargestWrite(),
         "memdi.raft.pending-bytes",
         pendingBytes,
-        "is less than the largest write (memdi.limits.key + memdi.limits.value), which would always"
-            + " be refused",
+        Limits.TOO_SMALL_FOR_WRITE,
         "memdi.limits.key",
         "memdi.limits.value");
     problems.expect(

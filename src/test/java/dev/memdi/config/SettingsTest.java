@@ -103,7 +103,7 @@ class SettingsTest {
         () ->
             assertEquals(
                 new Limits(
-                    1 << 10,
+                    64 * 1024,
                     16 << 20,
                     1000,
                     1000,
@@ -203,7 +203,7 @@ class SettingsTest {
               memdi.raft.clock-drift = 0.21  | memdi.raft.clock-drift = 0.21: must be from 0 to 0.2 (node.conf: 1)
               memdi.raft.window-bytes = 1KiB | memdi.raft.window-bytes = "1KiB": must hold at least one batch (memdi.raft.batch-bytes = 131072) (node.conf: 1)
               memdi.raft.batch-bytes = 3GiB  | memdi.raft.batch-bytes: expected a size below 2GiB, such as 128KiB, got "3GiB" (node.conf: 1)
-              memdi.raft.pending-bytes = 1MiB | memdi.raft.pending-bytes = "1MiB": is less than the largest write (memdi.limits.key + memdi.limits.value), which would always be refused (node.conf: 1)
+              memdi.raft.pending-bytes = 1MiB | memdi.raft.pending-bytes = "1MiB": is less than the largest write (memdi.limits.value, and up to 1KiB for the key), which would always be refused (node.conf: 1)
               memdi.limits.key = 65KiB       | memdi.limits.key = "65KiB": must be from 1 byte to 64KiB (node.conf: 1)
               memdi.limits.scan = 0          | memdi.limits.scan = 0: must be at least 1 (node.conf: 1)
               memdi.placement.balance = 2    | memdi.placement.balance: expected on or off, got 2 (node.conf: 1)
@@ -228,6 +228,13 @@ class SettingsTest {
     assertEquals(1, problems.size(), problems::toString);
     String origin = " (reference.conf"; // where the other of two compared keys may have its value
     assertEquals(problem, problems.getFirst().split(Pattern.quote(origin))[0]);
+  }
+
+  @Test
+  void queuesThatFitShortKeysAreEnoughForTheDefaultKeyLimit() {
+    Config tight = hocon("memdi.limits { value = 1MiB, session-pending-bytes = 1025KiB }");
+
+    assertEquals(64 * 1024, Settings.from(tight).limits().key());
   }
 
   @Test
