@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.ElementEdit;
@@ -47,8 +48,8 @@ class KnownClusterTest {
   private final Router router =
       new PlainRouter() {
         @Override
-        public boolean allowsCollections() {
-          return allowed;
+        public int level() {
+          return allowed ? ClusterView.Node.LATEST : 0;
         }
 
         @Override

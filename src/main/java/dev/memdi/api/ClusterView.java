@@ -47,6 +47,12 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that reports its {@link Finding}s. */
     public static final int FINDINGS = 3;
 
+    /** The lowest level of a node that can read {@link Operation.UnchangedSince}. */
+    public static final int UNCHANGED_SINCE = 3;
+
+    /** The lowest level of a node that can execute {@link Step.AsOf}. */
+    public static final int EXACT_EXPIRY = 3;
+
     /** That of this version. */
     public static final int LATEST = FINDINGS;
 

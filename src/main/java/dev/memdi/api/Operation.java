@@ -14,7 +14,16 @@ public sealed interface Operation {
 
   /** An operation that changes nothing. */
   sealed interface Read extends Operation
-      permits Get, GetVersions, Contains, GetMany, Scan, Names, Count, Elements, ReadEach {}
+      permits Get,
+          GetVersions,
+          Contains,
+          GetMany,
+          Scan,
+          Names,
+          Count,
+          Elements,
+          ReadEach,
+          UnchangedSince {}
 
   /** An operation that may change keys, and is replicated in the log. */
   sealed interface Write extends Operation permits Change, SetMany, Batch, Steps {}
@@ -111,6 +120,21 @@ public sealed interface Operation {
     @Override
     public List<Key> keys() {
       return reads.stream().flatMap(read -> read.keys().stream()).toList();
+    }
+  }
+
+  /**
+   * Asks the history of one shard whether keys have changed after the revision {@code since}. Fails
+   * like a condition if one has, even if it is absent again. Otherwise returns {@link
+   * Result.Counted} with the shard's present revision. {@link Revision#NONE} asks for that alone.
+   * Changes that the history no longer has are not noticed. Needs a keyspace with leaders.
+   */
+  record UnchangedSince(List<Key> keys, Revision since) implements Read {
+    public UnchangedSince {
+      keys = List.copyOf(keys);
+      if (keys.isEmpty()) {
+        throw new IllegalArgumentException("there must be at least one key");
+      }
     }
   }
 

@@ -15,6 +15,7 @@ public final class OperationSize {
       case Operation.GetVersions get -> BASE + get.key().bytes().length();
       case Operation.Contains contains -> BASE + contains.key().bytes().length();
       case Operation.GetMany many -> BASE + sum(many.keys(), k -> 8 + k.bytes().length());
+      case Operation.UnchangedSince read -> of(new Operation.GetMany(read.keys()));
       case Operation.Scan scan -> BASE + scan.prefix().length();
       case Operation.Names names -> BASE + names.prefix().length();
       case Operation.Count count -> BASE + count.prefix().length();
@@ -46,6 +47,7 @@ public final class OperationSize {
       case Step.Inspect(Operation.Elements read) -> of(read);
       case Step.Alter alter -> BASE + alter.key().bytes().length() + of(alter.edit());
       case Step.OnStrings(Step inner) -> of(inner);
+      case Step.AsOf(_, Step inner) -> of(inner);
       default -> BASE + sum(step.keys(), k -> BASE + k.bytes().length());
     };
   }

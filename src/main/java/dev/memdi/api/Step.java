@@ -72,6 +72,34 @@ public sealed interface Step {
 
   /** Executes a step only if its keys hold no collections; it is refused otherwise. */
   record OnStrings(Step step) implements Step {
+    public OnStrings {
+      if (step instanceof AsOf) {
+        throw new IllegalArgumentException("AsOf must be the outer step");
+      }
+    }
+
+    @Override
+    public List<Key> keys() {
+      return step.keys();
+    }
+  }
+
+  /**
+   * Executes a step whose TTLs count from a Unix time: both those that it sets, and those that it
+   * returns. So a key expires exactly at the time that a client has named. If the shard's clock
+   * differs by more than {@link #TOLERANCE}, the TTLs count from the shard's time as usual. Needs a
+   * keyspace with leaders.
+   */
+  record AsOf(long epochMillis, Step step) implements Step {
+    /** Replicas must agree on it, so it is no setting. */
+    public static final Duration TOLERANCE = Duration.ofSeconds(1);
+
+    public AsOf {
+      if (step instanceof AsOf) {
+        throw new IllegalArgumentException("a step has only one time");
+      }
+    }
+
     @Override
     public List<Key> keys() {
       return step.keys();

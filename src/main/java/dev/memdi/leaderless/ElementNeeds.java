@@ -39,6 +39,7 @@ final class ElementNeeds {
   private static Stream<Step> parts(Step step) {
     return switch (step) {
       case Step.OnStrings(Step inner) -> parts(inner);
+      case Step.AsOf(_, Step inner) -> parts(inner);
       case Step.Together(Operation.Batch batch) -> batch.changes().stream().map(Step.Make::new);
       default -> Stream.of(step);
     };

@@ -80,6 +80,8 @@ final class KeyReader {
       case Operation.Names(Bytes prefix, Optional<Key> after, int limit) ->
           scan(new Operation.Scan(prefix, after, limit), false);
       case Operation.Elements elements -> elements(elements);
+      case Operation.UnchangedSince _ ->
+          new Result.Failed(Refusal.Invalid.needsLeader("this read"));
       case Operation.Count count -> new Result.Counted(count(count.prefix()));
     };
   }

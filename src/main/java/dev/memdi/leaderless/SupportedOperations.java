@@ -42,7 +42,7 @@ final class SupportedOperations {
   /** The same for one step of a client that has not asked for a transaction. */
   static boolean needsReferee(Step step) {
     return switch (step) {
-      case Step.Look _, Step.Peek _, Step.Inspect _ -> false;
+      case Step.Look _, Step.Peek _, Step.Inspect _, Step.AsOf _ -> false;
       case Step.Alter alter -> needsReferee(alter);
       case Step.Make(Operation.Change change) -> needsReferee(change);
       case Step.Together(Operation.Batch batch) ->

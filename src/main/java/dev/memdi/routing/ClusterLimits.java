@@ -45,7 +45,12 @@ public final class ClusterLimits {
     return memoryFull.getAsBoolean();
   }
 
-  /** Whether all nodes know collections. Earlier versions can't read a log that has them. */
+  /** The lowest level of all nodes. Earlier versions can't read a log with what is above theirs. */
+  public int level() {
+    return level;
+  }
+
+  /** Whether all nodes know collections. */
   public boolean allowsCollections() {
     return level >= ClusterView.Node.COLLECTIONS;
   }

@@ -1,38 +1,47 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import java.util.List;
 import java.util.Optional;
 
-/** Keeps collections out of clusters in which a node does not know them. */
+/** Keeps collections, and what is newer, out of clusters in which a node does not know them. */
 public final class CollectionUse {
-  private static final Refusal REFUSAL =
-      new Refusal.Unavailable(
-          "hashes and sets need all nodes of the cluster to know them: this node is not in it yet,"
-              + " or one has an earlier version");
-
   private CollectionUse() {}
 
-  /** Why the cluster can't do an operation; empty if it can, as far as collections go. */
+  /** Why the cluster can't do an operation; empty if all its nodes know that operation. */
   public static Optional<Refusal> refuse(Router router, Operation operation) {
-    return isIn(operation) && !router.allowsCollections() ? Optional.of(REFUSAL) : Optional.empty();
+    int needed = level(operation);
+    if (needed == 0 || router.level() >= needed) {
+      return Optional.empty();
+    }
+    String what = needed == ClusterView.Node.COLLECTIONS ? "hashes and sets" : "these operations";
+    return Optional.of(
+        new Refusal.Unavailable(
+            what
+                + " need all nodes of the cluster to know them: this node is not in it yet, or one"
+                + " has an earlier version"));
   }
 
-  private static boolean isIn(Operation operation) {
+  private static int level(Operation operation) {
     return switch (operation) {
-      case Operation.Elements _ -> true;
+      case Operation.Elements _ -> ClusterView.Node.COLLECTIONS;
+      case Operation.UnchangedSince _ -> ClusterView.Node.UNCHANGED_SINCE;
       case Operation.ReadEach(List<Operation.Read> reads) ->
-          reads.stream().anyMatch(CollectionUse::isIn);
-      case Operation.Steps steps -> steps.steps().stream().anyMatch(CollectionUse::isIn);
-      default -> false;
+          reads.stream().mapToInt(CollectionUse::level).max().orElse(0);
+      case Operation.Steps steps ->
+          steps.steps().stream().mapToInt(CollectionUse::level).max().orElse(0);
+      default -> 0;
     };
   }
 
-  private static boolean isIn(Step step) {
-    return step instanceof Step.Inspect
-        || step instanceof Step.Alter
-        || step instanceof Step.OnStrings; // earlier versions can't read it either
+  private static int level(Step step) {
+    return switch (step) {
+      case Step.Inspect _, Step.Alter _, Step.OnStrings _ -> ClusterView.Node.COLLECTIONS;
+      case Step.AsOf _ -> ClusterView.Node.EXACT_EXPIRY;
+      default -> 0;
+    };
   }
 }

@@ -2,6 +2,7 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.HashSlot;
@@ -119,9 +120,9 @@ public final class CreatedRouter implements Router {
   }
 
   @Override
-  public boolean allowsCollections() {
+  public int level() {
     Router router = present.router();
-    return router == null || router.allowsCollections(); // else submit says why
+    return router == null ? ClusterView.Node.LATEST : router.level(); // else submit says why
   }
 
   @Override

@@ -230,8 +230,8 @@ public final class GuardedRouter implements Router {
   }
 
   @Override
-  public boolean allowsCollections() {
-    return router.allowsCollections();
+  public int level() {
+    return router.level();
   }
 
   @Override

@@ -59,6 +59,7 @@ record KeyRights(
       case Operation.GetVersions get -> reading(get.key());
       case Operation.Contains contains -> reading(contains.key());
       case Operation.GetMany many -> firstOf(many.keys(), this::reading);
+      case Operation.UnchangedSince read -> firstOf(read.keys(), this::reading);
       case Operation.Scan scan -> listing(new Key(scan.prefix()));
       case Operation.Names names -> listing(new Key(names.prefix()));
       case Operation.Elements elements -> reading(elements.key());
@@ -100,6 +101,7 @@ record KeyRights(
       case Step.Inspect inspect -> refuse(inspect.read());
       case Step.Alter alter -> altering(alter);
       case Step.OnStrings strings -> refuse(strings.step());
+      case Step.AsOf timed -> refuse(timed.step());
       case Step.Make make -> changing(make.change());
       case Step.Together together -> refuse(together.batch());
       case Step.Retime retime -> writing(retime.key());

@@ -95,8 +95,8 @@ public record LeaderlessRouter(
   }
 
   @Override
-  public boolean allowsCollections() {
-    return router.allowsCollections();
+  public int level() {
+    return router.level();
   }
 
   @Override

@@ -37,6 +37,7 @@ record OperationSplit(int shards) {
                   new Operation.Names(names.prefix(), names.after(), shareOf(names.limit())));
       case Operation.Elements elements -> whole(elements, elements.key());
       case Operation.ReadEach each -> whole(each, each.keys().getFirst());
+      case Operation.UnchangedSince read -> whole(read, read.keys().getFirst());
       case Operation.GetMany many -> split(many.keys(), many.keys(), Operation.GetMany::new);
       case Operation.SetMany many -> split(many.sets(), many.keys(), Operation.SetMany::new);
       case Operation.Get get -> whole(get, get.key());

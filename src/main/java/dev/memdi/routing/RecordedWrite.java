@@ -48,6 +48,7 @@ record RecordedWrite(
     return switch (step) {
       case Step.Look _, Step.Peek _, Step.Inspect _ -> List.of();
       case Step.OnStrings strings -> keys(strings.step());
+      case Step.AsOf timed -> keys(timed.step());
       case Step.Together together -> keys(together.batch());
       case Step.Copy copy when !copy.move() -> List.of(copy.to());
       case Step.Make _,

@@ -2,6 +2,7 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
@@ -62,9 +63,14 @@ public interface Router {
     return false;
   }
 
+  /** The lowest {@link ClusterView.Node#level} in the cluster, which limits what a log may hold. */
+  default int level() {
+    return ClusterView.Node.LATEST;
+  }
+
   /** Whether keys may hold collections: all nodes know them. */
   default boolean allowsCollections() {
-    return true;
+    return level() >= ClusterView.Node.COLLECTIONS;
   }
 
   /** Number of shards of the keyspace. */

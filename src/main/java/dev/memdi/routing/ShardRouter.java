@@ -4,6 +4,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Durability;
@@ -101,8 +102,8 @@ public final class ShardRouter implements Router {
   }
 
   @Override
-  public boolean allowsCollections() {
-    return keyspace.isLeaderless() || limits.allowsCollections();
+  public int level() {
+    return keyspace.isLeaderless() ? ClusterView.Node.LATEST : limits.level();
   }
 
   @Override

@@ -8,8 +8,10 @@ import dev.memdi.api.Revision;
 import dev.memdi.table.Cell;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,6 +132,18 @@ final class History {
               causesAt(i)));
     }
     return new Changes(shard, start, Math.max(start, applied + 1), gap, events);
+  }
+
+  /** The first change of one of the keys after that revision; null if the history has none. */
+  @Nullable StoredValue firstAfter(long revision, List<Key> keys) {
+    Set<Key> wanted = new HashSet<>(keys);
+    for (int i = indexOf(revision); i < count; i++) {
+      StoredValue change = at(i);
+      if (change.revision() > revision && wanted.contains(new Key(change.key()))) {
+        return change;
+      }
+    }
+    return null;
   }
 
   /** The position of the first change with at least this revision. */

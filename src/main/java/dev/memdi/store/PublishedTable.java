@@ -61,7 +61,11 @@ public final class PublishedTable {
         case Operation.ReadEach(List<Operation.Read> reads) ->
             many(reads, each -> read(each, shardTime, hidesDue));
         case Operation.Elements elements -> elements(elements, shardTime, hidesDue);
-        case Operation.GetVersions _, Operation.Scan _, Operation.Names _, Operation.Count _ ->
+        case Operation.GetVersions _,
+            Operation.Scan _,
+            Operation.Names _,
+            Operation.Count _,
+            Operation.UnchangedSince _ ->
             null;
       };
     }

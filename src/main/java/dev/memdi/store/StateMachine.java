@@ -3,11 +3,15 @@ package dev.memdi.store;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +25,7 @@ public final class StateMachine {
   private final int shard;
   private final StoreRules rules;
   private final Table table = new Table();
-  private final TableReader reader = new TableReader(table);
+  private final TableReader reader = new TableReader(table, this::unchanged);
   private final Sessions sessions;
   private final History history;
   private final WriteExecutor executor;
@@ -172,6 +176,17 @@ public final class StateMachine {
    */
   public Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes) {
     return reader.read(read, shardTime, pageBytes, answerBytes);
+  }
+
+  private Result unchanged(Operation.UnchangedSince read) {
+    StoredValue change =
+        read.since().equals(Revision.NONE)
+            ? null
+            : history.firstAfter(read.since().index(), read.keys());
+    return change == null
+        ? new Result.Counted(appliedIndex)
+        : new Result.Failed(
+            new Refusal.ConditionFailed(new Key(change.key()), new Revision(change.revision())));
   }
 
   /** Whether a read at that shard time depends on an expired key that was not removed yet. */

@@ -104,12 +104,22 @@ final class StepExecutor {
         Outcome wrong = collections.refuseCollections(inner.keys());
         yield wrong == null ? step(inner, answered) : wrong;
       }
+      case Step.AsOf(long epochMillis, Step inner) -> {
+        transaction.countTtlsFrom(epochMillis);
+        Outcome outcome = step(inner, answered);
+        transaction.countTtlsFrom(transaction.stamp());
+        yield outcome;
+      }
     };
   }
 
   private Outcome look(Key key, boolean withValue) {
     StoredValue stored = transaction.get(key);
-    return TableReader.outcome(TableReader.look(key, stored, withValue, transaction.stamp()));
+    long from = transaction.ttlsFrom();
+    if (stored != null && from > transaction.stamp()) {
+      from = Math.min(from, stored.deadline() - 1); // the TTL of a key that exists is positive
+    }
+    return TableReader.outcome(TableReader.look(key, stored, withValue, from));
   }
 
   private Outcome retime(Key key, @Nullable Duration ttl, Step.When when) {
@@ -128,7 +138,7 @@ final class StepExecutor {
 
   private long deadline(long ttlMillis) {
     return ttlMillis > 0
-        ? rules.deadline(transaction.stamp(), ttlMillis)
+        ? transaction.deadline(ttlMillis, rules)
         : Math.max(transaction.stamp() + ttlMillis, Long.MIN_VALUE + 1);
   }
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +24,11 @@ final class TableReader {
   private static final Result MISSING = new Result.Missing();
 
   private final Table table;
+  private final Function<Operation.UnchangedSince, Result> history;
 
-  TableReader(Table table) {
+  TableReader(Table table, Function<Operation.UnchangedSince, Result> history) {
     this.table = table;
+    this.history = history;
   }
 
   /**
@@ -64,6 +67,7 @@ final class TableReader {
               number -> new ElementReader(table.elements().cells(), number),
               pageBytes,
               answerBytes);
+      case Operation.UnchangedSince unchanged -> history.apply(unchanged);
       case Operation.Count(Bytes prefix) ->
           new Result.Counted(table.count(prefix) - table.countDue(prefix, shardTime));
     };
@@ -95,6 +99,7 @@ final class TableReader {
         }
         yield false;
       }
+      case Operation.UnchangedSince _ -> false;
       case Operation.Names names -> table.hasDue(names.prefix(), shardTime);
       case Operation.Elements elements -> isDue(elements.key(), shardTime);
       case Operation.Count(Bytes prefix) -> table.hasDue(prefix, shardTime);

@@ -114,7 +114,7 @@ final class WriteExecutor {
         switch (set.expiry()) {
           case Expiry.Never _ -> StoredValue.NO_DEADLINE;
           case Expiry.Keep _ -> old == null ? StoredValue.NO_DEADLINE : old.deadline();
-          case Expiry.After(Duration ttl) -> rules.deadline(transaction.stamp(), ttl.toMillis());
+          case Expiry.After(Duration ttl) -> transaction.deadline(ttl.toMillis(), rules);
         };
     boolean expires = set.expiry() instanceof Expiry.After;
     StoredValue before =

@@ -12,6 +12,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.StoredValue;
@@ -36,6 +37,7 @@ final class WriteTransaction {
   private WriteBounds bounds = WriteBounds.WIDEST;
   private long index;
   private long stamp;
+  private long ttlsFrom; // the stamp, except within Step.AsOf
   private long written; // bytes of values
   private Outcome.@Nullable Done replaced; // the outcome of each set that replaces a value
   private boolean twice; // whether a key may have been changed more than once
@@ -53,6 +55,7 @@ final class WriteTransaction {
     bounds = within;
     index = atIndex;
     stamp = atStamp;
+    ttlsFrom = atStamp;
     written = 0;
     replaced = null;
     elements.begin(atIndex);
@@ -60,6 +63,23 @@ final class WriteTransaction {
 
   long stamp() {
     return stamp;
+  }
+
+  /** The time from which TTLs count. */
+  long ttlsFrom() {
+    return ttlsFrom;
+  }
+
+  /** Lets TTLs count from that time, if it is near the stamp. */
+  void countTtlsFrom(long millis) {
+    long tolerance = Step.AsOf.TOLERANCE.toMillis();
+    ttlsFrom = millis >= stamp - tolerance && millis <= stamp + tolerance ? millis : stamp;
+  }
+
+  /** The deadline for a positive TTL. It lies after the stamp. */
+  long deadline(long ttlMillis, StoreRules rules) {
+    long deadline = rules.deadline(ttlsFrom, ttlMillis);
+    return ttlsFrom < stamp ? Math.max(deadline, stamp + 1) : deadline;
   }
 
   /** The new revision of every key that this write changes. */

@@ -293,7 +293,10 @@ final class BruteForce {
         }
         yield all;
       }
-      case Operation.Names _, Operation.Elements _, Operation.ReadEach _ ->
+      case Operation.Names _,
+          Operation.Elements _,
+          Operation.ReadEach _,
+          Operation.UnchangedSince _ ->
           throw new IllegalArgumentException("no history here has collections");
       case Operation.Count count ->
           told instanceof Result.Counted(long keys)
@@ -342,7 +345,7 @@ final class BruteForce {
             }
             case Step.Splice splice -> spliced(world, splice, own, revision, before);
             case Step.AddDecimal add -> added(world, add, own, revision, before);
-            case Step.Inspect _, Step.Alter _, Step.OnStrings _ ->
+            case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _ ->
                 throw new IllegalArgumentException("no history here has collections");
             case Step.Copy copy -> copied(world, copy, own, revision, before);
           };

@@ -34,7 +34,8 @@ final class EditModel {
           Step.Copy _,
           Step.Inspect _,
           Step.Alter _,
-          Step.OnStrings _ ->
+          Step.OnStrings _,
+          Step.AsOf _ ->
           throw new IllegalArgumentException("no edit of one key: " + part);
     };
   }
@@ -51,7 +52,8 @@ final class EditModel {
           Step.Copy _,
           Step.Inspect _,
           Step.Alter _,
-          Step.OnStrings _ ->
+          Step.OnStrings _,
+          Step.AsOf _ ->
           throw new IllegalArgumentException("no edit of one key: " + part);
     };
   }

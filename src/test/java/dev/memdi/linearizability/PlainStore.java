@@ -80,7 +80,7 @@ public final class PlainStore {
       case Step.Peek(Key key) -> read(new Operation.Contains(key));
       case Step.Make(Operation.Change change) -> change(change, revision);
       case Step.Together(Operation.Batch batch) -> batch(batch, revision);
-      case Step.Inspect _, Step.Alter _, Step.OnStrings _ ->
+      case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _ ->
           throw new IllegalArgumentException("no run here has collections");
       case Step.Retime retime -> retime(retime, revision);
       case Step.Splice splice -> splice(splice, revision);
@@ -178,7 +178,10 @@ public final class PlainStore {
         boolean more = page.size() > scan.limit();
         yield new Result.Page(more ? page.subList(0, scan.limit()) : page, more);
       }
-      case Operation.Names _, Operation.Elements _, Operation.ReadEach _ ->
+      case Operation.Names _,
+          Operation.Elements _,
+          Operation.ReadEach _,
+          Operation.UnchangedSince _ ->
           throw new IllegalArgumentException("no run here has collections");
       case Operation.Count count ->
           new Result.Counted(

@@ -34,7 +34,10 @@ final class Shape {
               && results.size() == many.keys().size()
               && results.stream().allMatch(Shape::isLook);
       case Operation.Scan scan -> result instanceof Result.Page page && fits(scan, page);
-      case Operation.Names _, Operation.Elements _, Operation.ReadEach _ ->
+      case Operation.Names _,
+          Operation.Elements _,
+          Operation.ReadEach _,
+          Operation.UnchangedSince _ ->
           throw new IllegalArgumentException("no history here has collections");
       case Operation.Count count -> result instanceof Result.Counted;
       case Operation.Set set -> result instanceof Result.Written;
@@ -72,7 +75,7 @@ final class Shape {
       case Step.Retime _ -> result instanceof Result.Written || result instanceof Result.Deleted;
       case Step.Splice _ -> result instanceof Result.Counted;
       case Step.AddDecimal _ -> result instanceof Result.Updated;
-      case Step.Inspect _, Step.Alter _, Step.OnStrings _ ->
+      case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _ ->
           throw new IllegalArgumentException("no history here has collections");
       case Step.Copy _ -> result instanceof Result.Written;
     };

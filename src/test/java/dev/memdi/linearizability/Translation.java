@@ -147,7 +147,10 @@ final class Translation {
           case Operation.Contains contains -> List.of(parts.look(contains.key(), result, false));
           case Operation.GetMany many -> looks(many, result);
           case Operation.Scan scan -> scan(call, scan, (Result.Page) result);
-          case Operation.Names _, Operation.Elements _, Operation.ReadEach _ ->
+          case Operation.Names _,
+              Operation.Elements _,
+              Operation.ReadEach _,
+              Operation.UnchangedSince _ ->
               throw new IllegalArgumentException("no history here has collections");
           case Operation.Count count -> count(call, count, (Result.Counted) result);
         };

@@ -239,7 +239,7 @@ final class NaiveStore {
                 .toPlainString();
         yield update(key, Bytes.utf8(sum), old);
       }
-      case Step.Inspect _, Step.Alter _, Step.OnStrings _ ->
+      case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _ ->
           throw new IllegalArgumentException("no history here has collections");
       case Step.Copy(Key from, Key to, boolean move, boolean replace) -> {
         Value value = require(from, Condition.PRESENT);

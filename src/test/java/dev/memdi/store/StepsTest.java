@@ -18,6 +18,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +67,43 @@ class StepsTest {
     done(new Step.Make(Operation.Delete.of(key("a"))));
     assertThat(shard.causes(1))
         .containsExactly("a [SET, EXPIRE]", "a [EXPIRED, SET]", "a [DELETE]");
+  }
+
+  @Test
+  void ttlCountsFromTheGivenTimeOnlyIfThatIsNear() {
+    shard.at(5_000);
+    done(
+        new Step.AsOf(4_000, new Step.Make(set("late", "1", 9_000))),
+        new Step.Make(set("plain", "1", 9_000)),
+        new Step.AsOf(6_000, new Step.Make(set("ahead", "1", 9_000))),
+        new Step.AsOf(3_999, new Step.Make(set("far", "1", 9_000))),
+        new Step.AsOf(Long.MIN_VALUE, new Step.Make(set("absurd", "1", 9_000))),
+        new Step.AsOf(4_000, new Step.Make(set("past", "1", 10))));
+    assertThat(Stream.of("late", "plain", "ahead", "far", "absurd", "past"))
+        .map(key -> shard.ttl(key).orElseThrow().toMillis())
+        .containsExactly(8_000L, 9_000L, 10_000L, 9_000L, 9_000L, 1L);
+    assertThat(
+            done(
+                new Step.AsOf(4_500, new Step.Peek(key("late"))),
+                new Step.AsOf(5_500, new Step.Peek(key("past")))))
+        .map(result -> ((Result.Found) result).ttl().orElseThrow().toMillis())
+        .containsExactly(8_500L, 1L);
+  }
+
+  @Test
+  void historyKnowsThatAnAbsentKeyHasExisted() {
+    shard.apply(set("other", "1"));
+    shard.apply(set("a", "1"));
+    shard.apply(Operation.Delete.of(key("a")));
+    shard.apply(set("ab", "1"));
+    assertThat(Stream.of(0, 1, 2, 3))
+        .map(since -> new Operation.UnchangedSince(List.of(key("a")), new Revision(since)))
+        .map(read -> shard.state.read(read, 0))
+        .containsExactly(
+            new Result.Counted(4),
+            new Result.Failed(new Refusal.ConditionFailed(key("a"), new Revision(2))),
+            new Result.Failed(new Refusal.ConditionFailed(key("a"), new Revision(3))),
+            new Result.Counted(4));
   }
 
   @Test

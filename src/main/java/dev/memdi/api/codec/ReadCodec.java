@@ -14,6 +14,8 @@ import dev.memdi.api.Operation.GetVersions;
 import dev.memdi.api.Operation.Names;
 import dev.memdi.api.Operation.ReadEach;
 import dev.memdi.api.Operation.Scan;
+import dev.memdi.api.Operation.UnchangedSince;
+import dev.memdi.api.Revision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +34,7 @@ final class ReadCodec {
   private static final int ELEMENTS = 22;
   private static final int READ_EACH = 23;
   private static final int GET_VERSIONS = 24;
+  private static final int UNCHANGED_SINCE = 25;
 
   private ReadCodec() {}
 
@@ -51,10 +54,12 @@ final class ReadCodec {
       }
       case GetMany(List<Key> keys) -> {
         out.putByte(GET_MANY);
-        out.putVarint(keys.size());
-        for (Key key : keys) {
-          OperationCodec.putKey(key, out);
-        }
+        putKeys(keys, out);
+      }
+      case UnchangedSince(List<Key> keys, Revision since) -> {
+        out.putByte(UNCHANGED_SINCE);
+        putKeys(keys, out);
+        out.putVarint(since.index());
       }
       case Scan(Bytes prefix, Optional<Key> after, int limit) -> {
         out.putByte(SCAN);
@@ -80,6 +85,13 @@ final class ReadCodec {
     }
   }
 
+  private static void putKeys(List<Key> keys, ByteWriter out) {
+    out.putVarint(keys.size());
+    for (Key key : keys) {
+      OperationCodec.putKey(key, out);
+    }
+  }
+
   private static void putRange(Bytes prefix, Optional<Key> after, int limit, ByteWriter out) {
     out.putBytes(prefix);
     out.putBoolean(after.isPresent());
@@ -98,13 +110,13 @@ final class ReadCodec {
       case GET -> new Get(OperationCodec.takeKey(in));
       case GET_VERSIONS -> new GetVersions(OperationCodec.takeKey(in));
       case CONTAINS -> new Contains(OperationCodec.takeKey(in));
-      case GET_MANY -> {
-        int count = in.takeCount("keys");
-        List<Key> keys = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-          keys.add(OperationCodec.takeKey(in));
+      case GET_MANY -> new GetMany(takeKeys(in));
+      case UNCHANGED_SINCE -> {
+        List<Key> keys = takeKeys(in);
+        if (keys.isEmpty()) {
+          throw new MalformedBytesException("a question about changes must name a key");
         }
-        yield new GetMany(keys);
+        yield new UnchangedSince(keys, new Revision(in.takeUpTo(Long.MAX_VALUE, "a revision")));
       }
       case SCAN -> takeScan(in);
       case NAMES -> {
@@ -127,6 +139,15 @@ final class ReadCodec {
       }
       default -> throw new MalformedBytesException("unknown read tag " + tag);
     };
+  }
+
+  private static List<Key> takeKeys(ByteReader in) {
+    int count = in.takeCount("keys");
+    List<Key> keys = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      keys.add(OperationCodec.takeKey(in));
+    }
+    return keys;
   }
 
   private static Scan takeScan(ByteReader in) {

@@ -27,6 +27,7 @@ final class StepCodec {
   private static final int INSPECT = 9;
   private static final int ALTER = 10;
   private static final int ON_STRINGS = 11;
+  private static final int AS_OF = 12;
 
   private StepCodec() {}
 
@@ -87,15 +88,25 @@ final class StepCodec {
         out.putByte(ON_STRINGS);
         write(inner, out);
       }
+      case Step.AsOf(long epochMillis, Step inner) -> {
+        out.putByte(AS_OF);
+        out.putSigned(epochMillis);
+        write(inner, out);
+      }
     }
   }
 
   static Step read(ByteReader in) {
     int tag = in.takeByte();
-    if (tag == ON_STRINGS) {
-      return new Step.OnStrings(read(in.takeByte(), in));
+    if (tag != AS_OF) {
+      return readUntimed(tag, in);
     }
-    return read(tag, in);
+    long epochMillis = in.takeSigned();
+    return new Step.AsOf(epochMillis, readUntimed(in.takeByte(), in));
+  }
+
+  private static Step readUntimed(int tag, ByteReader in) {
+    return tag == ON_STRINGS ? new Step.OnStrings(read(in.takeByte(), in)) : read(tag, in);
   }
 
   private static Step read(int tag, ByteReader in) {

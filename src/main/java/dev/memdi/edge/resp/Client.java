@@ -4,15 +4,11 @@ import dev.memdi.access.Caller;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
-import dev.memdi.api.Key;
-import dev.memdi.api.Revision;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.edge.resp.ClientStats.Mark;
 import dev.memdi.routing.GuardedRouter;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -27,7 +23,7 @@ public final class Client {
   private final LiveSettings settings;
   private final GuardedNode anonymous;
   private final String home;
-  private final Map<Key, Revision> watched = new LinkedHashMap<>();
+  private WatchedKeys watched = new WatchedKeys();
   private final Runnable close;
   private final Consumer<Reply> pushes;
   private final PushedAnswers answers;
@@ -84,7 +80,7 @@ public final class Client {
     facts.mark(Mark.NO_TOUCH, false);
     silent = false;
     skipped = 0;
-    watched.clear();
+    unwatch();
     end();
   }
 
@@ -136,6 +132,11 @@ public final class Client {
     return readsLocally.test(shard);
   }
 
+  /** Whether all its reads are linearizable. */
+  public boolean readsAtLeaders() {
+    return read() == Consistency.LINEARIZABLE && !facts.is(Mark.READ_ONLY);
+  }
+
   public void readLocally(IntPredicate shards) {
     readsLocally = shards;
     facts.mark(Mark.READ_ONLY, true);
@@ -169,6 +170,11 @@ public final class Client {
     read = null;
   }
 
+  /** Whether the keyspace has leaders, and all nodes have at least that level. */
+  public boolean leadersHave(int level) {
+    return !router.keyspace().isLeaderless() && router.level() >= level;
+  }
+
   private RequestDefaults defaults() {
     return settings.requests(router.keyspace());
   }
@@ -189,9 +195,10 @@ public final class Client {
     read = chosen;
   }
 
-  /** Turns replies off or on. */
+  /** Turns replies off or on, from the reply to the current command on. */
   public void silence(boolean on) {
     silent = on;
+    skipped = 0;
   }
 
   /** Leaves out the replies to the current command and to the next one. */
@@ -218,8 +225,12 @@ public final class Client {
     transaction = Optional.empty();
   }
 
-  public Map<Key, Revision> watched() {
+  public WatchedKeys watched() {
     return watched;
+  }
+
+  public void unwatch() {
+    watched = new WatchedKeys();
   }
 
   /** Throws {@link CommandException} if the user may not hear that. */

@@ -41,12 +41,16 @@ public record Command(
   public enum Turn {
     /** Can be in a batch with other commands. */
     TOGETHER,
-    /**
-     * Runs after the replies to earlier commands and before later commands start, since it changes
-     * their meaning. Not allowed in a transaction.
-     */
+    /** Runs after the replies to earlier commands, and before later commands start. */
     ALONE,
-    /** Like {@link #ALONE}, but allowed in a transaction, which it controls. */
+
+    /**
+     * Like {@link #ALONE}, but not allowed in a transaction. It changes the meaning of later
+     * commands, or can't be atomic with them.
+     */
+    NO_MULTI,
+
+    /** Like {@link #ALONE}, but never queued, since it controls the transaction. */
     TRANSACTION
   }
 
@@ -86,6 +90,15 @@ public record Command(
 
   public boolean takes(int words) {
     return arity >= 0 ? words == arity : words >= -arity;
+  }
+
+  boolean writes() {
+    return flags.contains("write");
+  }
+
+  /** Whether it reads keys that it does not name, such as {@code DBSIZE}. */
+  boolean readsAllKeys() {
+    return turn == Turn.ALONE && needs == Need.READ;
   }
 
   public boolean isSubcommand() {

@@ -220,7 +220,7 @@ public final class CommandBatch {
       submit(share.part(middle, share.size));
     } else if (outcome instanceof Outcome.Done(Result.Many(var parts), Assurance assurance)) {
       for (int i = 0; i < parts.size(); i++) {
-        outcomes[share.numbers[i]] = each(parts.get(i), assurance);
+        outcomes[share.numbers[i]] = outcomeOf(parts.get(i), assurance);
       }
     } else {
       for (int i = 0; i < share.size; i++) {
@@ -247,7 +247,7 @@ public final class CommandBatch {
     return found >= 0 ? found : -found - 2; // the last command that starts before this step
   }
 
-  private static Outcome each(Result result, Assurance assurance) {
+  static Outcome outcomeOf(Result result, Assurance assurance) {
     return result instanceof Result.Failed(Refusal refusal)
         ? new Outcome.Refused(refusal)
         : new Outcome.Done(result, assurance);

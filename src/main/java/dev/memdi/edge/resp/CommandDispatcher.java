@@ -95,7 +95,7 @@ final class CommandDispatcher {
   }
 
   private static Plan queue(Call call) {
-    if (call.command().turn() == Command.Turn.ALONE && !isQueuedAuth(call)) {
+    if (call.command().turn() == Command.Turn.NO_MULTI && !isQueuedAuth(call)) {
       throw new CommandException("ERR Command not allowed inside a transaction");
     }
     if (call.lacksRoom()) {

@@ -105,7 +105,8 @@ final class CommandPipeline {
       inbox.removeFirst();
       taken++;
       client.facts().doing(found.isEmpty() ? ClientStats.NO_COMMAND : found.get().name(), now);
-      switch (CommandDispatcher.plan(found, request, client, backend)) {
+      Plan plan = CommandDispatcher.plan(found, request, client, backend);
+      switch (plan) {
         case Plan.Now(var reply) -> {
           if (waiting.isEmpty()) {
             answer(reply, out);
@@ -129,17 +130,12 @@ final class CommandPipeline {
             waiting.add(() -> keyed.reply().apply(batch.answers(number)));
           }
         }
-        case Plan.Later(var work) -> {
-          awaitOne(found);
-          work.accept(reply -> onThread(() -> done(out, List.of(() -> reply), 1)));
-          return;
-        }
-        case Plan.Awaited(var work) -> {
-          awaitOne(found);
-          var _ =
-              work.get()
-                  .exceptionally(CommandPipeline::failed)
-                  .thenAccept(then -> onThread(() -> done(out, List.of(then.reply()), 1)));
+        case Plan.Later _, Plan.Awaited _ -> {
+          if (together) {
+            throw new IllegalStateException("an asynchronous command must run alone: " + found);
+          }
+          unanswered = 1;
+          runAlone(plan, out);
           return;
         }
       }
@@ -159,17 +155,31 @@ final class CommandPipeline {
     batch.begin(() -> onThread(() -> done(out, waiting, count)));
   }
 
-  private void awaitOne(Optional<Command> command) {
-    if (command.isEmpty() || command.get().turn() == Command.Turn.TOGETHER) {
-      throw new IllegalStateException("an asynchronous command must run alone: " + command);
+  private void runAlone(Plan plan, ReplyWriter out) {
+    switch (plan) {
+      case Plan.Now(var reply) -> done(out, List.of(reply), 1);
+      case Plan.Later(var work) -> runAlone(Plan.after(work, Plan::now), out);
+      case Plan.Awaited(var work) -> {
+        var _ =
+            work.get()
+                .exceptionally(failure ->
+                    () -> {
+                      throw new IllegalStateException("an asynchronous command failed", failure);
+                    })
+                .thenAccept(rest -> onThread(() -> goOn(rest, out)));
+      }
+      case Plan.Keyed _ -> throw new IllegalStateException("steps must begin their command");
     }
-    unanswered = 1;
   }
 
-  private static Plan.Now failed(Throwable failure) {
-    return new Plan.Now(() -> {
-      throw new IllegalStateException("an asynchronous command failed", failure);
-    });
+  private void goOn(Supplier<Plan> rest, ReplyWriter out) {
+    try {
+      if (busy) {
+        runAlone(rest.get(), out);
+      }
+    } catch (RuntimeException e) {
+      done(out, List.of(() -> ReplyBuilder.of(e)), 1);
+    }
   }
 
   /**
@@ -242,7 +252,7 @@ final class CommandPipeline {
 
   private void answer(Reply reply, ReplyWriter out) {
     out.speak(client.version());
-    if (client.takesReply()) {
+    if (client.takesReply() || reply instanceof Reply.Pushed) {
       reply.write(out);
     }
   }

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import dev.memdi.api.Step;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,8 +29,17 @@ public sealed interface Plan {
   /** Other asynchronous work, which replies once, on any thread. */
   record Later(Consumer<Consumer<Reply>> work) implements Plan {}
 
-  /** Asynchronous work whose reply is created on the connection's thread, and may change it. */
-  record Awaited(Supplier<CompletionStage<Now>> work) implements Plan {}
+  /** Asynchronous work, after which the connection's thread plans the rest of the command. */
+  record Awaited(Supplier<CompletionStage<Supplier<Plan>>> work) implements Plan {}
+
+  /** Starts {@code work}, and plans the rest of the command from its result. */
+  static <T> Plan after(Consumer<Consumer<T>> work, Function<T, Plan> rest) {
+    return new Awaited(() -> {
+      CompletableFuture<Supplier<Plan>> done = new CompletableFuture<>();
+      work.accept(result -> done.complete(() -> rest.apply(result)));
+      return done;
+    });
+  }
 
   static Plan now(Reply reply) {
     return new Now(() -> reply);

@@ -13,6 +13,14 @@ public interface Reply {
 
   void write(ReplyWriter out);
 
+  /** Replies that are pushed like messages. {@code CLIENT REPLY} does not turn them off. */
+  record Pushed(List<Reply> each) implements Reply {
+    @Override
+    public void write(ReplyWriter out) {
+      each.forEach(reply -> reply.write(out));
+    }
+  }
+
   static Reply simple(String line) {
     return out -> out.simple(line);
   }

@@ -19,11 +19,16 @@ final class ReplyBuilder {
   static Reply of(Supplier<Reply> making) {
     try {
       return making.get();
-    } catch (CommandException e) {
-      return Reply.error(e.line());
     } catch (RuntimeException e) { // without a reply, the client would mismatch all later ones
-      LOG.error("creating a reply failed with an internal error", e);
-      return Reply.error(INTERNAL);
+      return of(e);
     }
+  }
+
+  static Reply of(RuntimeException failure) {
+    if (failure instanceof CommandException error) {
+      return Reply.error(error.line());
+    }
+    LOG.error("creating a reply failed with an internal error", failure);
+    return Reply.error(INTERNAL);
   }
 }

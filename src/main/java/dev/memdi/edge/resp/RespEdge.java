@@ -58,7 +58,8 @@ public final class RespEdge {
   /** How long clients get to read the final replies after the deadline. */
   private static final Duration LAST_MOMENT = Duration.ofMillis(300);
 
-  private static final int MOST_CURSORS = 10_000;
+  /** Holds about 30,000 cursors with short names. */
+  private static final int CURSOR_BYTES = 4 << 20;
 
   private static final String NEEDS_TLS =
       "-ERR this port needs TLS: connect with it, as redis-cli --tls does\r\n";
@@ -121,7 +122,7 @@ public final class RespEdge {
             new Clients(resp.maxClients()),
             subscriptions,
             new KeyspaceEvents(routers.home(resp.keyspace()), subscriptions),
-            new Cursors(MOST_CURSORS, self.incarnation()),
+            new Cursors(CURSOR_BYTES, self.incarnation()),
             new SessionNumbers(new SecureRandom(), clock.nanos()));
     FunctionCounter.builder("memdi.resp.requests", backend.clients(), Clients::requests)
         .description("Requests of clients of the Redis protocol, and of Java clients")

@@ -68,6 +68,10 @@ public final class ApiArbitraries extends DomainContextBase {
             .as(Operation.Scan::new),
         Combinators.combine(bytes(), keys().optional(), Arbitraries.integers().greaterOrEqual(1))
             .as(Operation.Names::new),
+        Combinators.combine(
+                keys().list().ofMinSize(1).ofMaxSize(3),
+                Arbitraries.longs().greaterOrEqual(0).map(Revision::new))
+            .as(Operation.UnchangedSince::new),
         CollectionArbitraries.reads(),
         CollectionArbitraries.reads()
             .<Operation.Read>map(read -> read)

@@ -38,7 +38,9 @@ final class CollectionArbitraries {
             Combinators.combine(
                     ApiArbitraries.keys(), Arbitraries.of(CollectionType.values()), edits())
                 .as(Step.Alter::new));
-    return Arbitraries.oneOf(plain, plain.map(Step.OnStrings::new));
+    Arbitrary<Step> untimed = Arbitraries.oneOf(plain, plain.map(Step.OnStrings::new));
+    return Arbitraries.oneOf(
+        untimed, Combinators.combine(Arbitraries.longs(), untimed).as(Step.AsOf::new));
   }
 
   private static Arbitrary<ElementQuery> queries() {

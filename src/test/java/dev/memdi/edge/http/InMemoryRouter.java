@@ -4,6 +4,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
@@ -130,8 +131,8 @@ final class InMemoryRouter implements Router {
   }
 
   @Override
-  public boolean allowsCollections() {
-    return collections.allowed;
+  public int level() {
+    return collections.allowed ? ClusterView.Node.LATEST : 0;
   }
 
   @Override
@@ -246,7 +247,7 @@ final class InMemoryRouter implements Router {
       case Operation.GetMany many ->
           new Result.Many(many.keys().stream().map(key -> of(key).get(key)).toList());
       case Operation.Elements elements -> collections.read(elements);
-      case Operation.Names _, Operation.ReadEach _ ->
+      case Operation.Names _, Operation.ReadEach _, Operation.UnchangedSince _ ->
           throw new IllegalArgumentException("HTTP does not ask for this: " + read);
       case Operation.Count count -> new Result.Counted(entries(count.prefix()).size());
       case Operation.Scan scan -> {

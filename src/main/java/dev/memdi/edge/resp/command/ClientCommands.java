@@ -98,7 +98,7 @@ final class ClientCommands {
             Need.USER,
             "ON or OFF; has no effect, since keys are never evicted",
             call -> onOrOff(call, Mark.NO_TOUCH)),
-        row.alone(
+        row.noMulti(
             "client|reply",
             3,
             FLAGS,
@@ -112,21 +112,21 @@ final class ClientCommands {
             Need.USER,
             "Lists the subcommands of CLIENT",
             HelpText::plan),
-        ours.alone(
+        ours.noMulti(
             "client|ack",
             -2,
             FLAGS,
             Need.USER,
             "Sets which ack the writes of this connection wait for: LEADER, QUORUM, DISK or ONE",
             ClientCommands::ack),
-        ours.alone(
+        ours.noMulti(
             "client|read",
             -2,
             FLAGS,
             Need.USER,
             "Sets the consistency of reads on this connection: LINEARIZABLE or LOCAL",
             ClientCommands::read),
-        ours.alone(
+        ours.noMulti(
             "client|keyspace",
             -2,
             FLAGS,
@@ -272,7 +272,7 @@ final class ClientCommands {
     if (call.size() > 3) {
       throw CommandException.syntax();
     }
-    if (!call.client().watched().isEmpty()) {
+    if (call.client().watched().size() > 0) {
       throw new CommandException("ERR CLIENT KEYSPACE is not allowed while keys are watched");
     }
     GuardedRouter router =

@@ -72,14 +72,14 @@ final class ClusterCommands {
             Need.USER,
             "Returns the hash slot of a key",
             call -> Plan.now(Reply.integer(HashSlot.of(new Key(call.word(2)))))),
-        row.alone(
+        row.noMulti(
             "cluster|countkeysinslot",
             3,
             FLAGS,
             Need.OPERATE,
             "Returns the number of keys in a slot; reads all keys and values of its shard",
             SlotKeys::count),
-        row.alone(
+        row.noMulti(
             "cluster|getkeysinslot",
             4,
             FLAGS,

@@ -5,7 +5,6 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
-import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
@@ -13,11 +12,9 @@ import dev.memdi.edge.resp.Call;
 import dev.memdi.edge.resp.CommandException;
 import dev.memdi.edge.resp.Errors;
 import dev.memdi.edge.resp.Glob;
-import dev.memdi.edge.resp.Numbers;
 import dev.memdi.edge.resp.Plan;
 import dev.memdi.edge.resp.Reply;
 import dev.memdi.edge.resp.StepAnswers;
-import dev.memdi.edge.resp.WireRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -95,23 +92,7 @@ record CollectionCall(Call call, CollectionType type) {
 
   /** Replies with a page of elements and a cursor for the next one. */
   Plan scan(Function<Element, List<Reply>> reply) {
-    String text = WireRequest.text(call.word(2));
-    if (!text.matches("[0-9]{1,20}")) {
-      throw new CommandException("ERR invalid cursor");
-    }
-    Optional<Bytes> after = Optional.empty();
-    if (!text.matches("0+")) {
-      after =
-          Optional.of(
-              Numbers.integer(call.word(2))
-                  .flatMap(call.backend().cursors()::find)
-                  .map(Key::bytes)
-                  .orElseThrow(() ->
-                      new CommandException(
-                          "ERR this node does not know the cursor "
-                              + text
-                              + ": start again with 0")));
-    }
+    Optional<Bytes> after = call.backend().cursors().resolve(call.word(2));
     Glob glob = Glob.of(Bytes.utf8("*"));
     long count = USUAL_COUNT;
     for (int at = 3; at < call.size(); at += 2) {
@@ -137,7 +118,7 @@ record CollectionCall(Call call, CollectionType type) {
           List<Element> page = answers.elements(0);
           String next =
               answers.hasMore(0)
-                  ? Long.toString(call.backend().cursors().add(new Key(page.getLast().name())))
+                  ? call.backend().cursors().afterElement(page.getLast().name())
                   : "0";
           List<Reply> replies = new ArrayList<>();
           for (Element element : page) {

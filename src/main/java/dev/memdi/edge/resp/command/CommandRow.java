@@ -57,6 +57,22 @@ record CommandRow(String group, Set<Category> named) {
     return row(name, arity, flags, needs, keys, summary, Command.Turn.ALONE, action);
   }
 
+  Command noMulti(
+      String name, int arity, String flags, Need needs, String summary, Command.Action action) {
+    return noMulti(name, arity, flags, needs, Command.Keys.NONE, summary, action);
+  }
+
+  Command noMulti(
+      String name,
+      int arity,
+      String flags,
+      Need needs,
+      Command.Keys keys,
+      String summary,
+      Command.Action action) {
+    return row(name, arity, flags, needs, keys, summary, Command.Turn.NO_MULTI, action);
+  }
+
   Command transaction(
       String name,
       int arity,

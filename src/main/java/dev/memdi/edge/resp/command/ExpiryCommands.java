@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.command;
 
 import dev.memdi.access.Need;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -11,7 +12,6 @@ import dev.memdi.edge.resp.Command.Keys;
 import dev.memdi.edge.resp.CommandException;
 import dev.memdi.edge.resp.Plan;
 import dev.memdi.edge.resp.Reply;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -111,9 +111,9 @@ final class ExpiryCommands {
                 ExpiryCommands::getex));
   }
 
-  private static Plan retime(Call call, Duration ttl) {
+  private static Plan retime(Call call, Ttl ttl) {
     return Plan.one(
-        new Step.Retime(call.key(1), Optional.of(ttl), when(call)),
+        ttl.exactly(new Step.Retime(call.key(1), Optional.of(ttl.left()), when(call)), call),
         answers -> Reply.integer(answers.held(0) ? 1 : 0));
   }
 
@@ -152,13 +152,20 @@ final class ExpiryCommands {
   }
 
   private static Plan left(Call call, Times times, boolean absolute) {
+    Step peek = new Step.Peek(call.key(1));
+    long asked = call.backend().clock().epochMillis();
+    // The exact answer comes through the log, which a client that reads locally does not want.
+    boolean exact =
+        absolute
+            && call.client().leadersHave(ClusterView.Node.EXACT_EXPIRY)
+            && call.client().readsAtLeaders();
     return Plan.one(
-        new Step.Peek(call.key(1)),
+        exact ? new Step.AsOf(asked, peek) : peek,
         answers -> {
           if (!(answers.result(0) instanceof Result.Found found)) {
             return Reply.integer(-2);
           }
-          long base = absolute ? call.backend().clock().epochMillis() : 0;
+          long base = absolute ? asked : 0;
           return Reply.integer(
               found.ttl().map(ttl -> times.tell(base + ttl.toMillis())).orElse(-1L));
         });
@@ -174,16 +181,16 @@ final class ExpiryCommands {
         switch (call.option(2)) {
           case "PERSIST" -> {
             words(call, 3);
-            yield new Step.Retime(key, Optional.empty(), Step.When.SOME);
+            yield call.onString(new Step.Retime(key, Optional.empty(), Step.When.SOME));
           }
-          case "EX" -> always(key, Times.SECONDS.fromNow(words(call, 4), 3));
-          case "PX" -> always(key, Times.MILLIS.fromNow(words(call, 4), 3));
-          case "EXAT" -> always(key, Times.SECONDS.untilPositive(words(call, 4), 3));
-          case "PXAT" -> always(key, Times.MILLIS.untilPositive(words(call, 4), 3));
+          case "EX" -> always(call, Times.SECONDS.fromNow(words(call, 4), 3));
+          case "PX" -> always(call, Times.MILLIS.fromNow(words(call, 4), 3));
+          case "EXAT" -> always(call, Times.SECONDS.untilPositive(words(call, 4), 3));
+          case "PXAT" -> always(call, Times.MILLIS.untilPositive(words(call, 4), 3));
           default -> throw CommandException.syntax();
         };
     return new Plan.Keyed(
-        List.of(look, call.onString(retime)),
+        List.of(look, retime),
         answers -> {
           if (answers.held(1)) {
             answers.all();
@@ -192,8 +199,9 @@ final class ExpiryCommands {
         });
   }
 
-  private static Step always(Key key, Duration ttl) {
-    return new Step.Retime(key, Optional.of(ttl), Step.When.ALWAYS);
+  private static Step always(Call call, Ttl ttl) {
+    Step retime = new Step.Retime(call.key(1), Optional.of(ttl.left()), Step.When.ALWAYS);
+    return ttl.exactly(call.onString(retime), call);
   }
 
   private static Call words(Call call, int expected) {

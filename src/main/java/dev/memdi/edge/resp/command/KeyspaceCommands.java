@@ -16,10 +16,8 @@ import dev.memdi.edge.resp.CommandBatch;
 import dev.memdi.edge.resp.CommandException;
 import dev.memdi.edge.resp.Errors;
 import dev.memdi.edge.resp.Glob;
-import dev.memdi.edge.resp.Numbers;
 import dev.memdi.edge.resp.Plan;
 import dev.memdi.edge.resp.Reply;
-import dev.memdi.edge.resp.WireRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -69,7 +67,7 @@ final class KeyspaceCommands {
             KeyspaceCommands::dbsize),
         server
             .also(Category.DANGEROUS)
-            .alone(
+            .noMulti(
                 "flushdb",
                 -1,
                 "write",
@@ -78,7 +76,7 @@ final class KeyspaceCommands {
                 FlushCommand::plan),
         server
             .also(Category.DANGEROUS)
-            .alone(
+            .noMulti(
                 "flushall",
                 -1,
                 "write",
@@ -88,20 +86,7 @@ final class KeyspaceCommands {
   }
 
   private static Plan scan(Call call) {
-    String text = WireRequest.text(call.word(1));
-    if (!text.matches("[0-9]{1,20}")) {
-      throw new CommandException("ERR invalid cursor");
-    }
-    Optional<Key> after = Optional.empty();
-    if (!text.matches("0+")) {
-      after =
-          Numbers.integer(call.word(1))
-              .flatMap(call.backend().cursors()::find)
-              .or(() -> {
-                throw new CommandException(
-                    "ERR this node does not know the cursor " + text + ": start again with 0");
-              });
-    }
+    Optional<Key> after = call.backend().cursors().resolve(call.word(1)).map(Key::new);
     Glob glob = Glob.of(Bytes.utf8("*"));
     long count = USUAL_COUNT;
     String type = "";
@@ -132,7 +117,7 @@ final class KeyspaceCommands {
           Result.Page found = (Result.Page) result;
           String next =
               found.more() && !found.entries().isEmpty()
-                  ? Long.toString(call.backend().cursors().add(found.entries().getLast().key()))
+                  ? call.backend().cursors().afterKey(found.entries().getLast().key().bytes())
                   : "0";
           List<Reply> keys =
               found.entries().stream()

@@ -47,14 +47,14 @@ final class MemdiCommands {
     CommandRow row = new CommandRow("memdi");
     return List.of(
         row.parent("memdi", "For memdi's Java client"),
-        row.alone(
+        row.noMulti(
             "memdi|hello",
             -3,
             FLAGS,
             Need.USER,
             "Returns the nodes and the leaders of a keyspace, in memdi's own format",
             MemdiCommands::hello),
-        row.alone(
+        row.noMulti(
             "memdi|do",
             -3,
             FLAGS,

@@ -156,7 +156,7 @@ final class PubSubCommands {
         call.client().hear(kind, name, call.backend().subscriptions());
         told.add(told(kind.subscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
       }
-      return out -> told.forEach(reply -> reply.write(out));
+      return new Reply.Pushed(told);
     });
   }
 
@@ -174,7 +174,7 @@ final class PubSubCommands {
       if (names.isEmpty()) {
         told.add(told(kind.unsubscribe(), Reply.NULL, call.client().channels().countFor(kind)));
       }
-      return out -> told.forEach(reply -> reply.write(out));
+      return new Reply.Pushed(told);
     });
   }
 

@@ -9,7 +9,6 @@ import dev.memdi.edge.resp.Call;
 import dev.memdi.edge.resp.CommandException;
 import dev.memdi.edge.resp.Plan;
 import dev.memdi.edge.resp.Reply;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,7 +19,7 @@ final class SetCommand {
   private boolean conditional;
   private boolean answersBefore;
   private boolean keeps;
-  private Optional<Duration> ttl = Optional.empty();
+  private Optional<Ttl> ttl = Optional.empty();
 
   private SetCommand(Call call) {
     this.call = call;
@@ -80,7 +79,7 @@ final class SetCommand {
     condition = wanted;
   }
 
-  private void lives(Duration wanted) {
+  private void lives(Ttl wanted) {
     onlyOneExpiry();
     ttl = Optional.of(wanted);
   }
@@ -96,7 +95,7 @@ final class SetCommand {
     Step set = new Step.Make(change(key));
     if (answersBefore) {
       return new Plan.Keyed(
-          List.of(new Step.Look(key), call.onString(set)),
+          List.of(new Step.Look(key), timed(call.onString(set))),
           answers -> {
             if (answers.held(1)) {
               answers.all();
@@ -104,15 +103,22 @@ final class SetCommand {
             return answers.value(0);
           });
     }
-    return Plan.one(set, answers -> answers.held(0) ? Reply.OK : Reply.NULL);
+    return Plan.one(timed(set), answers -> answers.held(0) ? Reply.OK : Reply.NULL);
+  }
+
+  private Step timed(Step set) {
+    return ttl.isPresent() ? ttl.get().exactly(set, call) : set;
   }
 
   /** The write to execute; a TTL that has already passed deletes the key. */
   private Operation.Change change(Key key) {
-    if (ttl.isPresent() && ttl.get().toMillis() < 1) {
+    if (ttl.isPresent() && ttl.get().left().toMillis() < 1) {
       return new Operation.Delete(key, condition);
     }
-    Expiry expiry = ttl.<Expiry>map(Expiry.After::new).orElse(keeps ? Expiry.KEEP : Expiry.NEVER);
+    Expiry expiry =
+        ttl.map(Ttl::left)
+            .<Expiry>map(Expiry.After::new)
+            .orElse(keeps ? Expiry.KEEP : Expiry.NEVER);
     return new Operation.Set(key, call.word(2), expiry, condition);
   }
 }

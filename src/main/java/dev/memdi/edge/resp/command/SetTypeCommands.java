@@ -117,6 +117,11 @@ final class SetTypeCommands {
       return set.query(sample(1, true), SetTypeCommands::one);
     }
     long count = count(set);
+    if (count == Long.MIN_VALUE) {
+      throw new CommandException(
+          "ERR value is out of range, value must between %d and %d" // Redis' words
+              .formatted(-Long.MAX_VALUE, Long.MAX_VALUE));
+    }
     return set.query(
         count < 0 ? sample(-count, false) : sample(count, true),
         answers -> Reply.array(names(answers)));

@@ -30,14 +30,14 @@ final class SignInCommands {
   static List<Command> rows() {
     CommandRow row = new CommandRow("connection", Category.CONNECTION);
     return List.of(
-        row.alone(
+        row.noMulti(
             "hello",
             -1,
             FLAGS,
             Need.NOTHING,
             "Selects version 2 or 3 of the protocol; AUTH, SETNAME",
             SignInCommands::hello),
-        row.alone(
+        row.noMulti(
             "auth",
             -2,
             FLAGS,
@@ -72,10 +72,10 @@ final class SignInCommands {
     return new Plan.Awaited(() ->
         ask(access, client.node().caller(), user, secret)
             .thenApply(answer ->
-                new Plan.Now(() -> {
+                () -> {
                   client.signIn(accepted(answer));
-                  return then.reply().get();
-                })));
+                  return then;
+                }));
   }
 
   /**

@@ -169,7 +169,7 @@ final class StringCommands {
   }
 
   private static Plan setex(Call call, Times times) {
-    Expiry expiry = new Expiry.After(times.fromNow(call, 2));
+    Expiry expiry = new Expiry.After(times.fromNow(call, 2).left());
     Step step =
         new Step.Make(new Operation.Set(call.key(1), call.word(3), expiry, Condition.ALWAYS));
     return Plan.one(

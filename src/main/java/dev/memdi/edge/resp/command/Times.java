@@ -3,11 +3,18 @@ package dev.memdi.edge.resp.command;
 import dev.memdi.edge.resp.Call;
 import dev.memdi.edge.resp.CommandException;
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /** The time units in commands. */
 enum Times {
   SECONDS(1000),
   MILLIS(1);
+
+  /**
+   * A deadline of {@link Long#MAX_VALUE} would mean that there is none. The day is for a shard
+   * whose clock is ahead.
+   */
+  private static final long LATEST = Long.MAX_VALUE - Duration.ofDays(1).toMillis();
 
   private final long millis;
 
@@ -16,7 +23,7 @@ enum Times {
   }
 
   /** Parses a TTL, which must be positive. */
-  Duration fromNow(Call call, int at) {
+  Ttl fromNow(Call call, int at) {
     if (call.integer(at) <= 0) {
       throw invalid(call);
     }
@@ -24,17 +31,17 @@ enum Times {
   }
 
   /** Parses a TTL, which may be zero or negative. */
-  Duration anyFromNow(Call call, int at) {
+  Ttl anyFromNow(Call call, int at) {
     long ttl = inMillis(call, at);
     long now = call.backend().clock().epochMillis();
     if (ttl > Long.MAX_VALUE - now) {
       throw invalid(call);
     }
-    return Duration.ofMillis(ttl);
+    return new Ttl(Duration.ofMillis(Math.min(ttl, LATEST - now)), OptionalLong.empty());
   }
 
   /** Parses a positive Unix time; returns the time until then. */
-  Duration untilPositive(Call call, int at) {
+  Ttl untilPositive(Call call, int at) {
     if (call.integer(at) <= 0) {
       throw invalid(call);
     }
@@ -42,10 +49,11 @@ enum Times {
   }
 
   /** Parses any Unix time; returns the time until then. */
-  Duration until(Call call, int at) {
+  Ttl until(Call call, int at) {
     long moment = inMillis(call, at);
     long now = call.backend().clock().epochMillis();
-    return Duration.ofMillis(moment < 0 ? Math.min(moment, -1) : moment - now);
+    long left = moment < 0 ? moment : Math.min(moment, LATEST) - now;
+    return new Ttl(Duration.ofMillis(left), OptionalLong.of(now));
   }
 
   private long inMillis(Call call, int at) {
@@ -58,7 +66,7 @@ enum Times {
 
   /** Converts milliseconds to this unit, rounded. */
   long tell(long inMillis) {
-    return (inMillis + millis / 2) / millis;
+    return inMillis / millis + (2 * (inMillis % millis) >= millis ? 1 : 0);
   }
 
   private static CommandException invalid(Call call) {

@@ -15,7 +15,6 @@ import dev.memdi.edge.resp.CommandException;
 import dev.memdi.edge.resp.Plan;
 import dev.memdi.edge.resp.Reply;
 import dev.memdi.edge.resp.WireRequest;
-import java.time.Duration;
 import java.util.List;
 
 /** Commands for keys that may have several values, in keyspaces without leaders. */
@@ -25,7 +24,7 @@ final class VersionCommands {
   static List<Command> rows() {
     CommandRow row = new CommandRow("memdi", Category.STRING);
     return List.of(
-        row.alone(
+        row.noMulti(
             "vget",
             2,
             "readonly,fast",
@@ -84,13 +83,13 @@ final class VersionCommands {
     if (call.size() != 6) {
       throw CommandException.syntax();
     }
-    Duration ttl =
+    Ttl ttl =
         switch (call.option(4)) {
           case "EX" -> Times.SECONDS.fromNow(call, 5);
           case "PX" -> Times.MILLIS.fromNow(call, 5);
           default -> throw CommandException.syntax();
         };
-    return new Expiry.After(ttl);
+    return new Expiry.After(ttl.left());
   }
 
   private static Plan vdel(Call call) {

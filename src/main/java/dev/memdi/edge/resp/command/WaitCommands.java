@@ -87,7 +87,8 @@ final class WaitCommands {
           throw Errors.of(refusal);
         });
     long begin = call.backend().clock().nanos();
-    long patience = timeout == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeout);
+    long wished = timeout == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeout);
+    long patience = call.client().transaction().isPresent() ? 0 : wished; // as in Redis
     return new Plan.Later(whenDone -> {
       call.client().facts().mark(ClientStats.Mark.WAITS, true);
       look(
