@@ -32,6 +32,7 @@ import dev.memdi.cli.UserCommand;
 import dev.memdi.cli.VersionCommand;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.Settings;
+import dev.memdi.node.ConfigurationCheck;
 import dev.memdi.node.InitialAccess;
 import dev.memdi.node.LogInspection;
 import dev.memdi.node.PreflightChecks;
@@ -46,6 +47,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.Security;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -81,6 +84,7 @@ public final class Main implements Runnable {
 
   /** Runs the command and ends the JVM with its exit code, unless a node keeps it alive. */
   public static void main(String[] args) {
+    forgetAddressesSoon();
     configureLogging();
     int exitCode = commandLine(Main::start, args).execute(args);
     if (exitCode != 0) {
@@ -93,6 +97,19 @@ public final class Main implements Runnable {
     PreflightChecks.check(whole);
     WarmUp.before(Settings.from(whole), WarmUp::start);
     var _ = Memdi.start(whole);
+  }
+
+  private static List<String> check(Config config) {
+    return ConfigurationCheck.run(config, System.getenv());
+  }
+
+  /**
+   * Shortens the JVM's DNS cache, which would keep the old address of a restarted container for
+   * half a minute. The JVM reads these properties once, so this must run before the first look-up.
+   */
+  private static void forgetAddressesSoon() {
+    Security.setProperty("networkaddress.cache.ttl", "2");
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
   }
 
   /** Sets the logging configuration. Must run before the first logger is created. */
@@ -108,7 +125,7 @@ public final class Main implements Runnable {
    */
   static CommandLine commandLine(NodeCommand.Start start, String[] args) {
     return switch (args.length > 0 ? args[0] : "") {
-      case "node" -> only(new NodeCommand(start));
+      case "node" -> only(new NodeCommand(start, Main::check));
       case "local" -> only(new LocalCommand(Main.class));
       default -> commandLine(start);
     };
@@ -121,7 +138,7 @@ public final class Main implements Runnable {
   public static CommandLine commandLine(NodeCommand.Start start) {
     return prepared(
         new CommandLine(new Main())
-            .addSubcommand(new NodeCommand(start))
+            .addSubcommand(new NodeCommand(start, Main::check))
             .addSubcommand(new RegistryCommand(RegistryServer::start))
             .addSubcommand(new LocalCommand(Main.class))
             .addSubcommand(CliCommand.create(System.getenv()))

@@ -1,10 +1,13 @@
 package dev.memdi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
+import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.FileDisk;
 import dev.memdi.node.PreflightChecks;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -296,6 +299,64 @@ class MainTest {
         .startsWith("memdi: data/lock: ")
         .contains(": permission denied for user ")
         .hasLineCount(1);
+  }
+
+  @Test
+  void checkOfANewNodeStartsAndCreatesNothing(@TempDir Path directory) {
+    int exitCode =
+        checkOnly(
+            "--data=" + directory.resolve("data"),
+            "--set=memdi.access.create-admin=on",
+            "--set=memdi.access.file=" + directory.resolve("users.conf"),
+            "--set=memdi.requests.timeout=9");
+
+    assertThat(exitCode).as(err.toString()).isZero();
+    assertThat(out.toString())
+        .startsWith("warning: memdi.requests.timeout = 9: has no unit")
+        .endsWith("The configuration of node a is valid.\n");
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void checkAcceptsThePortAndTheLockOfTheRunningNode(@TempDir Path data) throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Disk _ = FileDisk.open(data)) {
+      Files.writeString(data.resolve("memdi.properties"), "node=a\nformat=2\n");
+      String resp = "127.0.0.1:" + taken.getLocalPort();
+
+      assertThat(checkOnly("--data=" + data, "--resp=" + resp)).as(err.toString()).isZero();
+      assertThat(out.toString()).contains("warning: " + resp + " is in use");
+      assertThat(data.resolve("memdi.properties")).hasContent("node=a\nformat=2\n");
+    }
+  }
+
+  @Test
+  void checkNamesTheProblemsOfAllFilesAtOnce(@TempDir Path data) throws Exception {
+    Files.writeString(data.resolve("memdi.properties"), "node=b\nformat=2\n");
+    Path users = Files.writeString(data.resolve("users.conf"), "users.ada.roles = [boss]");
+    Path none = data.resolve("none.pem");
+
+    int exitCode =
+        checkOnly(
+            "--data=" + data,
+            "--set=memdi.access.file=" + users,
+            "--set=memdi.tls={cert-file=%1$s,key-file=%1$s,ca-file=%1$s}".formatted(none));
+
+    assertThat(exitCode).isEqualTo(1);
+    assertThat(out.toString()).isEmpty();
+    assertThat(err.toString().lines())
+        .satisfiesExactly(
+            line -> assertThat(line).contains("holds the data of node 'b', not of 'a'"),
+            line -> assertThat(line).contains(none.toString(), "no such file"),
+            line -> assertThat(line).contains("there is no role boss"));
+  }
+
+  private int checkOnly(String... options) {
+    Stream<String> node =
+        Stream.of("node", "--check", "--name=a", "--http=127.0.0.1:0", "--cluster=127.0.0.1:0");
+    return run(
+        _ -> fail("a node was started"),
+        Stream.concat(node, Stream.of(options)).toArray(String[]::new));
   }
 
   /** As a server does that is about to start. */

@@ -3,11 +3,12 @@ package dev.memdi.cli;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.memdi.api.Durability;
+import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.security.Security;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,10 +46,17 @@ public final class NodeCommand implements Callable<Integer> {
     void start(Config config);
   }
 
+  /** Makes the checks of a start without starting. */
+  public interface Check {
+    /** Returns the warnings, and throws if the node could not start. */
+    List<String> run(Config config);
+  }
+
   private static final String NAME = "memdi.node.name";
   private static final String DURABILITY = "memdi.cluster.durability";
 
   private final Start start;
+  private final Check check;
 
   @Spec private CommandSpec spec;
 
@@ -143,11 +151,19 @@ public final class NodeCommand implements Callable<Integer> {
       description = "Any other setting, such as --set memdi.cluster.expect=1. Can be repeated.")
   private List<Assignment> settings = List.of();
 
+  @Option(
+      names = "--check",
+      description =
+          "Check the settings, certificates, users, addresses and the data directory, and end."
+              + " Changes nothing and asks no other node or database. The node may be running.")
+  private boolean checkOnly;
+
   @Option(names = ParentWatch.OPTION, hidden = true)
   private boolean stopWithParent;
 
-  public NodeCommand(Start start) {
+  public NodeCommand(Start start, Check check) {
     this.start = start;
+    this.check = check;
   }
 
   @Override
@@ -158,13 +174,27 @@ public final class NodeCommand implements Callable<Integer> {
     Optional<Config> file = asWritten(() -> config.map(ConfigFile::read));
     Config whole = asWritten(() -> read(file));
     System.setProperty(NAME, asWritten(() -> name(whole))); // the log prints it in every line
-    forgetAddressesSoon();
+    List<String> doubts =
+        file.map(read -> ConfigFile.doubts(config.orElseThrow(), read)).orElse(List.of());
+    if (checkOnly) {
+      check(whole, doubts);
+      return 0;
+    }
     Logger log = LoggerFactory.getLogger(NodeCommand.class); // before several threads need it
-    file.ifPresent(read -> ConfigFile.doubts(config.orElseThrow(), read).forEach(log::warn));
+    doubts.forEach(log::warn);
     start.start(whole);
     Exposure.warning(whole).ifPresent(log::warn);
     G1Heap.watch();
     return 0;
+  }
+
+  private void check(Config whole, List<String> doubts) {
+    PrintWriter out = spec.commandLine().getOut();
+    Consumer<String> warn = warning -> out.println("warning: " + warning);
+    doubts.forEach(warn); // they may explain a problem
+    check.run(whole).forEach(warn);
+    Exposure.warning(whole).ifPresent(warn);
+    out.println("The configuration of node " + name(whole) + " is valid.");
   }
 
   private static String name(Config config) {
@@ -206,7 +236,7 @@ public final class NodeCommand implements Callable<Integer> {
     warmUp.ifPresent(time -> flags.with("memdi.node.warm-up", time, "--warm-up"));
     settings.forEach(set -> flags.with(set.key() + " = " + set.value(), "--set " + set.key()));
     Config whole = flags.read(file);
-    return OwnAddress.of(whole)
+    return OwnAddress.of(whole, !checkOnly)
         .map(host -> flags.with(OwnAddress.HOST, host, "this machine's address").read(file))
         .orElse(whole);
   }
@@ -217,14 +247,5 @@ public final class NodeCommand implements Callable<Integer> {
     if (!chosen && durability.isEmpty()) {
       flags.with(DURABILITY, "sync", "--data");
     }
-  }
-
-  /**
-   * Shortens the JVM's DNS cache. A restarted container may have a new address, and the JVM would
-   * cache the old one, or its absence, for half a minute.
-   */
-  private static void forgetAddressesSoon() {
-    Security.setProperty("networkaddress.cache.ttl", "2");
-    Security.setProperty("networkaddress.cache.negative.ttl", "1");
   }
 }

@@ -29,14 +29,16 @@ final class OwnAddress {
   /**
    * The value for {@code memdi.cluster.host}; empty if it can stay as it is.
    *
+   * @param waits whether to wait for a DNS name that is not known yet
    * @throws ConfigException if it can't be found
    */
-  static Optional<String> of(Config config) {
+  static Optional<String> of(Config config, boolean waits) {
     boolean isSet = !"reference.conf".equals(config.getValue(HOST).origin().resource());
     String name = config.getString(DNS);
     if (!name.isEmpty()) {
       String own = config.getString(HOST);
-      List<InetAddress> found = await(isSet ? own : hostOf(name));
+      String host = isSet ? own : hostOf(name);
+      List<InetAddress> found = waits ? await(host) : addresses(host);
       return (isSet ? found.stream() : found.stream().filter(OwnAddress::isHere))
           .findFirst()
           .map(OwnAddress::text)

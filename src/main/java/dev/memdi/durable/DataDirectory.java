@@ -67,6 +67,12 @@ public final class DataDirectory {
     return check(found.get(), node, keyspaces);
   }
 
+  /** Like {@link #claim}, but writes nothing. */
+  public synchronized Optional<String> check(String node, KeyspaceLayout keyspaces)
+      throws IOException {
+    return read().flatMap(found -> check(found, node, keyspaces));
+  }
+
   /**
    * Writes down the keyspaces of a claimed directory. Call it only once the node is in its cluster:
    * a list that the other nodes do not share must not stay.

@@ -6,6 +6,7 @@ import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DataDirectory;
 import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.durable.journal.JournalDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,6 +44,27 @@ public final class DataClaim {
       OldLogs.delete(system, disk, settings);
       Cluster.get(Adapter.toClassic(system)).registerOnMemberUp(() -> note(data, name, keyspaces));
       return settings.cluster().keyspaces().areOnDisk() ? created : StoredKeyspaces.NONE;
+    } catch (IOException e) {
+      throw refusal(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Throws as {@link #make} would, but changes and locks nothing. */
+  static void check(Settings settings) {
+    NodeSettings.Storage storage = settings.node().storage();
+    Path directory = Path.of(storage.data());
+    if (!settings.cluster().areOnDisk()
+        || !storage.isEmbedded()
+        || !DataDirectory.isClaimed(directory)) {
+      return;
+    }
+    String name = settings.node().name();
+    try (Disk disk = ReadOnlyDisk.open(directory)) {
+      var data = new DataDirectory(disk);
+      data.check(name, settings.cluster().keyspaces().layout()).ifPresent(DataClaim::refuse);
+      StoredKeyspaces.read(data, name)
+          .conflict(settings.cluster()::hasKeyspace)
+          .ifPresent(DataClaim::refuse);
     } catch (IOException e) {
       throw refusal(String.valueOf(e.getMessage()));
     }

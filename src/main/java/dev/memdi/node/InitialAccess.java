@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,28 +43,70 @@ public final class InitialAccess {
    */
   public static Config prepare(Config config, Map<String, String> environment) {
     Settings settings = Settings.from(config);
+    Optional<Config> ready = preview(config, settings, environment, LOG::warn);
     Path users = Path.of(settings.access().file());
-    if (!settings.access().createAdmin()) {
-      return config;
+    if (ready.isEmpty()) {
+      create(users, secret(environment));
     }
+    if (settings.access().createAdmin() && Files.exists(users)) {
+      mark(Path.of(settings.node().storage().data()), settings);
+    }
+    return ready.orElse(config);
+  }
+
+  /** Like {@link #prepare}, but changes nothing. Empty if the first user has to be made. */
+  static Optional<Config> preview(
+      Config config,
+      Settings settings,
+      Map<String, String> environment,
+      Consumer<String> warnings) {
+    if (!settings.access().createAdmin()) {
+      return Optional.of(config);
+    }
+    Path users = Path.of(settings.access().file());
     Path data = Path.of(settings.node().storage().data());
     if (Files.exists(users)) {
-      mark(data, settings);
-      return config;
+      secret(environment).flatMap(secret -> ignored(secret, users)).ifPresent(warnings);
+      return Optional.of(config);
     }
-    if (DataDirectory.isClaimed(data)) {
-      if (Files.exists(data.resolve(MARK))) {
-        return config;
-      }
-      LOG.warn(
-          "this node has data from a time without users, so it still has none. Create one with:"
-              + " memdi user add admin --role admin --file {}, and restart the node",
-          users);
-      return config.withValue(FILE, ConfigValueFactory.fromAnyRef(""));
+    if (!DataDirectory.isClaimed(data)) {
+      secret(environment)
+          .flatMap(Secrets::flaw)
+          .ifPresent(flaw -> {
+            throw new CannotStartException(List.of(SECRET + " " + flaw));
+          });
+      return Optional.empty();
     }
-    create(users, environment);
-    mark(data, settings);
-    return config;
+    if (Files.exists(data.resolve(MARK))) {
+      return Optional.of(config);
+    }
+    warnings.accept(
+        "this node has data from a time without users, so it still has none. Create one with:"
+            + " memdi user add admin --role admin --file %s, and restart the node"
+                .formatted(users));
+    return Optional.of(config.withValue(FILE, ConfigValueFactory.fromAnyRef("")));
+  }
+
+  private static Optional<String> secret(Map<String, String> environment) {
+    return Optional.ofNullable(environment.get(SECRET)).filter(secret -> !secret.isEmpty());
+  }
+
+  /**
+   * Warns of a secret that the file lacks. Adding it could bring back one that an operator has
+   * removed on purpose.
+   */
+  private static Optional<String> ignored(String secret, Path users) {
+    try {
+      return FirstAdmin.hasSecret(users, secret)
+          ? Optional.empty()
+          : Optional.of(
+              ("%1$s is no secret of the user admin in %2$s, and has no effect: only a new node"
+                      + " takes it. To add it, run: printenv %1$s | memdi user secret admin"
+                      + " --stdin --file %2$s")
+                  .formatted(SECRET, users));
+    } catch (IOException e) {
+      return Optional.empty(); // PreflightChecks names what is wrong with the file
+    }
   }
 
   private static void mark(Path data, Settings settings) {
@@ -78,15 +121,9 @@ public final class InitialAccess {
     }
   }
 
-  private static void create(Path users, Map<String, String> environment) {
+  private static void create(Path users, Optional<String> given) {
     try {
-      Optional<String> given =
-          Optional.ofNullable(environment.get(SECRET)).filter(secret -> !secret.isEmpty());
       if (given.isPresent()) {
-        Secrets.flaw(given.get())
-            .ifPresent(flaw -> {
-              throw new CannotStartException(List.of(SECRET + " " + flaw));
-            });
         FirstAdmin.create(users, given.get());
         LOG.info("created the user {} with the secret in {}", FirstAdmin.NAME, SECRET);
       } else {

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -39,9 +40,13 @@ public final class PreflightChecks {
   private final List<String> problems = new ArrayList<>();
   private final Map<InetSocketAddress, String> listeners = new HashMap<>();
 
-  private PreflightChecks(Config config) {
+  /** Gets the ports that are in use; without it, they are problems. */
+  private final Optional<Consumer<String>> inUse;
+
+  private PreflightChecks(Config config, Optional<Consumer<String>> inUse) {
     this.config = config;
     this.settings = Settings.from(config);
+    this.inUse = inUse;
   }
 
   /**
@@ -52,14 +57,26 @@ public final class PreflightChecks {
    * @throws CannotStartException lists each problem with its setting and what to do
    */
   public static void check(Config config) {
-    PreflightChecks preflight = new PreflightChecks(config);
+    PreflightChecks preflight = new PreflightChecks(config, Optional.empty());
     OwnHostName.ofThisMachine().await(preflight.clusterHost());
     preflight.checkPorts();
     preflight.checkData();
-    preflight.checkAccess();
+    preflight.problems.addAll(ofUsers(preflight.settings, _ -> {})); // the node logs warnings
     if (!preflight.problems.isEmpty()) {
       throw new CannotStartException(preflight.problems);
     }
+  }
+
+  /**
+   * Returns the problems of the ports and the data directory, and waits for nothing.
+   *
+   * @param inUse gets the ports that are in use, since the node itself may be running
+   */
+  static List<String> ofMachine(Config config, Consumer<String> inUse) {
+    PreflightChecks preflight = new PreflightChecks(config, Optional.of(inUse));
+    preflight.checkPorts();
+    preflight.checkData();
+    return preflight.problems;
   }
 
   private void checkPorts() {
@@ -102,7 +119,13 @@ public final class PreflightChecks {
       socket.setReuseAddress(true); // ignore connections that closed a moment ago
       socket.bind(address);
     } catch (IOException e) {
-      refuse(host, port, why(address, e), setting);
+      if (inUse.isPresent() && isInUse(e)) {
+        inUse
+            .get()
+            .accept("%s:%d is in use, perhaps by this node (%s)".formatted(host, port, setting));
+      } else {
+        refuse(host, port, why(address, e), setting);
+      }
     }
   }
 
@@ -110,9 +133,13 @@ public final class PreflightChecks {
     if (isElsewhere(address.getAddress())) {
       return "this machine does not have that address";
     }
-    return String.valueOf(e.getMessage()).contains("in use")
+    return isInUse(e)
         ? "the port is in use; stop the process that uses it, or choose another port"
         : String.valueOf(e.getMessage());
+  }
+
+  private static boolean isInUse(IOException e) {
+    return String.valueOf(e.getMessage()).contains("in use");
   }
 
   private static boolean isElsewhere(InetAddress address) {
@@ -127,14 +154,21 @@ public final class PreflightChecks {
     problems.add("cannot listen at %s:%d: %s (%s)".formatted(host, port, why, setting));
   }
 
-  private void checkAccess() {
+  /**
+   * Reads the file of users, and returns the open ports that forbid a start.
+   *
+   * @param warnings gets all ports that everyone can use
+   */
+  static List<String> ofUsers(Settings settings, Consumer<String> warnings) {
     try (AccessControl access =
         new AccessControl(
             settings.access(),
             settings.node().name(),
             new SystemClock(),
             new SimpleMeterRegistry())) {
-      problems.addAll(NodeAccess.refusals(OpenPorts.of(settings.node()), access, settings));
+      OpenPorts ports = OpenPorts.of(settings.node());
+      ports.warnings(access).forEach(warnings);
+      return NodeAccess.refusals(ports, access, settings);
     }
   }
 

@@ -6,12 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.Main;
+import dev.memdi.OtherJvm;
+import dev.memdi.Ports;
+import dev.memdi.access.Secrets;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.NodeId;
+import dev.memdi.cluster.NodeRole;
 import dev.memdi.config.AccessSettings;
 import dev.memdi.config.Settings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +30,7 @@ import org.yaml.snakeyaml.Yaml;
 @Tag("long")
 class ContainerTest {
   private static final String START = "conf/container-start";
+  private static final String MANIFEST = "conf/kubernetes.yaml";
   private static final String HEALTH = "conf/container-health";
 
   @Test
@@ -36,6 +45,32 @@ class ContainerTest {
         .contains("MaxRAMPercentage = 50.000000", "MaxTenuringThreshold = 4", "UseSerialGC = true");
   }
 
+  /** A restarted container may have a new address. The JVM fixes the times at its first look-up. */
+  @Test
+  void dnsCacheIsShortAlsoIfTheNodeLooksUpItsOwnAddress() throws Exception {
+    List<String> options =
+        List.of("-XX:TieredStopAtLevel=1", "--add-opens=java.base/sun.net=ALL-UNNAMED");
+
+    assertThat(OtherJvm.run(DnsCacheTimes.class, options, "localhost:" + Ports.free()))
+        .isEqualTo("2 s, 1 s");
+  }
+
+  /** Prints for how long the JVM caches names and their absence, after a node's look-ups. */
+  static final class DnsCacheTimes {
+    private DnsCacheTimes() {}
+
+    public static void main(String[] address) throws ReflectiveOperationException {
+      Main.main(
+          "node --check --http=127.0.0.1:0 --cluster=%1$s --dns=%1$s"
+              .formatted(address[0])
+              .split(" ", -1));
+      Class<?> policy = Class.forName("sun.net.InetAddressCachePolicy");
+      System.out.printf(
+          "%s s, %s s%n",
+          policy.getMethod("get").invoke(null), policy.getMethod("getNegative").invoke(null));
+    }
+  }
+
   @Test
   void imageHasWhatItStarts() throws IOException {
     assertThat(Path.of(START)).isExecutable();
@@ -47,13 +82,16 @@ class ContainerTest {
             "COPY conf/container.conf " + START + " " + HEALTH);
   }
 
-  private static AccessSettings access(Map<String, String> environment) {
+  private static Settings settings(Map<String, String> environment) {
     return Settings.from(
-            ConfigFactory.parseFile(new File("conf/container.conf"))
-                .withFallback(ConfigFactory.parseMap(environment))
-                .withFallback(ConfigFactory.load())
-                .resolve())
-        .access();
+        ConfigFactory.parseFile(new File("conf/container.conf"))
+            .withFallback(ConfigFactory.parseMap(environment))
+            .withFallback(ConfigFactory.load())
+            .resolve());
+  }
+
+  private static AccessSettings access(Map<String, String> environment) {
+    return settings(environment).access();
   }
 
   /** A new node of a cluster without users would otherwise refuse the clients of the others. */
@@ -75,6 +113,56 @@ class ContainerTest {
     assertThat(services.findValuesAsText("JDK_JAVA_OPTIONS"))
         .hasSize(3)
         .containsOnly("-XX:MaxRAMPercentage=25");
+  }
+
+  @Test
+  void composeAnnouncesThePortsThatItPublishes() throws IOException {
+    for (JsonNode service : compose().path("services")) {
+      String announced = announced(service.at("/environment/MEMDI_RESP_ADVERTISE").asText());
+      assertThat(service.path("ports")).extracting(JsonNode::asText).contains(announced + ":6379");
+    }
+  }
+
+  @Test
+  void manifestAnnouncesNamesThatOtherNamespacesResolve() throws IOException {
+    Map<String, String> pod = Map.of("metadata.name", "memdi-0", "metadata.namespace", "shop");
+    Map<String, String> environment = new HashMap<>();
+    for (Object part : new Yaml().loadAll(Files.readString(Path.of(MANIFEST)))) {
+      JsonNode tree = new ObjectMapper().valueToTree(part);
+      for (JsonNode variable : tree.at("/spec/template/spec/containers/0/env")) {
+        String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
+        String value = pod.getOrDefault(field, variable.path("value").asText());
+        for (Map.Entry<String, String> earlier : environment.entrySet()) {
+          value = value.replace("$(" + earlier.getKey() + ")", earlier.getValue());
+        }
+        environment.put(variable.path("name").asText(), value);
+      }
+    }
+
+    assertThat(announced(environment.getOrDefault("MEMDI_RESP_ADVERTISE", "")))
+        .isEqualTo("memdi-0.memdi.shop.svc:6379");
+  }
+
+  private static String announced(String variable) {
+    Settings settings = settings(Map.of("MEMDI_RESP_ADVERTISE", variable));
+    return NodeRole.of(new NodeId("a", 1), settings).resp().orElseThrow();
+  }
+
+  /** Any other secret counts as a password, which clients can't use without a user's name. */
+  @Test
+  void manifestMakesASecretOfTheGeneratedForm() throws Exception {
+    String word =
+        Files.readAllLines(Path.of(MANIFEST)).stream()
+            .filter(line -> line.contains("--from-literal=secret="))
+            .map(line -> line.substring(line.indexOf('"')))
+            .findFirst()
+            .orElseThrow();
+
+    Process shell = new ProcessBuilder("sh", "-c", "printf %s " + word).start();
+    Bytes secret = Bytes.wrap(shell.getInputStream().readAllBytes());
+
+    assertThat(secret.utf8()).matches("[\\w-]+");
+    assertThat(Secrets.isGenerated(secret)).isTrue();
   }
 
   private static JsonNode compose() throws IOException {

@@ -221,7 +221,7 @@ class NodeCommandTest {
   private int run(String... options) {
     System.clearProperty("memdi.node.name");
     ConfigFactory.invalidateCaches();
-    return new CommandLine(new NodeCommand(started::add))
+    return new CommandLine(new NodeCommand(started::add, _ -> List.of()))
         .setErr(new PrintWriter(err))
         .execute(options);
   }

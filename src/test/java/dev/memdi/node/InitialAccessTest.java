@@ -9,10 +9,12 @@ import dev.memdi.CannotStartException;
 import dev.memdi.access.FirstAdmin;
 import dev.memdi.access.Secrets;
 import dev.memdi.access.UserFileEditor;
+import dev.memdi.config.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,7 @@ class InitialAccessTest {
     assertOneAdmin(users());
     assertThat(FirstAdmin.secretFile(users())).doesNotExist();
     assertThat(Files.readString(users())).doesNotContain("correct").contains("pbkdf2-sha256:");
+    assertThat(FirstAdmin.hasSecret(users(), "correct horse")).isTrue();
   }
 
   @Test
@@ -71,6 +74,31 @@ class InitialAccessTest {
     var _ = InitialAccess.prepare(config(""), Map.of("MEMDI_ADMIN_SECRET", "correct horse"));
 
     assertThat(users()).hasContent("users.ada { roles = [reader], secrets = [] }");
+  }
+
+  @Test
+  void changedSecretIsNamedInAWarningAndNotAdded() throws IOException {
+    Map<String, String> first = Map.of("MEMDI_ADMIN_SECRET", Secrets.generate());
+    String changed = Secrets.generate();
+    var _ = InitialAccess.prepare(config(""), first);
+    String users = Files.readString(users());
+    List<String> warnings = new ArrayList<>();
+
+    InitialAccess.preview(config(""), Settings.from(config("")), first, warnings::add);
+    assertThat(warnings).isEmpty();
+    InitialAccess.preview(
+        config(""),
+        Settings.from(config("")),
+        Map.of("MEMDI_ADMIN_SECRET", changed),
+        warnings::add);
+    var _ = InitialAccess.prepare(config(""), Map.of("MEMDI_ADMIN_SECRET", changed));
+
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .startsWith("MEMDI_ADMIN_SECRET is no secret of the user admin in " + users())
+        .doesNotContain(changed);
+    assertThat(Files.readString(users())).isEqualTo(users);
   }
 
   @Test
@@ -110,7 +138,9 @@ class InitialAccessTest {
 
   @Test
   void aSecretThatNoClientCouldSendIsRefused() {
-    for (String secret : List.of(Secrets.generate() + "\n", "correct\thorse", "x".repeat(1025))) {
+    for (String secret :
+        List.of(
+            Secrets.generate() + "\n", "correct\thorse", "\uFEFFcorrect horse", "x".repeat(1025))) {
       assertThatThrownBy(
               () -> InitialAccess.prepare(config(""), Map.of("MEMDI_ADMIN_SECRET", secret)))
           .isInstanceOf(CannotStartException.class)
