@@ -1,12 +1,14 @@
 # Three nodes in Kubernetes, each on its own machine if possible:
 #
 #   docker build -t REGISTRY/memdi . && docker push REGISTRY/memdi     (then set "image" below)
-#   kubectl create secret generic memdi-admin --from-literal=secret="$(openssl rand -hex 32)"
+#   kubectl create secret generic memdi-admin \
+#     --from-literal=secret="mdi_$(openssl rand -base64 32 | tr '+/' '-_' | tr -d =)"
 #   kubectl apply -f conf/kubernetes.yaml
 #   kubectl rollout status statefulset/memdi
 #
 # Clients in the cluster use http://memdi-client:3001, or memdi-client:6379 for the Redis protocol. They sign in
-# as the user admin with that secret. Pods start when the secret is there.
+# as the user admin with that secret. A secret of this form also works without the user's name. Pods start when
+# the secret is there. Only a pod with a new volume reads it: docs/running.md says how to change it.
 
 # Gives each pod a host name (memdi-0.memdi and so on), so that the nodes find each other.
 apiVersion: v1
@@ -116,6 +118,13 @@ spec:
             # Other pods cannot resolve the pod's plain name (its HOSTNAME).
             - name: MEMDI_CLUSTER_HOST
               value: $(MEMDI_NODE_NAME).memdi
+            - name: MEMDI_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            # Cluster clients connect to each node by this name, also from other namespaces.
+            - name: MEMDI_RESP_ADVERTISE
+              value: $(MEMDI_NODE_NAME).memdi.$(MEMDI_NAMESPACE).svc:6379
             - name: MEMDI_SEED_1
               value: memdi-0.memdi:25521
             - name: MEMDI_SEED_2
