@@ -19,15 +19,15 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Opens the log of a partition, and opens it again after a failure: a full disk may have room by
- * then. A damaged log is put in quarantine, and an empty one takes its place. The other nodes have
- * the data.
+ * then. A damaged log is put in quarantine, and an empty one takes its place. The other nodes send
+ * the data. If they may have lacked some, the quarantined log stays until an operator deletes it.
  */
 final class LogOpener extends AbstractBehavior<Object> {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private record TryAgain() {}
 
-  /** The partition has all that others have, so nobody needs a log in quarantine any more. */
+  /** The other replicas had all that a quorum has acknowledged, and this one has it again. */
   record UpToDate() {}
 
   private final PartitionStorage storage;
@@ -37,6 +37,7 @@ final class LogOpener extends AbstractBehavior<Object> {
   private Optional<DurableLog.Recovered<StoredPartition>> found = Optional.empty();
   private boolean removing;
   private boolean removed; // the damaged log, in this life
+  private boolean mayDispose; // an earlier process may have kept its quarantined log on purpose
 
   private LogOpener(
       ActorContext<Object> context,
@@ -159,6 +160,7 @@ final class LogOpener extends AbstractBehavior<Object> {
 
   private Behavior<Object> giveUp() {
     removing = true;
+    mayDispose |= quarantine().isEmpty();
     log.ifPresent(damaged -> {
       getContext().unwatch(damaged);
       getContext().stop(damaged);
@@ -179,7 +181,7 @@ final class LogOpener extends AbstractBehavior<Object> {
     getContext()
         .getLog()
         .warn(
-            "{}: the damaged log is quarantined in {} until the other nodes have sent their data",
+            "{}: the damaged log is quarantined in {}. It stays there unless intact replicas have all its data",
             storage.name(),
             quarantine().orElse("no place"));
     return open();
@@ -190,7 +192,7 @@ final class LogOpener extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> upToDate() {
-    if (quarantine().isPresent()) {
+    if (mayDispose && quarantine().isPresent()) {
       getContext()
           .spawnAnonymous(
               DamagedLog.dispose(

@@ -160,8 +160,7 @@ final class PartitionDisk {
       present.unsaved().add(written);
       present.write(complete(), force || awaited);
     });
-    boolean isElsewhere = !others.hasSeat() && others.firstComplete().isPresent();
-    if ((others.isComplete() || isElsewhere) && !isUpToDate) {
+    if (!isUpToDate && opener.isPresent() && others.othersKeptAll()) {
       isUpToDate = true;
       opener.ifPresent(present -> present.tell(new LogOpener.UpToDate()));
     }

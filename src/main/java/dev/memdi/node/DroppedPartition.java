@@ -1,5 +1,6 @@
 package dev.memdi.node;
 
+import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionStorage;
@@ -32,21 +33,35 @@ final class DroppedPartition {
               })
           .onMessage(
               DurableLog.GivenUp.class,
-              deleted -> {
-                if (deleted.failure().isEmpty()) {
-                  return Behaviors.stopped();
-                }
-                context
-                    .getLog()
-                    .error(
-                        "{}: can't delete the log: {}",
-                        log.orElseThrow().name(),
-                        DurableLog.reason(deleted.failure().get()));
-                context.scheduleOnce(PAUSE, context.getSelf(), new Ended());
-                return Behaviors.same();
-              })
+              deleted ->
+                  deleted.failure().isPresent()
+                      ? tryAgain(log.orElseThrow(), deleted.failure().get(), context)
+                      : dispose(log.orElseThrow(), context))
+          .onMessage(
+              DamagedLog.Disposed.class,
+              disposed ->
+                  disposed.failure().isPresent()
+                      ? tryAgain(log.orElseThrow(), disposed.failure().get(), context)
+                      : Behaviors.stopped())
           .build();
     });
+  }
+
+  private static Behavior<Object> tryAgain(
+      PartitionStorage log, Throwable cause, ActorContext<Object> context) {
+    context.getLog().error("{}: can't delete the log: {}", log.name(), DurableLog.reason(cause));
+    context.scheduleOnce(PAUSE, context.getSelf(), new Ended());
+    return Behaviors.same();
+  }
+
+  /** A quarantined log goes with its keyspace. */
+  private static Behavior<Object> dispose(PartitionStorage log, ActorContext<Object> context) {
+    if (DamagedLog.place(context.getSystem(), log.name(), log.plugins()).isEmpty()) {
+      return Behaviors.stopped();
+    }
+    context.spawnAnonymous(
+        DamagedLog.dispose(log.name(), log.plugins(), context.getSelf().narrow()));
+    return Behaviors.same();
   }
 
   private static void delete(PartitionStorage log, ActorContext<Object> context) {

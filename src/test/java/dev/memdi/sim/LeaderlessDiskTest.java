@@ -67,24 +67,60 @@ class LeaderlessDiskTest {
     disk.release();
   }
 
+  /** Writes until there is a snapshot. Then the first nodes lose theirs, and start again. */
+  private static List<SimNode> damage(LeaderlessCluster cluster, int count) throws IOException {
+    World world = cluster.world();
+    List<SimNode> damaged = world.nodes().subList(0, count);
+    world.run(Duration.ofSeconds(2));
+    for (int i = 0; i < 30; i++) {
+      cluster.submit(damaged.getFirst(), Operation.Set.of(KEPT, Bytes.utf8("x".repeat(1000))));
+      world.run(Duration.ofMillis(100));
+    }
+    assertThat(cluster.done()).isEqualTo(30);
+    for (SimNode node : damaged) {
+      node.kill();
+      deleteSnapshots(node);
+    }
+    damaged.forEach(cluster::start);
+    world.run(Duration.ofSeconds(10));
+    return damaged;
+  }
+
+  private static boolean hasQuarantinedLog(SimNode node) throws IOException {
+    node.kill();
+    SimDisk disk = node.disks().all().getFirst();
+    boolean has = disk.open().hasAside("damaged-" + node.name());
+    disk.release();
+    return has;
+  }
+
   @Test
   void nodeWithoutItsSnapshotGetsItsDataFromTheOthers() throws IOException {
     try (LeaderlessCluster cluster = cluster(2, Durability.SYNC)) {
-      World world = cluster.world();
-      SimNode node = world.nodes().getFirst();
-      world.run(Duration.ofSeconds(2));
-      for (int i = 0; i < 30; i++) { // until there is a snapshot
-        cluster.submit(node, Operation.Set.of(KEPT, Bytes.utf8("x".repeat(1000))));
-        world.run(Duration.ofMillis(100));
-      }
-      assertThat(cluster.done()).isEqualTo(30);
-      node.kill();
-      deleteSnapshots(node);
-      cluster.start(node);
-      world.run(Duration.ofSeconds(10));
+      SimNode node = damage(cluster, 1).getFirst();
+
       assertThat(cluster.checks().states().get(node.name()))
           .satisfies(state -> assertThat(LeaderlessChecks.dots(state, KEPT)).hasSize(1));
       assertThat(cluster.checks().isNobodyBehind()).isTrue();
+      assertThat(hasQuarantinedLog(node)).isFalse();
+    }
+  }
+
+  /** Two of three logs may be the only ones with a write that a quorum has acknowledged. */
+  @Test
+  void quarantinedLogsStayIfAMajorityWasDamaged() throws IOException {
+    try (LeaderlessCluster cluster = cluster(2, Durability.SYNC)) {
+      List<SimNode> damaged = damage(cluster, 2);
+      assertThat(cluster.checks().isNobodyBehind()).isTrue();
+      for (SimNode node : damaged) {
+        node.kill();
+        cluster.start(node);
+        cluster.world().run(Duration.ofSeconds(5));
+      }
+
+      for (SimNode node : damaged) {
+        assertThat(hasQuarantinedLog(node)).isTrue();
+      }
     }
   }
 

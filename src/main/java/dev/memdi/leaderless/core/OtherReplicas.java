@@ -23,6 +23,7 @@ public final class OtherReplicas {
   private int mostCopies = Integer.MAX_VALUE; // that anybody knows of
   private List<Long> writers = List.of(); // of the others
   private boolean complete;
+  private boolean metIncomplete;
   private SeatedReplicas seated = SeatedReplicas.EVERYWHERE;
   private final StoredWrites stored;
   private Optional<ReadQuorum> readQuorum = Optional.empty(); // until something changes
@@ -85,6 +86,14 @@ public final class OtherReplicas {
   public boolean reviewed() {
     review();
     return complete;
+  }
+
+  /**
+   * Whether other replicas have kept every write of a quorum that this one has lost. A replica that
+   * has lost its data too is heard of before it counts as complete again.
+   */
+  public boolean othersKeptAll() {
+    return !metIncomplete && (complete || !hasSeat()) && firstComplete().isPresent();
   }
 
   /** The first node that can be reached and has a complete replica. */
@@ -178,6 +187,7 @@ public final class OtherReplicas {
 
   /** A replica has told of itself. */
   public void heard(String node, Heard heard) {
+    metIncomplete |= !heard.complete() && (seated.has(node) || seated.epoch() == 0);
     if (!isLate(node, heard) && !heard.isOfSameReplica(others.put(node, heard))) {
       count();
     }

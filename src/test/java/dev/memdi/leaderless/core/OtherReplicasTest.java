@@ -26,6 +26,15 @@ class OtherReplicasTest {
     return new Heard(writer, clock, 0, true, 2);
   }
 
+  /** Else it would delete its quarantined log, which is the only copy. */
+  @Test
+  void singleReplicaCannotCountOnOthers() {
+    others.changed(List.of(), Set.of(), 1);
+
+    assertThat(others.isComplete()).isTrue();
+    assertThat(others.othersKeptAll()).isFalse();
+  }
+
   /** Else a write would count as held by a node that has lost it. */
   @Test
   void lateMessageOfAnEarlierProcessChangesNothing() {
