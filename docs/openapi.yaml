@@ -1119,7 +1119,7 @@ paths:
     delete:
       operationId: dropKeyspace
       tags: [cluster]
-      summary: Drop a keyspace that was created while the cluster ran, with all its data
+      summary: Drop a keyspace that was created while the cluster ran, or delete the unused data of one
       parameters:
         - {name: name, in: path, required: true, description: The name of the keyspace, schema: {type: string}}
         - $ref: '#/components/parameters/timeout'
@@ -2195,6 +2195,15 @@ components:
       type: object
       required: [keyspaces]
       properties:
+        unused:
+          type: array
+          description: Keyspaces with data on disk that the configuration lacks or has in memory; missing if there are none
+          items:
+            type: object
+            required: [keyspace, nodes]
+            properties:
+              keyspace: {type: string}
+              nodes: {type: array, items: {type: string}, description: The nodes that have such data}
         keyspaces:
           type: array
           items:

@@ -19,6 +19,7 @@ import dev.memdi.node.NodeConfig;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.ReadinessMonitor;
 import dev.memdi.node.ReadinessWait;
+import dev.memdi.node.StorageCheck;
 import dev.memdi.node.StoredKeyspaces;
 import dev.memdi.node.SystemClock;
 import dev.memdi.raft.core.Peer;
@@ -30,6 +31,7 @@ import dev.memdi.routing.Channels;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.StoredData;
 import dev.memdi.store.StoreRules;
 import dev.memdi.tls.Tls;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -94,10 +96,11 @@ public final class Memdi implements Extension {
     this.access = NodeAccess.open(system, settings, new SystemClock(), meters);
     this.board = new StatusBoard(id, version(), settings, new SystemClock(), meters);
     StoredKeyspaces stored = DataClaim.make(system, settings);
+    StoredData.Source onDisk = StorageCheck.run(system, settings, board.findings());
     Tls.of(system).measure(meters);
     NodeGuardian.Sessions parts =
         new NodeStart(system, new Peer(id, address()), live, settings, board)
-            .start(safety, storeRules, stored.records(board::created, board::dropped));
+            .start(safety, storeRules, stored.records(onDisk, board::created, board::dropped));
     this.routers =
         Routers.of(
                 settings.cluster().keyspaces(),

@@ -7,13 +7,12 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
-import dev.memdi.testing.Await;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.StoredData;
 import dev.memdi.testkit.MemdiTestKit;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -29,17 +28,22 @@ class LeaderlessDurabilityTest {
   @TempDir private Path data;
 
   private MemdiTestKit start(String settings) {
+    return start(1, "sync", "{ name = carts, mode = leaderless, %s }".formatted(settings));
+  }
+
+  private MemdiTestKit start(int nodes, String durabilityOfDefault, String further) {
     return MemdiTestKit.start(
-        1,
-        ConfigFactory.parseString(
-            """
-            memdi.node.data = "%s"
-            memdi.keyspaces = [
-              { name = default, shards = 1, durability = sync }
-              { name = carts, mode = leaderless, %s }
-            ]
-            """
-                .formatted(data, settings)));
+        nodes,
+        node ->
+            ConfigFactory.parseString(
+                """
+                memdi.node.data = "%s"
+                memdi.keyspaces = [
+                  { name = default, shards = 1, durability = %s }
+                  %s
+                ]
+                """
+                    .formatted(data.resolve("n" + node), durabilityOfDefault, further)));
   }
 
   private static KeyValues carts(MemdiTestKit cluster) {
@@ -50,28 +54,49 @@ class LeaderlessDurabilityTest {
     return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 
-  private String notedOnDisk() {
-    try {
-      return Files.readString(data.resolve("leaderless-keyspaces.txt"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static List<String> warnings(MemdiTestKit cluster) throws Exception {
+    return get(cluster.node(0).administration().health(cluster.size())).warnings();
   }
 
   @Test
-  void dataAreThereAfterARestartAndGoneAfterALifeInMemory() throws Exception {
+  void dataSurviveAWrongConfigurationAndALifeInMemory() throws Exception {
     try (MemdiTestKit cluster = start("durability = async")) {
       get(carts(cluster).with(Ack.DISK).set(KEY, Bytes.utf8("v")));
     }
-    try (MemdiTestKit cluster = start("durability = sync")) {
-      assertThat(get(carts(cluster).get(KEY))).isPresent();
+    try (MemdiTestKit cluster = start(1, "sync", "")) {
+      assertThat(warnings(cluster)).singleElement().asString().contains("drop carts");
+    }
+    try (MemdiTestKit cluster = start(1, "memory", "")) {
+      assertThat(warnings(cluster)).singleElement().asString().contains("default:1:sync");
     }
     try (MemdiTestKit cluster = start("durability = memory")) {
       assertThat(get(carts(cluster).get(KEY))).isEmpty();
-      Await.value("the note is gone", this::notedOnDisk, String::isEmpty);
+      assertThat(warnings(cluster)).singleElement().asString().contains("is in memory now");
     }
     try (MemdiTestKit cluster = start("durability = sync")) {
-      assertThat(get(carts(cluster).get(KEY))).isEmpty();
+      assertThat(get(carts(cluster).with(Consistency.QUORUM).get(KEY))).isPresent();
+      assertThat(warnings(cluster)).isEmpty();
+    }
+  }
+
+  /** No keyspace is on disk in between, so the nodes need their directories only for this. */
+  @Test
+  void dropDeletesUnusedDataOnAllNodes() throws Exception {
+    String carts = "{ name = carts, mode = leaderless, durability = sync }";
+    try (MemdiTestKit cluster = start(2, "memory", carts)) {
+      get(carts(cluster).with(Ack.ALL).set(KEY, Bytes.utf8("v")));
+    }
+    try (MemdiTestKit cluster = start(2, "memory", "")) {
+      Administration administration = cluster.node(1).administration();
+      assertThat(StoredData.unusedAt(get(administration.storedData())))
+          .isEqualTo(Map.of("carts", List.of("node-0", "node-1")));
+
+      assertThat(get(administration.dropKeyspace("carts")))
+          .isInstanceOf(Administration.Verdict.Accepted.class);
+      assertThat(warnings(cluster)).isEmpty();
+    }
+    try (MemdiTestKit cluster = start(2, "memory", carts)) {
+      assertThat(get(carts(cluster).with(Consistency.ALL).get(KEY))).isEmpty();
     }
   }
 

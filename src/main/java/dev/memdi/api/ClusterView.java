@@ -53,6 +53,9 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that can execute {@link Step.AsOf}. */
     public static final int EXACT_EXPIRY = 3;
 
+    /** The lowest level of a node that keeps unused data until an operator drops it. */
+    public static final int UNUSED_DATA = 3;
+
     /** That of this version. */
     public static final int LATEST = FINDINGS;
 

@@ -18,8 +18,10 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -240,6 +242,11 @@ public final class CatalogAdministration implements Administration {
   @Override
   public CompletionStage<Verdict> limitKeyspace(String name, Quota quota) {
     return keyspaces().limit(name, quota);
+  }
+
+  @Override
+  public CompletionStage<Map<String, StoredData>> storedData() {
+    return administration.storedData();
   }
 
   @Override

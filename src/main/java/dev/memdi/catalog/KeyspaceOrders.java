@@ -100,9 +100,14 @@ final class KeyspaceOrders {
     if (Keyspace.isInternal(name)) {
       return impossible("keyspace %s belongs to memdi itself".formatted(name));
     }
-    return isLeaderless(name)
-        ? impossible("keyspace %s is in memdi.keyspaces, and can't be dropped".formatted(name))
-        : decide(plan -> plan.drop(name));
+    CompletionStage<Verdict> created =
+        isLeaderless(name)
+            ? impossible("keyspace %s is in memdi.keyspaces, and can't be dropped".formatted(name))
+            : decide(plan -> plan.drop(name));
+    return created.thenCompose(verdict ->
+        verdict instanceof Verdict.Accepted
+            ? CompletableFuture.completedFuture(verdict)
+            : new UnusedDataDrop(administration, router, settings.expect(), name).run(verdict));
   }
 
   /** See {@link Administration#limitKeyspace}. */

@@ -13,6 +13,9 @@ import picocli.CommandLine.Parameters;
     name = "drop",
     description = {
       "Drops a keyspace that was created while the cluster ran, with all its data.",
+      "",
+      "Also deletes what the nodes still have on disk of a leaderless keyspace that is not in their"
+          + " configuration any more, or is in memory now. All nodes must be running for that.",
       ""
     })
 public final class DropKeyspaceCommand extends ClusterCommand {

@@ -64,6 +64,14 @@ public final class ListKeyspacesCommand extends ClusterCommand {
           size.isKnown() ? ProgressPrinter.bytes(size.bytes()) : "");
     }
     table.print(out());
+    for (JsonNode unused : parse(answer).path("unused")) {
+      out()
+          .printf(
+              "Warning: keyspace %1$s has unused data on the disks of %2$s. Correct the"
+                  + " configuration to use it again, or delete it: memdi keyspace drop %1$s%n",
+              unused.path("keyspace").asText(),
+              String.join(", ", unused.path("nodes").valueStream().map(JsonNode::asText).toList()));
+    }
   }
 
   /** The size of a keyspace or a shard; negative if it is unknown. */

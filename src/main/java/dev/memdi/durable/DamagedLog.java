@@ -1,5 +1,6 @@
 package dev.memdi.durable;
 
+import dev.memdi.durable.journal.LogQuarantine;
 import dev.memdi.durable.journal.Quarantine;
 import java.io.IOException;
 import java.util.Optional;
@@ -11,8 +12,9 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Keeps a damaged log in quarantine while a new log of the same name takes its place. Works only
- * with memdi's own plugins. Names and plugins are those of {@link DurableLog}.
+ * Keeps a damaged log in quarantine while a new log of the same name takes its place. memdi's own
+ * journal uses a {@link Quarantine}, others a {@link JournalQuarantine}. Names and plugins are
+ * those of {@link DurableLog}.
  *
  * <pre>
  *   damaged ── DurableLog.giveUp: quarantined, noted ──► being discarded ── all is deleted, a new
@@ -28,7 +30,7 @@ public final class DamagedLog {
   /** The quarantined log was deleted, or the reason why not. */
   public record Disposed(Optional<Throwable> failure) {}
 
-  /** The directory in which the damaged log is quarantined, if there is one. */
+  /** The place in which the damaged log is quarantined, if there is one. */
   public static Optional<String> place(
       ActorSystem<?> system, String name, DurableLog.Plugins plugins) {
     try {
@@ -53,18 +55,18 @@ public final class DamagedLog {
   public static Behavior<Object> begunAnew(
       String name, DurableLog.Plugins plugins, ActorRef<BegunAnew> replyTo) {
     return asking(
-        name, plugins, Quarantine::begunAnew, failure -> replyTo.tell(new BegunAnew(failure)));
+        name, plugins, LogQuarantine::begunAnew, failure -> replyTo.tell(new BegunAnew(failure)));
   }
 
   /** Deletes the quarantined log. */
   public static Behavior<Object> dispose(
       String name, DurableLog.Plugins plugins, ActorRef<Disposed> replyTo) {
     return asking(
-        name, plugins, Quarantine::dispose, failure -> replyTo.tell(new Disposed(failure)));
+        name, plugins, LogQuarantine::dispose, failure -> replyTo.tell(new Disposed(failure)));
   }
 
   private interface Work {
-    CompletionStage<Void> of(Quarantine aside) throws IOException;
+    CompletionStage<Void> of(LogQuarantine aside) throws IOException;
   }
 
   private record Done(Optional<Throwable> failure) {}
@@ -89,8 +91,11 @@ public final class DamagedLog {
     });
   }
 
-  static Quarantine aside(ActorSystem<?> system, DurableLog.Plugins plugins, String name)
+  static LogQuarantine aside(ActorSystem<?> system, DurableLog.Plugins plugins, String name)
       throws IOException {
-    return Quarantine.of(system.classicSystem(), plugins.journal(), plugins.snapshots(), name);
+    Optional<LogQuarantine> inJournal = JournalQuarantine.of(system, name);
+    return inJournal.isPresent()
+        ? inJournal.get()
+        : Quarantine.of(system.classicSystem(), plugins.journal(), plugins.snapshots(), name);
   }
 }

@@ -143,7 +143,7 @@ public final class DurableLog<E, S>
       Fold<E, S> fold,
       ActorRef<Recovered<S>> recoveredTo,
       ActorRef<Unreadable> unreadableTo) {
-    super(PersistenceId.ofUniqueId(name));
+    super(PersistenceId.ofUniqueId(JournalQuarantine.idOf(context.getSystem(), name)));
     this.context = context;
     this.plugins = plugins;
     this.fold = fold;
@@ -182,16 +182,17 @@ public final class DurableLog<E, S>
 
   /**
    * Discards everything stored under a name, readable or not, so that a new log can start there.
-   * For damaged logs: memdi's own plugins keep them {@linkplain DamagedLog in quarantine}. The log
-   * must not be in use.
+   * For damaged logs, which are kept {@linkplain DamagedLog in quarantine}. The log must not be in
+   * use.
    */
   public static Behavior<Object> giveUp(String name, Plugins plugins, ActorRef<GivenUp> replyTo) {
-    return LogRemoval.create(plugins, PersistenceId.ofUniqueId(name), true, replyTo);
+    return LogRemoval.quarantining(plugins, name, replyTo);
   }
 
   /** Discards an intact log of which nothing needs to be kept. */
   public static Behavior<Object> empty(String name, Plugins plugins, ActorRef<GivenUp> replyTo) {
-    return LogRemoval.create(plugins, PersistenceId.ofUniqueId(name), false, replyTo);
+    return Behaviors.setup(context ->
+        LogRemoval.deleting(plugins, JournalQuarantine.idOf(context.getSystem(), name), replyTo));
   }
 
   /** The root cause of a failure, as one line for an operator. */

@@ -1,8 +1,8 @@
 package dev.memdi.durable;
 
+import dev.memdi.durable.journal.LogQuarantine;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -14,7 +14,6 @@ import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
 import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
-import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
  * Quarantines a log, then deletes all its snapshots, and then all its events. The order matters: an
@@ -27,38 +26,48 @@ final class LogRemoval {
 
   private LogRemoval() {}
 
-  static Behavior<Object> create(
+  static Behavior<Object> quarantining(
       DurableLog.Plugins plugins,
-      PersistenceId id,
-      boolean damaged,
+      String name,
+      org.apache.pekko.actor.typed.ActorRef<DurableLog.GivenUp> replyTo) {
+    return Behaviors.setup(context -> {
+      LogQuarantine quarantine;
+      try {
+        quarantine = DamagedLog.aside(context.getSystem(), plugins, name);
+        context.pipeToSelf(
+            quarantine.keep(), (done, failure) -> new Forced(Optional.ofNullable(failure)));
+      } catch (IOException e) {
+        return done(replyTo, Optional.of(e));
+      }
+      return Behaviors.receive(Object.class)
+          .onMessage(
+              Forced.class,
+              forced ->
+                  forced.failure().isEmpty() && quarantine.keepsCopy()
+                      ? deleting(plugins, name, replyTo)
+                      : done(replyTo, forced.failure()))
+          .build();
+    });
+  }
+
+  /** Deletes what is stored under a persistence id, without a quarantine. */
+  static Behavior<Object> deleting(
+      DurableLog.Plugins plugins,
+      String id,
       org.apache.pekko.actor.typed.ActorRef<DurableLog.GivenUp> replyTo) {
     return Behaviors.setup(context -> {
       ActorRef self = Adapter.toClassic(context.getSelf());
       PluginRefs refs = PluginRefs.of(context.getSystem(), plugins);
-      try {
-        context.pipeToSelf(
-            damaged
-                ? DamagedLog.aside(context.getSystem(), plugins, id.id()).keep()
-                : CompletableFuture.<Void>completedFuture(null),
-            (done, failure) -> new Forced(Optional.ofNullable(failure)));
-      } catch (IOException e) {
-        return done(replyTo, Optional.of(e));
-      }
+      refs.snapshots()
+          .tell(
+              new SnapshotProtocol.DeleteSnapshots(
+                  id, SnapshotSelectionCriteria.create(Long.MAX_VALUE, Long.MAX_VALUE)),
+              self);
       return Behaviors.receiveMessage(answer ->
           switch (answer) {
-            case Forced forced when forced.failure().isPresent() -> done(replyTo, forced.failure());
-            case Forced forced -> {
-              refs.snapshots()
-                  .tell(
-                      new SnapshotProtocol.DeleteSnapshots(
-                          id.id(),
-                          SnapshotSelectionCriteria.create(Long.MAX_VALUE, Long.MAX_VALUE)),
-                      self);
-              yield Behaviors.same();
-            }
             case DeleteSnapshotsSuccess deleted -> {
               refs.journal()
-                  .tell(new JournalProtocol.DeleteMessagesTo(id.id(), Long.MAX_VALUE, self), self);
+                  .tell(new JournalProtocol.DeleteMessagesTo(id, Long.MAX_VALUE, self), self);
               yield Behaviors.same();
             }
             case DeleteMessagesSuccess deleted -> done(replyTo, Optional.empty());

@@ -4,6 +4,8 @@ import dev.memdi.api.Bytes;
 import dev.memdi.catalog.CatalogFile;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.JournalNote;
 import dev.memdi.durable.disk.SmallFile;
 import dev.memdi.durable.journal.JournalDirectory;
 import java.io.IOException;
@@ -24,13 +26,21 @@ public final class CatalogOnDisk implements CatalogFile {
     this.file = file;
   }
 
-  /** Empty if the node has no data directory. It must have {@linkplain DataClaim claimed} it. */
+  /** Empty if the catalog is in memory. A directory must be {@linkplain DataClaim claimed}. */
   public static Optional<CatalogFiles> of(ActorSystem<?> system, Settings settings) {
     NodeSettings.Storage storage = settings.node().storage();
-    if (!settings.cluster().keyspaces().areOnDisk() || !storage.isEmbedded()) {
+    if (!settings.cluster().keyspaces().areOnDisk()) {
       return Optional.empty();
     }
     try {
+      if (!storage.isEmbedded()) {
+        var plugins = new DurableLog.Plugins(storage.journal(), storage.snapshotStore());
+        String node = settings.node().name();
+        return Optional.of(
+            new CatalogFiles(
+                new CatalogInJournal(JournalNote.of(system, plugins, node, "catalog")),
+                new CatalogInJournal(JournalNote.of(system, plugins, node, "generation"))));
+      }
       JournalDirectory directory =
           JournalDirectory.of(Adapter.toClassic(system), Path.of(storage.data()));
       return Optional.of(
@@ -38,7 +48,7 @@ public final class CatalogOnDisk implements CatalogFile {
               new CatalogOnDisk(new SmallFile(directory.disk(), COPY)),
               new CatalogOnDisk(new SmallFile(directory.disk(), GENERATION))));
     } catch (IOException e) {
-      throw new UncheckedIOException("can't open the data directory", e);
+      throw new UncheckedIOException("can't open the node's copy of the catalog", e);
     }
   }
 

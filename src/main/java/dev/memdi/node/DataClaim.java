@@ -41,7 +41,6 @@ public final class DataClaim {
       data.claim(name, keyspaces).ifPresent(DataClaim::refuse);
       StoredKeyspaces created = StoredKeyspaces.read(data, name);
       created.conflict(settings.cluster()::hasKeyspace).ifPresent(DataClaim::refuse);
-      OldLogs.delete(system, disk, settings);
       Cluster.get(Adapter.toClassic(system)).registerOnMemberUp(() -> note(data, name, keyspaces));
       return settings.cluster().keyspaces().areOnDisk() ? created : StoredKeyspaces.NONE;
     } catch (IOException e) {

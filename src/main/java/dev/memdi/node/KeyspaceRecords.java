@@ -2,6 +2,7 @@ package dev.memdi.node;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.catalog.CreatedKeyspaces;
+import dev.memdi.routing.StoredData;
 import java.io.IOException;
 
 /** What a node keeps of the keyspaces that are created at run time, besides their shards. */
@@ -16,6 +17,11 @@ public interface KeyspaceRecords {
 
   /** Stores the keyspaces for {@link #load}; they are durable when this returns. */
   default void save(CreatedKeyspaces keyspaces) throws IOException {}
+
+  /** The data on disk of the keyspaces that are or were in the configuration. */
+  default StoredData.Source configured() {
+    return StoredData.Source.NONE;
+  }
 
   /** The node is about to start the shards of that keyspace. */
   default void starting(Keyspace keyspace) {}

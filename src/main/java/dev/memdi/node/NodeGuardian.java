@@ -190,6 +190,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         parts.settings().cluster(),
         parts.board(),
         parts.losses(),
+        parts.keyspaceRecords().configured(),
         unwanted -> guardian.tell(new Unwant(unwanted)),
         parts.membership(),
         NodeRefs.of(context.getSystem()));

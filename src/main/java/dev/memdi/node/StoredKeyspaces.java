@@ -3,6 +3,7 @@ package dev.memdi.node;
 import dev.memdi.api.Keyspace;
 import dev.memdi.catalog.CreatedKeyspaces;
 import dev.memdi.durable.DataDirectory;
+import dev.memdi.routing.StoredData;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -43,10 +44,12 @@ public final class StoredKeyspaces {
   }
 
   /**
+   * @param configured the data of the keyspaces that are or were in the configuration
    * @param starting called before the node starts the shards of a keyspace
    * @param dropped called when it has no data of a keyspace any more
    */
-  public KeyspaceRecords records(Consumer<Keyspace> starting, Consumer<Keyspace> dropped) {
+  public KeyspaceRecords records(
+      StoredData.Source configured, Consumer<Keyspace> starting, Consumer<Keyspace> dropped) {
     return new KeyspaceRecords() {
       @Override
       public CreatedKeyspaces load() {
@@ -58,6 +61,11 @@ public final class StoredKeyspaces {
         if (place.isPresent()) {
           place.get().directory().noteCreated(place.get().node(), keyspaces.toString());
         }
+      }
+
+      @Override
+      public StoredData.Source configured() {
+        return configured;
       }
 
       @Override

@@ -12,6 +12,7 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -169,7 +170,23 @@ public interface Administration {
     return CompletableFuture.completedFuture(new Verdict.Impossible("there is no catalog"));
   }
 
-  /** Drops a keyspace that was created while the cluster ran, with all its data. */
+  /** What each node that answers in time has on disk of configured keyspaces, by its name. */
+  default CompletionStage<Map<String, StoredData>> storedData() {
+    return CompletableFuture.completedFuture(Map.of());
+  }
+
+  /**
+   * One step of {@link #dropKeyspace}: has the nodes that answer begin to delete their unused data
+   * of a keyspace. Returns what they still have, as {@link #storedData} does.
+   */
+  default CompletionStage<Map<String, StoredData>> dropUnusedData(String keyspace) {
+    return CompletableFuture.failedFuture(new IllegalStateException("use dropKeyspace"));
+  }
+
+  /**
+   * Drops a keyspace that was created while the cluster ran, with all its data. If there is none,
+   * deletes what the nodes have on disk of a keyspace that is not configured, or in memory now.
+   */
   default CompletionStage<Verdict> dropKeyspace(String name) {
     return CompletableFuture.completedFuture(new Verdict.Impossible("there is no catalog"));
   }

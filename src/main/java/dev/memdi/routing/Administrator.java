@@ -13,6 +13,7 @@ import dev.memdi.routing.Administration.Verdict;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -79,6 +80,16 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   record UsageReport(long survey, NodeUsage usage) implements Remote, SurveyMessage {}
 
+  /**
+   * Asks of which configured keyspaces the receiver's node has data on disk.
+   *
+   * @param drop a keyspace whose unused data the node has to delete, or empty
+   */
+  record DescribeStored(long survey, ActorRef<Command> replyTo, String drop)
+      implements Remote, SurveyMessage {}
+
+  record StoredReport(long survey, NodeId node, StoredData data) implements Remote, SurveyMessage {}
+
   /** Operators want these incarnations removed. */
   record Unwant(SortedSet<NodeId> nodes) implements Remote {
     Unwant {
@@ -101,6 +112,8 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   record TellUsage(Consumer<List<NodeUsage>> whenDone) implements Command {}
 
+  record TellStored(String drop, Consumer<Map<String, StoredData>> whenDone) implements Command {}
+
   record TransferLeadership(int shard, String node, Consumer<Verdict> whenDone)
       implements Command {}
 
@@ -114,6 +127,8 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   record LossSurveyOver(long survey) implements SurveyMessage {}
 
   record UsageSurveyOver(long survey) implements SurveyMessage {}
+
+  record StoredSurveyOver(long survey) implements SurveyMessage {}
 
   private record Tick() implements Command {}
 
@@ -130,6 +145,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
       ClusterSettings settings,
       NodeReport board,
       Supplier<Status.NodeLosses> losses,
+      StoredData.Source stored,
       Consumer<SortedSet<NodeId>> unwanted,
       MembershipActions membership,
       NodeRefs refs) {}
@@ -177,6 +193,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
       case SurveyMessage message -> surveys.on(message);
       case TellLosses(Consumer<Status.Losses> whenDone) -> surveys.losses(view, whenDone);
       case TellUsage(Consumer<List<NodeUsage>> whenDone) -> surveys.usage(view, whenDone);
+      case TellStored tell -> surveys.stored(view, tell.drop(), tell.whenDone());
       case Unwant unwant ->
           removalExecutor.tellUnwanted(removalPlan.learn(unwant.nodes(), view, parts.board()));
       case Leave(NodeId node) -> {

@@ -4,6 +4,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -52,6 +53,16 @@ public final class AdministratorClient implements Administration {
   @Override
   public CompletionStage<List<NodeUsage>> usage() {
     return tell(Administrator.TellUsage::new);
+  }
+
+  @Override
+  public CompletionStage<Map<String, StoredData>> storedData() {
+    return tell(whenDone -> new Administrator.TellStored("", whenDone));
+  }
+
+  @Override
+  public CompletionStage<Map<String, StoredData>> dropUnusedData(String keyspace) {
+    return tell(whenDone -> new Administrator.TellStored(keyspace, whenDone));
   }
 
   @Override

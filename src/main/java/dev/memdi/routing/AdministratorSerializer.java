@@ -14,6 +14,7 @@ import java.io.NotSerializableException;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 
 /** Serializes {@link Administrator.Remote} messages. Registered in {@code reference.conf}. */
@@ -29,6 +30,8 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   private static final String LOSS_REPORT = "s1";
   private static final String DESCRIBE_USAGE = "f1";
   private static final String USAGE_REPORT = "t1";
+  private static final String DESCRIBE_STORED = "g1";
+  private static final String STORED_REPORT = "v1";
   private static final String UNWANT = "u1";
   private static final String LEAVE = "l1";
 
@@ -76,6 +79,8 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       case Administrator.LossReport _ -> LOSS_REPORT;
       case Administrator.DescribeUsage _ -> DESCRIBE_USAGE;
       case Administrator.UsageReport _ -> USAGE_REPORT;
+      case Administrator.DescribeStored _ -> DESCRIBE_STORED;
+      case Administrator.StoredReport _ -> STORED_REPORT;
       case Administrator.Unwant _ -> UNWANT;
       case Administrator.Leave _ -> LEAVE;
     };
@@ -111,6 +116,17 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
         out.putVarint(report.survey());
         StatusCodec.writeUsage(report.usage(), out);
       }
+      case Administrator.DescribeStored describe -> {
+        out.putVarint(describe.survey());
+        refs.write(describe.replyTo(), out);
+        out.putText(describe.drop());
+      }
+      case Administrator.StoredReport report -> {
+        out.putVarint(report.survey());
+        StatusCodec.writeNodeId(report.node(), out);
+        writeNames(report.data().used(), out);
+        writeNames(report.data().unused(), out);
+      }
       case Administrator.Unwant unwant -> {
         out.putVarint(unwant.nodes().size());
         unwant.nodes().forEach(node -> StatusCodec.writeNodeId(node, out));
@@ -134,10 +150,26 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       case DESCRIBE_USAGE -> new Administrator.DescribeUsage(in.takeVarint(), refs.read(in));
       case USAGE_REPORT ->
           new Administrator.UsageReport(in.takeVarint(), StatusCodec.readUsage(in));
+      case DESCRIBE_STORED ->
+          new Administrator.DescribeStored(in.takeVarint(), refs.read(in), in.takeText());
+      case STORED_REPORT ->
+          new Administrator.StoredReport(
+              in.takeVarint(),
+              StatusCodec.readNodeId(in),
+              new StoredData(readNames(in), readNames(in)));
       case UNWANT -> new Administrator.Unwant(readNodes(in));
       case LEAVE -> new Administrator.Leave(StatusCodec.readNodeId(in));
       default -> throw unknown(name);
     };
+  }
+
+  private static void writeNames(List<String> names, ByteWriter out) {
+    out.putVarint(names.size());
+    names.forEach(out::putText);
+  }
+
+  private static List<String> readNames(ByteReader in) {
+    return Stream.generate(in::takeText).limit(in.takeCount("keyspaces")).toList();
   }
 
   private static SortedSet<NodeId> readNodes(ByteReader in) {

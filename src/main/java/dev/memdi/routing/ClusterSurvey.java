@@ -58,6 +58,14 @@ final class ClusterSurvey<R> {
    * Asks every node of the view, and passes the answers that arrived in time to {@code whenDone}.
    */
   void begin(ClusterView view, Consumer<SortedMap<NodeId, R>> whenDone) {
+    begin(view, question, whenDone);
+  }
+
+  /** Begins a survey with a question of its own. */
+  void begin(
+      ClusterView view,
+      BiFunction<Long, ClusterView.Node, Administrator.Remote> question,
+      Consumer<SortedMap<NodeId, R>> whenDone) {
     TreeSet<NodeId> awaited =
         view.nodes().stream()
             .filter(n -> n.reachable() && !n.id().equals(self))

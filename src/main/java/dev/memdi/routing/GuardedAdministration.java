@@ -20,6 +20,7 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -219,6 +220,11 @@ public final class GuardedAdministration implements Administration {
   @Override
   public CompletionStage<Verdict> limitKeyspace(String name, Quota quota) {
     return operation("limit-keyspace", name, () -> administration.limitKeyspace(name, quota));
+  }
+
+  @Override
+  public CompletionStage<Map<String, StoredData>> storedData() {
+    return guarded(Verb.STATUS, "see-cluster", "", administration::storedData);
   }
 
   @Override

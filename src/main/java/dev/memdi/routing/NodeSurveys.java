@@ -9,7 +9,9 @@ import dev.memdi.cluster.MessageSender;
 import dev.memdi.routing.Administrator.Command;
 import dev.memdi.routing.Administrator.SurveyMessage;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -28,6 +30,10 @@ final class NodeSurveys {
   private final ClusterSurvey<Administrator.Report> states;
   private final ClusterSurvey<Status.NodeLosses> losses;
   private final ClusterSurvey<NodeUsage> usage;
+  private final ClusterSurvey<StoredData> stored;
+  private final StoredData.Source ownStored;
+  private final NodeId node;
+  private final ActorRef<Command> replyTo;
 
   NodeSurveys(
       Administrator.Parts parts,
@@ -68,6 +74,17 @@ final class NodeSurveys {
             Administrator.UsageSurveyOver::new,
             timers,
             refs);
+    this.node = self;
+    this.replyTo = administrator;
+    this.ownStored = parts.stored();
+    this.stored =
+        new ClusterSurvey<>(
+            self,
+            ownStored::stored,
+            (number, _) -> new Administrator.DescribeStored(number, administrator, ""),
+            Administrator.StoredSurveyOver::new,
+            timers,
+            refs);
   }
 
   void on(SurveyMessage message) {
@@ -96,6 +113,15 @@ final class NodeSurveys {
           losses.answered(survey, report.node(), report);
       case Administrator.UsageReport(long survey, NodeUsage report) ->
           usage.answered(survey, report.node(), report);
+      case Administrator.DescribeStored asked -> {
+        ownStored.dropUnused(asked.drop());
+        asked
+            .replyTo()
+            .tell(new Administrator.StoredReport(asked.survey(), node, ownStored.stored()));
+      }
+      case Administrator.StoredReport report ->
+          stored.answered(report.survey(), report.node(), report.data());
+      case Administrator.StoredSurveyOver(long survey) -> stored.close(survey);
       case Administrator.SurveyOver(long survey) -> states.close(survey);
       case Administrator.LossSurveyOver(long survey) -> losses.close(survey);
       case Administrator.UsageSurveyOver(long survey) -> usage.close(survey);
@@ -124,6 +150,26 @@ final class NodeSurveys {
                         .map(ClusterView.Node::id)
                         .filter(id -> !reports.containsKey(id))
                         .toList())));
+  }
+
+  /**
+   * Collects what the nodes have on disk, by their names. Nodes of earlier releases are not asked.
+   *
+   * @param drop a keyspace whose unused data they have to delete, or empty
+   */
+  void stored(ClusterView view, String drop, Consumer<Map<String, StoredData>> whenDone) {
+    ownStored.dropUnused(drop);
+    stored.begin(
+        new ClusterView(
+            view.nodes().stream()
+                .filter(each -> each.level() >= ClusterView.Node.UNUSED_DATA)
+                .toList()),
+        (number, _) -> new Administrator.DescribeStored(number, replyTo, drop),
+        reports -> {
+          Map<String, StoredData> byName = new TreeMap<>();
+          reports.forEach((id, data) -> byName.put(id.name(), data));
+          whenDone.accept(byName);
+        });
   }
 
   /** Collects what the data of all nodes that answer takes. */

@@ -23,13 +23,16 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Status;
+import dev.memdi.catalog.Departures.Departure;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -138,6 +141,50 @@ class KeyspaceOrdersTest {
     assertThat(created.founders())
         .extracting(CreatedKeyspace.Founder::toString)
         .containsExactly("b#2@b:1", "c#2@c:1", "d#2@d:1");
+  }
+
+  private void allNodesHaveUnused(String keyspace) {
+    for (String node : List.of("a", "b", "c", "d")) {
+      cluster.stored.put(node, new StoredData(List.of(), List.of(keyspace)));
+    }
+  }
+
+  @Test
+  void dropOfUnusedDataEndsWhenNoNodeHasAny() {
+    allNodesHaveUnused("carts");
+
+    assertThat(drop("carts"))
+        .isEqualTo(
+            new Verdict.Accepted("the unused data of keyspace carts is deleted from all disks"));
+    assertThat(cluster.dropped).containsExactly("carts", "carts");
+    assertThat(drop("carts")).isInstanceOf(Verdict.NotFound.class);
+  }
+
+  @Test
+  void unusedDataStaysUnlessAllNodesCanDeleteIt() {
+    allNodesHaveUnused("carts");
+    cluster.stored.put("b", new StoredData(List.of("carts"), List.of()));
+    isImpossible("memdi.keyspaces has it on disk at b", drop("carts"));
+
+    cluster.stored.remove("b");
+    isImpossible("no answer from b", drop("carts"));
+
+    allNodesHaveUnused("carts");
+    submit(
+        Operation.Set.of(
+            ClusterCatalog.keyOfNode("stopped"),
+            NodeEntries.left(CatalogEntry.EMPTY, Departure.STOPPED, 1).toBytes()));
+    isImpossible("no answer from stopped", drop("carts"));
+    assertThat(cluster.dropped).isEmpty();
+  }
+
+  @Test
+  void dropOfACreatedKeyspaceLeavesUnusedDataOfItsName() {
+    allNodesHaveUnused("carts");
+    create(wanted("carts", 1));
+
+    assertThat(drop("carts")).isEqualTo(new Verdict.Accepted("keyspace carts is dropped"));
+    assertThat(cluster.dropped).isEmpty();
   }
 
   private static CompletionStage<CatalogState> copyOfB(long revision) {
@@ -401,6 +448,22 @@ class KeyspaceOrdersTest {
     private int answering = 4;
     private Runnable beforeAnswer = () -> {};
     private int looksUntilServing;
+    private final Map<String, StoredData> stored = new TreeMap<>();
+    private final List<String> dropped = new ArrayList<>();
+
+    @Override
+    public CompletionStage<Map<String, StoredData>> storedData() {
+      return CompletableFuture.completedFuture(new TreeMap<>(stored));
+    }
+
+    /** The answers are older than the deletions. */
+    @Override
+    public CompletionStage<Map<String, StoredData>> dropUnusedData(String keyspace) {
+      CompletionStage<Map<String, StoredData>> before = storedData();
+      dropped.add(keyspace);
+      stored.replaceAll((_, data) -> new StoredData(data.used(), List.of()));
+      return before;
+    }
 
     @Override
     public CompletionStage<Status.Cluster> cluster() {

@@ -56,6 +56,15 @@ class LeaderChangeTest {
     assertThat(run(new ListKeyspacesCommand(Map.of())).out()).containsPattern("carts .* 7 +13 B");
   }
 
+  @Test
+  void listWarnsOfUnusedDataWithoutTheSizesOfShards() {
+    String keyspaces = "{\"unused\":[{\"keyspace\":\"carts\",\"nodes\":[\"n1\",\"n2\"]}]}";
+    answer("/cluster/keyspaces", keyspaces, keyspaces);
+
+    assertThat(run(new ListKeyspacesCommand(Map.of())).out())
+        .contains("keyspace carts has unused data on the disks of n1, n2", "keyspace drop carts");
+  }
+
   private void answer(String route, String first, String later) {
     AtomicBoolean asked = new AtomicBoolean();
     node.createContext(

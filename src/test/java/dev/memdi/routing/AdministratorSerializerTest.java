@@ -134,6 +134,11 @@ class AdministratorSerializerTest {
     roundtrip(new Administrator.Unwant(new TreeSet<>()));
     roundtrip(new Administrator.Unwant(new TreeSet<>(List.of(a, b))));
     roundtrip(new Administrator.Leave(b));
+    roundtrip(
+        new Administrator.StoredReport(7, a, new StoredData(List.of("x"), List.of("y", "z"))));
+    roundtrip(
+        new Administrator.DescribeStored(
+            7, KIT.<Administrator.Command>createTestProbe().getRef(), "carts"));
   }
 
   /** Such a report ends after the shards. */

@@ -66,6 +66,7 @@ class AdministratorTest {
                   Reports.SETTINGS,
                   new Board(),
                   () -> losses("a"),
+                  StoredData.Source.NONE,
                   told::add,
                   new Notes(),
                   new Whereabouts())));

@@ -5,6 +5,7 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.FrameReader;
 import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.durable.snapshot.SnapshotDamagedException;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -95,19 +96,20 @@ public final class ChunkedSerializer extends SerializerWithStringManifest {
       throw new NotSerializableException(
           "this version knows no snapshot with the manifest '%s'".formatted(manifest));
     }
+    int end = bytes.length - Integer.BYTES;
+    if (end < 0 || ByteBuffer.wrap(bytes).getInt(end) != Frames.crc(bytes, 0, end)) {
+      throw new SnapshotDamagedException(
+          "of %d bytes".formatted(bytes.length), 0, "the checksum is wrong");
+    }
     try {
-      return read(bytes);
+      return read(bytes, end);
     } catch (MalformedBytesException e) {
       throw new MalformedBytesException(
           "a snapshot of %d bytes: %s".formatted(bytes.length, e.getMessage()));
     }
   }
 
-  private Chunked read(byte[] bytes) throws NotSerializableException {
-    int end = bytes.length - Integer.BYTES;
-    if (end < 0 || ByteBuffer.wrap(bytes).getInt(end) != Frames.crc(bytes, 0, end)) {
-      throw new MalformedBytesException("the checksum is wrong");
-    }
+  private Chunked read(byte[] bytes, int end) throws NotSerializableException {
     FrameReader in = new FrameReader(ByteBuffer.wrap(bytes, 0, end));
     ByteReader about = in.head();
     int serializer = (int) about.takeSigned();

@@ -41,6 +41,16 @@ public final class JournalDirectory {
     return Directories.ID.get(system).open(path.toAbsolutePath().normalize());
   }
 
+  /** Whether a file of that name belongs to the journal. */
+  public static boolean isOfJournal(String file) {
+    return file.startsWith(JOURNAL);
+  }
+
+  /** Whether a file of that name belongs to the snapshot store. */
+  public static boolean isOfSnapshots(String file) {
+    return file.startsWith(SNAPSHOT);
+  }
+
   /** The files of the directory. Thread-safe, as long as each file is used by one thread. */
   public Disk disk() {
     return disk;

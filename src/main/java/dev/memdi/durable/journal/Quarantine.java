@@ -19,7 +19,7 @@ import org.apache.pekko.actor.ActorSystem;
  * since any may hold its events. There is at most one such directory; later damage is not added to
  * it. It takes no extra space until the journal deletes the original names.
  */
-public final class Quarantine {
+public final class Quarantine implements LogQuarantine {
   private static final String PREFIX = "damaged-";
   private static final String NOTE = "giving-up-";
 
@@ -56,6 +56,7 @@ public final class Quarantine {
   }
 
   /** The path of the quarantined files, if there are any. */
+  @Override
   public Optional<String> place() throws IOException {
     for (Disk disk : disks) {
       if (disk.hasAside(name())) {
@@ -69,6 +70,7 @@ public final class Quarantine {
    * Quarantines the files, unless that is done, and notes that the log is being discarded.
    * Completes when both are durable; nothing may be deleted before.
    */
+  @Override
   public CompletionStage<Void> keep() throws IOException {
     if (isBeingGivenUp()) {
       return force(); // the note may not have been synced by its writer
@@ -95,6 +97,7 @@ public final class Quarantine {
    * Whether deletion of the log has begun and no new log has started yet. What is left may look
    * like a whole log and be an outdated one, so it must not be read.
    */
+  @Override
   public boolean isBeingGivenUp() throws IOException {
     for (Disk disk : disks) {
       if (disk.hasAside(note())) {
@@ -109,6 +112,7 @@ public final class Quarantine {
    * the note is created again. Otherwise a power failure could bring it back, and the new log would
    * be discarded.
    */
+  @Override
   public CompletionStage<Void> begunAnew() throws IOException {
     discard(note());
     return force()
@@ -123,9 +127,15 @@ public final class Quarantine {
   }
 
   /** Deletes the quarantined files; completes when that is durable. */
+  @Override
   public CompletionStage<Void> dispose() throws IOException {
     discard(name());
     return force();
+  }
+
+  @Override
+  public boolean keepsCopy() {
+    return true;
   }
 
   private void discard(String aside) throws IOException {

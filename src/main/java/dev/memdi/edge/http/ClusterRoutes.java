@@ -6,9 +6,9 @@ import dev.memdi.edge.http.RequestContext.Sending;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.StoredData;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -118,9 +118,17 @@ final class ClusterRoutes {
 
   private static CompletionStage<HttpResponse> keyspaces(RequestContext context) {
     List<Router> routers = context.node().routers().all();
-    return CompletableFuture.completedFuture(
-        Responses.json(
-            200, json -> KeyspacesJson.write(json, routers, context.backend().settings())));
+    return context
+        .sending()
+        .await(context.node().administration().storedData(), ProblemType.UNAVAILABLE)
+        .thenApply(StoredData::unusedAt)
+        .thenApplyAsync(
+            unused ->
+                Responses.json(
+                    200,
+                    json ->
+                        KeyspacesJson.write(json, routers, unused, context.backend().settings())),
+            context.backend().executor());
   }
 
   private static StatusJson json(RequestContext context) {

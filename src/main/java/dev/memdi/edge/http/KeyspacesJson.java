@@ -9,13 +9,21 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Router;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Writes the settings of keyspaces as JSON. */
 final class KeyspacesJson {
   private KeyspacesJson() {}
 
-  static void write(JsonGenerator json, List<Router> routers, LiveSettings settings)
+  /**
+   * @param unused the nodes that have unused data of a keyspace on disk, by the keyspace
+   */
+  static void write(
+      JsonGenerator json,
+      List<Router> routers,
+      Map<String, List<String>> unused,
+      LiveSettings settings)
       throws IOException {
     json.writeStartObject();
     json.writeArrayFieldStart("keyspaces");
@@ -23,7 +31,26 @@ final class KeyspacesJson {
       write(json, settings.keyspace(router.keyspace()), router);
     }
     json.writeEndArray();
+    if (!unused.isEmpty()) {
+      unused(json, unused);
+    }
     json.writeEndObject();
+  }
+
+  private static void unused(JsonGenerator json, Map<String, List<String>> unused)
+      throws IOException {
+    json.writeArrayFieldStart("unused");
+    for (Map.Entry<String, List<String>> keyspace : unused.entrySet()) {
+      json.writeStartObject();
+      json.writeStringField("keyspace", keyspace.getKey());
+      json.writeArrayFieldStart("nodes");
+      for (String node : keyspace.getValue()) {
+        json.writeString(node);
+      }
+      json.writeEndArray();
+      json.writeEndObject();
+    }
+    json.writeEndArray();
   }
 
   private static void write(JsonGenerator json, Keyspace keyspace, Router router)

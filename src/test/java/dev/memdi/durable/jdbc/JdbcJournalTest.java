@@ -1,15 +1,20 @@
 package dev.memdi.durable.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.Memdi;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.JournalQuarantine;
 import dev.memdi.durable.journal.Chunked;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,12 +23,16 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +68,8 @@ class JdbcJournalTest {
           return (String) head;
         }
       };
+
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static PostgresServer postgres;
 
@@ -96,7 +107,114 @@ class JdbcJournalTest {
         assertThat(join(node.keyValues(0).get(key(i))).orElseThrow().value())
             .isEqualTo(Bytes.utf8("v" + i));
       }
+      Await.success(
+          "the layout is noted",
+          () -> assertThat(database.ask(rows("event_journal", "%.layout"))).isNotEqualTo("0"));
     }
+
+    Config resharded =
+        ConfigFactory.parseString(
+            """
+            memdi.cluster { shards = 3, port = 0 }
+            memdi.node { name = node-0, http.enabled = false, resp.enabled = false }
+            """);
+    assertThatThrownBy(() -> Memdi.start(resharded.withFallback(config)))
+        .hasMessageContaining("default:2:sync in jdbc-journal and default:3:sync");
+  }
+
+  private static String rows(String table, String id) {
+    String live = table.equals("event_journal") ? " and not deleted" : "";
+    return "select count(*) from %s where persistence_id like '%s'%s".formatted(table, id, live);
+  }
+
+  /** The file's own times, shortened: the test fails if the file lacks one of them. */
+  private static Config impatient(Config file, String inTransaction) {
+    String properties = "pekko-persistence-jdbc.shared-databases.slick.db.properties.";
+    assertThat(file.resolve().getInt(properties + "socketTimeout")).isPositive();
+    String options = file.resolve().getString(properties + "options");
+    return ConfigFactory.parseMap(
+            Map.of(
+                properties + "socketTimeout",
+                "1",
+                properties + "options",
+                options.replaceFirst("=\\d+s$", "=" + inTransaction),
+                "memdi.cluster.shards",
+                1,
+                "memdi.requests.timeout",
+                "60s"))
+        .withFallback(file);
+  }
+
+  @Test
+  void writesGoOnAfterASilentConnectionAndALateCommitCountsOnce() throws Exception {
+    PostgresServer.Database database = postgres.create("silence");
+    try (CommitProxy proxy = new CommitProxy(postgres.port())) {
+      Config config = database.config(proxy.port());
+      try (MemdiTestKit node = MemdiTestKit.start(1, impatient(config, "0"))) {
+        var held = proxy.holdCommitOf("late,");
+        var written = node.keyValues(0).append(key(0), Bytes.utf8("late,"));
+        Await.success(
+            "the next write to the log waits for the first one",
+            () ->
+                assertThat(database.ask("select count(*) from pg_locks where not granted"))
+                    .isNotEqualTo("0"));
+        held.join().deliver().run();
+        join(written);
+        join(node.keyValues(0).append(key(0), Bytes.utf8("next,")));
+      }
+      try (MemdiTestKit node = MemdiTestKit.start(1, impatient(config, "900ms"))) {
+        var held = proxy.holdCommitOf("lost,");
+        join(node.keyValues(0).append(key(0), Bytes.utf8("lost,")));
+
+        assertThat(held).isDone();
+        assertThat(join(node.keyValues(0).get(key(0))).orElseThrow().value().utf8())
+            .isEqualTo("late,next,lost,");
+      }
+    }
+  }
+
+  @Test
+  void damagedLogStaysInTheDatabaseUntilNobodyNeedsIt() throws Exception {
+    PostgresServer.Database database = postgres.create("damage");
+    Config config = database.config().withFallback(ConfigFactory.load()).resolve();
+    String name = "memdi/alone/default/0";
+    new Life(config, name)
+        .with(life -> {
+          life.found();
+          Chunked snapshot = new Chunked("sum ", of(List.of()));
+          life.log.tell(new DurableLog.Keep<>(List.of("a"), snapshot, 1, life.replies.getRef()));
+          life.replies.receiveSeveralMessages(2, PATIENCE);
+          life.append("b");
+        });
+    database.ask("update snapshot set snapshot_payload = 'garbage' returning 1");
+    new Life(config, name)
+        .with(life -> {
+          assertThat(life.unreadable.receiveMessage(PATIENCE).cause())
+              .matches(DurableLog::isDamage);
+          assertThat(life.<DurableLog.GivenUp>ask(to -> DurableLog.giveUp(name, PLUGINS, to)))
+              .isEqualTo(new DurableLog.GivenUp(Optional.empty()));
+        });
+    assertThat(database.ask(rows("snapshot", name))).isEqualTo("1");
+    assertThat(database.ask(rows("event_journal", name))).isNotEqualTo("0");
+
+    new Life(config, name)
+        .with(life -> {
+          ActorSystem<?> system = life.kit.system();
+          assertThat(DamagedLog.isBeingGivenUp(system, name, PLUGINS)).isTrue();
+          assertThat(DamagedLog.place(system, name, PLUGINS).orElseThrow()).contains(name);
+          assertThat(life.found().state()).isEmpty();
+          life.append("new");
+          life.<DamagedLog.BegunAnew>ask(to -> DamagedLog.begunAnew(name, PLUGINS, to));
+          life.<DamagedLog.Disposed>ask(to -> DamagedLog.dispose(name, PLUGINS, to));
+        });
+    assertThat(database.ask(rows("snapshot", name))).isEqualTo("0");
+    assertThat(database.ask(rows("event_journal", name))).isEqualTo("0");
+    new Life(config, name)
+        .with(life -> {
+          assertThat(DamagedLog.isBeingGivenUp(life.kit.system(), name, PLUGINS)).isFalse();
+          assertThat(DamagedLog.place(life.kit.system(), name, PLUGINS)).isEmpty();
+          assertThat(life.found().state()).isEqualTo("new ");
+        });
   }
 
   @Test
@@ -191,28 +309,37 @@ class JdbcJournalTest {
     private final ActorTestKit kit;
     private final TestProbe<DurableLog.Recovered<String>> recovered;
     private final TestProbe<DurableLog.Reply> replies;
+    private final TestProbe<DurableLog.Unreadable> unreadable;
     private final ActorRef<DurableLog.Command<String>> log;
 
     @SuppressWarnings({"unchecked", "rawtypes"})
-    Life(Config config, String name) {
+    Life(Config config, String name) throws IOException {
       kit = ActorTestKit.create(config);
+      JournalQuarantine.load(kit.system(), PLUGINS, "alone");
+      unreadable = kit.createTestProbe(DurableLog.Unreadable.class);
       recovered = (TestProbe) kit.createTestProbe(DurableLog.Recovered.class);
       replies = kit.createTestProbe(DurableLog.Reply.class);
       log =
           kit.spawn(
-              DurableLog.create(
-                  name,
-                  PLUGINS,
-                  WORDS,
-                  recovered.getRef(),
-                  kit.createTestProbe(DurableLog.Unreadable.class).getRef()));
+              DurableLog.create(name, PLUGINS, WORDS, recovered.getRef(), unreadable.getRef()));
     }
 
     DurableLog.Recovered<String> found() {
       return recovered.receiveMessage(Duration.ofSeconds(60));
     }
 
-    void with(Consumer<Life> what) {
+    void append(String word) {
+      log.tell(new DurableLog.Append<>(List.of(word), 0, replies.getRef()));
+      replies.receiveMessage(PATIENCE);
+    }
+
+    <T> T ask(Function<ActorRef<T>, Behavior<Object>> work) {
+      TestProbe<T> answer = kit.createTestProbe();
+      kit.spawn(work.apply(answer.getRef()));
+      return answer.receiveMessage(PATIENCE);
+    }
+
+    void with(ThrowingConsumer<Life> what) {
       try {
         what.accept(this);
       } finally {

@@ -114,8 +114,13 @@ final class PostgresServer implements AutoCloseable {
 
     /** What {@code conf/postgresql.conf} says, with this database in place of the operator's. */
     Config config() {
+      return config(port);
+    }
+
+    /** The configuration for a node that connects to a proxy at that port. */
+    Config config(int at) {
       return ConfigFactory.parseMap(
-              Map.of("pekko-persistence-jdbc.shared-databases.slick.db.url", url(name)))
+              Map.of("pekko-persistence-jdbc.shared-databases.slick.db.url", url(at, name)))
           .withFallback(
               ConfigFactory.parseFile(
                   new File("conf/postgresql.conf"),
@@ -134,11 +139,15 @@ final class PostgresServer implements AutoCloseable {
   }
 
   private Connection connect(String database) throws SQLException {
-    return DriverManager.getConnection(url(database), "memdi", "");
+    return DriverManager.getConnection(url(port, database), "memdi", "");
   }
 
-  private String url(String database) {
+  private static String url(int port, String database) {
     return "jdbc:postgresql://127.0.0.1:%d/%s".formatted(port, database);
+  }
+
+  int port() {
+    return port;
   }
 
   private String data() {

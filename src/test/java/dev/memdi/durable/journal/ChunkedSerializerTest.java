@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.durable.snapshot.SnapshotDamagedException;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -79,8 +80,9 @@ class ChunkedSerializerTest {
       changed[i] ^= 0x10;
       for (byte[] wrong : List.of(cut, changed)) {
         assertThatThrownBy(() -> read(wrong))
-            .isInstanceOf(MalformedBytesException.class)
-            .hasMessage("a snapshot of %d bytes: the checksum is wrong", wrong.length);
+            .isInstanceOf(SnapshotDamagedException.class)
+            .hasMessageContainingAll(
+                "of %d bytes".formatted(wrong.length), "the checksum is wrong");
       }
     }
   }

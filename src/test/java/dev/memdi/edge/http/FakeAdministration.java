@@ -16,6 +16,7 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +33,18 @@ final class FakeAdministration implements Administration {
 
   volatile boolean ready = true;
   volatile boolean silent;
+  volatile Map<String, StoredData> stored = Map.of();
 
   /** How long it takes to change a setting. */
   volatile long settingMillis;
 
   private static <T> CompletionStage<T> done(T value) {
     return CompletableFuture.completedFuture(value);
+  }
+
+  @Override
+  public CompletionStage<Map<String, StoredData>> storedData() {
+    return done(stored);
   }
 
   @Override

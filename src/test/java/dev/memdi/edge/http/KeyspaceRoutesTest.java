@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.StoredData;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +24,7 @@ class KeyspaceRoutesTest extends HttpEdgeFixture {
   @BeforeEach
   void emptyTheCache() {
     cache.reset();
+    administration.stored = Map.of();
   }
 
   @Test
@@ -101,6 +104,15 @@ class KeyspaceRoutesTest extends HttpEdgeFixture {
     put(quota + "?bytes=2kB&keys=0", "")
         .isProblem(400, "invalid", "refused", "keys: 0 is no limit: use 1 or more");
     delete(quota).isJson(202, "{\"message\":\"keyspace orders has a quota of 0 bytes\"}");
+  }
+
+  @Test
+  void listNamesUnusedDataWithItsNodes() {
+    StoredData data = new StoredData(List.of("lists"), List.of("carts"));
+    administration.stored = Map.of("n1", data, "n2", data, "n3", StoredData.NONE);
+
+    assertThat(get("/cluster/keyspaces").text())
+        .contains("],\"unused\":[{\"keyspace\":\"carts\",\"nodes\":[\"n1\",\"n2\"]}]}");
   }
 
   @Test
