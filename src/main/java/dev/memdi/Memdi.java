@@ -97,7 +97,7 @@ public final class Memdi implements Extension {
     this.board = new StatusBoard(id, version(), settings, new SystemClock(), meters);
     StoredKeyspaces stored = DataClaim.make(system, settings);
     StoredData.Source onDisk = StorageCheck.run(system, settings, board.findings());
-    Tls.of(system).measure(meters);
+    Tls.of(system).report(meters, board.findings());
     NodeGuardian.Sessions parts =
         new NodeStart(system, new Peer(id, address()), live, settings, board)
             .start(safety, storeRules, stored.records(onDisk, board::created, board::dropped));

@@ -29,6 +29,10 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
     DUPLICATE_NODE(Effect.DEGRADED),
     /** The disk holds data of a keyspace that the node does not serve from it. */
     UNUSED_DATA(Effect.WARNING),
+    /** A certificate that the node shows, or one of its CAs, expires soon. */
+    CERTIFICATE_EXPIRES(Effect.WARNING),
+    /** A certificate that the node shows, or one of its CAs, has expired. */
+    CERTIFICATE_EXPIRED(Effect.DEGRADED),
     /** A problem of a later version. */
     OTHER_PROBLEM(Effect.DEGRADED),
     /** A warning of a later version. */

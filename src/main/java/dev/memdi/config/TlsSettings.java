@@ -11,6 +11,8 @@ import java.util.stream.Stream;
  * @param certFile the node's certificate, and those between it and the CA
  * @param keyFile its private key
  * @param caFile the certificates of all CAs that nodes and clients may have theirs from
+ * @param serverCertFile a second certificate with its chain, which clients see; may be empty
+ * @param serverKeyFile its private key
  * @param reloadEvery how often to look for changed files
  * @param nodeName a DNS name in the certificate of every node, and of no client
  */
@@ -18,6 +20,8 @@ public record TlsSettings(
     String certFile,
     String keyFile,
     String caFile,
+    String serverCertFile,
+    String serverKeyFile,
     Duration reloadEvery,
     Clients clients,
     ClientCertificates clientCertificates,
@@ -45,6 +49,8 @@ public record TlsSettings(
         reader.text("memdi.tls.cert-file"),
         reader.text("memdi.tls.key-file"),
         reader.text("memdi.tls.ca-file"),
+        reader.text("memdi.tls.server-cert-file"),
+        reader.text("memdi.tls.server-key-file"),
         reader.duration("memdi.tls.reload-every"),
         reader.choice("memdi.tls.clients", Clients.class),
         reader.choice("memdi.tls.client-certificates", ClientCertificates.class),
@@ -57,11 +63,16 @@ public record TlsSettings(
   }
 
   void check(Problems problems) {
-    boolean any = Stream.of(certFile, keyFile, caFile).anyMatch(file -> !file.isBlank());
+    boolean server = !serverCertFile.isBlank() || !serverKeyFile.isBlank();
+    boolean any = server || Stream.of(certFile, keyFile, caFile).anyMatch(file -> !file.isBlank());
     String both = "must be set too, because another file of memdi.tls is";
     problems.expect(!any || !certFile.isBlank(), "memdi.tls.cert-file", certFile, both);
     problems.expect(!any || !keyFile.isBlank(), "memdi.tls.key-file", keyFile, both);
     problems.expect(!any || !caFile.isBlank(), "memdi.tls.ca-file", caFile, both);
+    problems.expect(
+        !server || !serverCertFile.isBlank(), "memdi.tls.server-cert-file", serverCertFile, both);
+    problems.expect(
+        !server || !serverKeyFile.isBlank(), "memdi.tls.server-key-file", serverKeyFile, both);
     problems.expect(
         reloadEvery.isPositive() && reloadEvery.compareTo(Duration.ofDays(1)) <= 0,
         "memdi.tls.reload-every",

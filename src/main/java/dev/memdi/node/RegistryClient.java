@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.cluster.NodeSource;
 import dev.memdi.config.Address;
+import dev.memdi.tls.Tls;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -71,7 +72,7 @@ final class RegistryClient implements NodeSource, AutoCloseable {
   private static HttpClient client(Optional<SSLContext> tls) {
     HttpClient.Builder client =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(PATIENCE);
-    tls.ifPresent(client::sslContext);
+    tls.ifPresent(context -> client.sslContext(context).sslParameters(Tls.asNode(context)));
     return client.build();
   }
 

@@ -1,5 +1,6 @@
 package dev.memdi.tls;
 
+import dev.memdi.tls.CertificatePaths.Entry;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -8,16 +9,16 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Date;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's certificate with its key, and the CAs that it trusts.
@@ -26,6 +27,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 record CertificateSet(
     List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities) {
+  private static final String FOR_SERVERS = "1.3.6.1.5.5.7.3.1";
+  private static final String FOR_CLIENTS = "1.3.6.1.5.5.7.3.2";
+  private static final String FOR_ANYTHING = "2.5.29.37.0";
+
   CertificateSet {
     chain = List.copyOf(chain);
     authorities = List.copyOf(authorities);
@@ -34,21 +39,59 @@ record CertificateSet(
   /** What a node's certificate must say. */
   record Need(String host, String nodeName) {}
 
-  /** Reads the files, and checks that other nodes will accept this one. */
-  static CertificateSet of(
-      PemFile certificates, PemFile key, PemFile authorities, Need need, Instant now)
-      throws TlsFileException {
-    List<X509Certificate> chain = certificates.certificates();
-    X509Certificate own = chain.getFirst();
-    CertificateSet set =
-        new CertificateSet(chain, keyOf(own, certificates, key), authorities.certificates());
-    for (X509Certificate each : chain) {
-      checkTime(certificates.path(), each, now);
+  /** The files of a certificate, as they were read. */
+  record Files(PemFile certificates, PemFile key, PemFile authorities) {}
+
+  /** A set that was valid when it was read, and the paths that say for how long. */
+  record Checked(CertificateSet set, CertificatePaths paths) {}
+
+  /** Reads a node's own certificate, and checks that other nodes will accept it. */
+  static Checked ofNode(Files files, Need need, Instant now) throws TlsFileException {
+    Checked checked = read(files, List.of(), now);
+    String path = files.certificates().path();
+    X509Certificate own = checked.set().chain().getFirst();
+    if (allows(own, FOR_SERVERS) && !allows(own, FOR_CLIENTS)) {
+      throw new TlsFileException(
+          path,
+          "is for servers only, but nodes are also clients of each other: use it as"
+              + " memdi.tls.server-cert-file, beside a certificate for the node");
     }
-    checkOrder(certificates.path(), chain);
-    checkNames(certificates.path(), own, need);
-    set.checkIssuer(certificates.path(), authorities.path());
-    return set;
+    checkNames(path, own, need);
+    checked.set().checkIssuer(path, files.authorities().path());
+    return checked;
+  }
+
+  /** Reads a certificate that only clients see. Any CA may have issued it. */
+  static Checked ofServer(Files files, Instant now) throws TlsFileException {
+    List<X509Certificate> usual = List.of(trustIn(null).getAcceptedIssuers());
+    Checked checked = read(files, Entry.all(usual, "the JVM's trust store"), now);
+    if (!allows(checked.set().chain().getFirst(), FOR_SERVERS)) {
+      throw new TlsFileException(
+          files.certificates().path(), "is not for servers: it lacks the usage serverAuth");
+    }
+    return checked;
+  }
+
+  private static Checked read(Files files, List<Entry> moreAuthorities, Instant now)
+      throws TlsFileException {
+    List<X509Certificate> chain = files.certificates().certificates();
+    PrivateKey key = keyOf(chain.getFirst(), files.certificates(), files.key());
+    List<X509Certificate> authorities = files.authorities().certificates();
+    List<Entry> trusted = new ArrayList<>(Entry.all(authorities, files.authorities().path()));
+    trusted.addAll(moreAuthorities);
+    CertificatePaths paths =
+        new CertificatePaths(Entry.all(chain, files.certificates().path()), trusted);
+    return new Checked(new CertificateSet(paths.toShow(now), key, authorities), paths);
+  }
+
+  /** A certificate without extended key usages allows all. */
+  private static boolean allows(X509Certificate certificate, String usage) {
+    try {
+      List<String> usages = certificate.getExtendedKeyUsage();
+      return usages == null || usages.contains(usage) || usages.contains(FOR_ANYTHING);
+    } catch (CertificateParsingException e) {
+      return false;
+    }
   }
 
   /** The private key in a file, which must be that of a certificate in another one. */
@@ -80,32 +123,6 @@ record CertificateSet(
       return signature.verify(signed);
     } catch (GeneralSecurityException e) {
       return false;
-    }
-  }
-
-  private static void checkTime(String path, X509Certificate certificate, Instant now)
-      throws TlsFileException {
-    if (now.isAfter(certificate.getNotAfter().toInstant())) {
-      throw new TlsFileException(path, "has expired on " + certificate.getNotAfter().toInstant());
-    }
-    if (now.isBefore(certificate.getNotBefore().toInstant())) {
-      throw new TlsFileException(
-          path, "is not valid before " + certificate.getNotBefore().toInstant());
-    }
-  }
-
-  /** Java shows a chain only if each certificate is followed by that of its issuer. */
-  private static void checkOrder(String path, List<X509Certificate> chain) throws TlsFileException {
-    for (int i = 1; i < chain.size(); i++) {
-      X509Certificate next = chain.get(i);
-      boolean isIssuer =
-          next.getSubjectX500Principal().equals(chain.get(i - 1).getIssuerX500Principal());
-      if (!isIssuer || chain.subList(0, i).contains(next)) {
-        throw new TlsFileException(
-            path,
-            "certificate %d, of %s, is not the issuer of the one before it: begin with the node's, and let each be followed by its issuer's"
-                .formatted(i + 1, next.getSubjectX500Principal()));
-      }
     }
   }
 
@@ -154,6 +171,17 @@ record CertificateSet(
       for (int i = 0; i < authorities.size(); i++) {
         anchors.setCertificateEntry("ca-" + i, authorities.get(i));
       }
+      return trustIn(anchors);
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalStateException("this JVM can't check certificates", e);
+    }
+  }
+
+  /**
+   * @param anchors null for the CAs that the JVM trusts
+   */
+  private static X509ExtendedTrustManager trustIn(@Nullable KeyStore anchors) {
+    try {
       TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
       factory.init(anchors);
       for (TrustManager manager : factory.getTrustManagers()) {
@@ -161,39 +189,9 @@ record CertificateSet(
           return trust;
         }
       }
-    } catch (GeneralSecurityException | IOException e) {
+    } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JVM can't check certificates", e);
     }
     throw new IllegalStateException("this JVM can't check certificates");
-  }
-
-  /** When the first of the certificates expires that this node shows. */
-  Instant expires() {
-    return Stream.concat(chain.stream(), issuer())
-        .map(X509Certificate::getNotAfter)
-        .min(Date::compareTo)
-        .orElseThrow()
-        .toInstant();
-  }
-
-  /** The CA of the last certificate in the chain. */
-  private Stream<X509Certificate> issuer() {
-    return authorities.stream()
-        .filter(ca -> ca.getSubjectX500Principal().equals(chain.getLast().getIssuerX500Principal()))
-        .filter(ca -> {
-          try {
-            chain.getLast().verify(ca.getPublicKey());
-            return true;
-          } catch (GeneralSecurityException e) {
-            return false;
-          }
-        })
-        .limit(1);
-  }
-
-  /** How long the node's own certificate is valid in all. */
-  Duration lifetime() {
-    X509Certificate own = chain.getFirst();
-    return Duration.between(own.getNotBefore().toInstant(), own.getNotAfter().toInstant());
   }
 }

@@ -38,6 +38,7 @@ final class CertificateWriter {
   enum Use {
     CA,
     NODE,
+    SERVER,
     CLIENT
   }
 
@@ -105,7 +106,10 @@ final class CertificateWriter {
     all.add(critical("2.5.29.19", ca ? Der.sequence(Der.yes()) : Der.sequence()));
     all.add(critical("2.5.29.15", ca ? Der.bits(1, (byte) 0x06) : Der.bits(7, (byte) 0x80)));
     if (!ca) {
-      byte[] uses = wish.use() == Use.NODE ? Der.sequence(SERVER, CLIENT) : Der.sequence(CLIENT);
+      byte[] uses =
+          wish.use() == Use.NODE
+              ? Der.sequence(SERVER, CLIENT)
+              : Der.sequence(wish.use() == Use.SERVER ? SERVER : CLIENT);
       all.add(extension("2.5.29.37", uses));
     }
     if (!wish.names().isEmpty()) {

@@ -3,10 +3,13 @@ package dev.memdi.tls;
 import dev.memdi.api.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
 import java.security.Key;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -14,6 +17,7 @@ import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -33,6 +37,8 @@ record PemFile(String path, Bytes content) {
 
   private static final String CERTIFICATE = "CERTIFICATE";
   private static final String PRIVATE_KEY = "PRIVATE KEY";
+  private static final String RSA = "1.2.840.113549.1.1.1";
+  private static final String EC = "1.2.840.10045.2.1";
   private static final int LINE = 64;
 
   static PemFile read(Path file) throws IOException {
@@ -100,22 +106,51 @@ record PemFile(String path, Bytes content) {
   /** The private key in the file, which must be of the same kind as {@code publicKey}. */
   PrivateKey keyFor(PublicKey publicKey) throws TlsFileException {
     for (Block block : blocks()) {
-      if (block.label().equals(PRIVATE_KEY)) {
+      if (block.label().endsWith(PRIVATE_KEY)) {
         try {
           return KeyFactory.getInstance(publicKey.getAlgorithm())
-              .generatePrivate(new PKCS8EncodedKeySpec(decode(block)));
-        } catch (GeneralSecurityException e) { // its text could have parts of the key
+              .generatePrivate(new PKCS8EncodedKeySpec(pkcs8(block, publicKey)));
+        } catch (GeneralSecurityException | IOException e) { // its text could have parts of the key
           throw new TlsFileException(
               path, "is damaged, or of another kind than the certificate's key");
         }
       }
-      if (block.label().endsWith(PRIVATE_KEY)) {
-        throw new TlsFileException(
-            path,
-            "has an %s, but must be in PKCS#8 without a password; convert it: openssl pkcs8 -topk8 -nocrypt -in %s -out new.key"
-                .formatted(block.label(), path));
-      }
     }
     throw new TlsFileException(path, "has no private key (-----BEGIN PRIVATE KEY-----)");
+  }
+
+  /** A key in PKCS#8 (RFC 5208) is one in PKCS#1 or SEC1, after the name of its algorithm. */
+  private byte[] pkcs8(Block block, PublicKey publicKey)
+      throws TlsFileException, GeneralSecurityException, IOException {
+    if (block.label().startsWith("ENCRYPTED") || block.text().contains("Proc-Type:")) {
+      throw new TlsFileException(
+          path,
+          "has a key with a password; remove that: openssl pkcs8 -topk8 -nocrypt -in %s -out new.key"
+              .formatted(path));
+    }
+    return switch (block.label()) {
+      case PRIVATE_KEY -> decode(block);
+      case "RSA " + PRIVATE_KEY -> pkcs8(RSA, Der.value(0x05), block);
+      case "EC " + PRIVATE_KEY -> pkcs8(EC, curveOf(publicKey), block);
+      default ->
+          throw new TlsFileException(
+              path, "has an %s, but must be in PKCS#8, PKCS#1 or SEC1".formatted(block.label()));
+    };
+  }
+
+  private byte[] pkcs8(String algorithm, byte[] parameters, Block key) throws TlsFileException {
+    return Der.sequence(
+        Der.integer(BigInteger.ZERO),
+        Der.sequence(Der.identifier(algorithm), parameters),
+        Der.octets(decode(key)));
+  }
+
+  private static byte[] curveOf(PublicKey key) throws GeneralSecurityException, IOException {
+    if (!(key instanceof ECKey onCurve)) {
+      throw new InvalidKeyException("the certificate has no key on a curve");
+    }
+    AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
+    curve.init(onCurve.getParams());
+    return curve.getEncoded();
   }
 }

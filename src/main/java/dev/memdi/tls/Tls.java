@@ -1,11 +1,11 @@
 package dev.memdi.tls;
 
+import dev.memdi.api.Findings;
 import dev.memdi.config.Settings;
 import dev.memdi.config.TlsSettings;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.OpenSsl;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -15,6 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
@@ -51,11 +52,12 @@ public final class Tls implements Extension {
             ? Optional.of(Certificates.read(all, InstantSource.system()))
             : Optional.empty();
     certificates.ifPresent(files -> lookLater(system, files, settings.reloadEvery()));
-    if (isOn() && !OpenSsl.isAvailable()) {
-      LOG.info(
-          "links between nodes use the JDK's TLS, which takes more CPU time: BoringSSL can't be"
-              + " loaded ({})",
-          String.valueOf(OpenSsl.unavailabilityCause()));
+    if (isOn()) {
+      BoringSsl.UNAVAILABLE.ifPresent(why ->
+          LOG.info(
+              "links between nodes use the JDK's TLS, which takes more CPU time: BoringSSL can't be"
+                  + " loaded ({})",
+              why));
     }
   }
 
@@ -146,12 +148,30 @@ public final class Tls implements Extension {
     return certificates.map(files -> files.current().remoting());
   }
 
-  /** Adds the metric of when the certificates expire. */
-  public void measure(MeterRegistry registry) {
-    certificates.ifPresent(files ->
-        Gauge.builder("memdi.tls.expires", files, now -> now.left().toSeconds())
-            .baseUnit("seconds")
-            .description("Time until the first certificate of this node expires")
-            .register(registry));
+  /** The parameters by which a node asks another one's HTTP port for the certificate of a node. */
+  public static SSLParameters asNode(SSLContext context) {
+    SSLParameters parameters = context.getDefaultSSLParameters();
+    parameters.setApplicationProtocols(new String[] {CertificateChoice.NODE, "http/1.1"});
+    return parameters;
+  }
+
+  /** Reports when the certificates expire: as metrics, and as findings when that is soon. */
+  public void report(MeterRegistry registry, Findings findings) {
+    certificates.ifPresent(files -> {
+      measure(registry, "memdi.tls.expires", "of this node", files.node());
+      files
+          .server()
+          .ifPresent(
+              server -> measure(registry, "memdi.tls.server.expires", "for clients", server));
+      findings.watch(files::expiries);
+    });
+  }
+
+  private static void measure(
+      MeterRegistry registry, String name, String which, WatchedCertificate certificate) {
+    Gauge.builder(name, certificate, now -> now.left().toSeconds())
+        .baseUnit("seconds")
+        .description("Time until the certificate " + which + " expires, or one of its CAs")
+        .register(registry);
   }
 }

@@ -2,7 +2,6 @@ package dev.memdi.tls;
 
 import dev.memdi.config.TlsSettings;
 import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -13,6 +12,7 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECKey;
+import java.util.Optional;
 import java.util.UUID;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -20,8 +20,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 
 /**
- * What new connections are made with, all from one {@link CertificateSet}. Nodes and clients have
- * contexts of their own, so that a client can't resume its session as a node.
+ * What new connections are made with. Nodes and clients have contexts of their own, so that a
+ * client can't resume its session as a node.
  *
  * @param remoting for both sides of Pekko's remoting
  * @param linkServer for the side of a link that listens
@@ -45,6 +45,14 @@ record TlsContexts(
   private static final long SESSION_SECONDS = 3600;
 
   static TlsContexts of(CertificateSet certificates, TlsSettings settings) {
+    return of(certificates, Optional.empty(), settings);
+  }
+
+  /**
+   * @param server what clients see in place of the node's own certificate
+   */
+  static TlsContexts of(
+      CertificateSet certificates, Optional<CertificateSet> server, TlsSettings settings) {
     NodeTrust nodes = new NodeTrust(certificates.trust(), settings.nodeName());
     X509Certificate[] chain = certificates.chain().toArray(X509Certificate[]::new);
     ClientAuth auth =
@@ -71,7 +79,9 @@ record TlsContexts(
               .endpointIdentificationAlgorithm(null) // NodeTrust checks the name
               .protocols(NEWEST)
               .build(),
-          SslContextBuilder.forServer(certificates.key(), chain)
+          server
+              .map(other -> SslContextBuilder.forServer(new CertificateChoice(certificates, other)))
+              .orElseGet(() -> SslContextBuilder.forServer(certificates.key(), chain))
               .sslProvider(SslProvider.JDK) // with BoringSSL, a half-closed client gets no answer
               .trustManager(certificates.trust())
               .clientAuth(auth)
@@ -89,7 +99,7 @@ record TlsContexts(
         key instanceof ECKey curve
             ? curve.getParams().getCurve().getField().getFieldSize() <= LARGEST_CURVE
             : key.getAlgorithm().equals("RSA");
-    return isCommon && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
+    return isCommon && BoringSsl.UNAVAILABLE.isEmpty() ? SslProvider.OPENSSL : SslProvider.JDK;
   }
 
   private static SSLContext remoting(CertificateSet certificates, NodeTrust nodes) {

@@ -2,11 +2,13 @@ package dev.memdi.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.testkit.MemdiTestKit;
 import dev.memdi.tls.TestCertificates;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,10 +23,12 @@ class BackupOverTlsTest {
   @Test
   void backupIsTakenAndRestoredWhenTheCaIsGiven() throws Exception {
     TestCertificates certificates = TestCertificates.in(directory.resolve("certs"));
-    Map<String, String> ca = Map.of(ClusterCa.VARIABLE, certificates.file("ca.crt").toString());
+    TestCertificates second = TestCertificates.in(directory.resolve("second"));
+    Config config = second.issueServer(Duration.ofDays(1)).withFallback(certificates.config());
+    Map<String, String> ca = Map.of(ClusterCa.VARIABLE, second.file("ca.crt").toString());
     String file = directory.resolve("backup").toString();
     Key key = Key.utf8("k");
-    try (MemdiTestKit cluster = MemdiTestKit.start(1, certificates.config())) {
+    try (MemdiTestKit cluster = MemdiTestKit.start(1, config)) {
       String plain = HttpOf.url(cluster.node(0));
       String url = plain.replace("http:", "https:");
       cluster.keyValues(0).set(key, Bytes.utf8("v")).toCompletableFuture().join();

@@ -121,6 +121,8 @@ class SettingsTest {
                     "",
                     "",
                     "",
+                    "",
+                    "",
                     Duration.ofMinutes(1),
                     TlsSettings.Clients.ON,
                     TlsSettings.ClientCertificates.OFF,

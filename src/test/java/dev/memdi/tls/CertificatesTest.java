@@ -81,7 +81,7 @@ class CertificatesTest {
       isRefused(file + ": there is no such file");
       Files.move(kept, files.file(file));
     }
-    assertThat(read().left()).isPositive();
+    assertThat(read().node().left()).isPositive();
   }
 
   @Test
@@ -95,9 +95,9 @@ class CertificatesTest {
   void nodeDoesNotStartWithAnExpiredCertificate() throws Exception {
     Instant now = Instant.now();
     issue(Use.NODE, List.of("memdi-node", "127.0.0.1"), now.minus(DAY), now.minusSeconds(1));
-    isRefused("node.crt: has expired on 20");
+    isRefused("node.crt: the certificate of CN=n has expired on 20");
     issue(Use.NODE, List.of("memdi-node", "127.0.0.1"), now.plus(DAY), now.plus(DAY));
-    isRefused("node.crt: is not valid before 20");
+    isRefused("node.crt: the certificate of CN=n is not valid before 20");
   }
 
   @Test
@@ -130,17 +130,17 @@ class CertificatesTest {
       isRefused("is not the issuer of the one before it: begin with the node's");
     }
     Files.writeString(files.file("node.crt"), node + ca);
-    assertThat(read().left()).isPositive();
+    assertThat(read().node().left()).isPositive();
   }
 
   @Test
   void nodeNameMayHaveCapitalLetters() throws Exception {
     files.authority().issueNode("node", List.of("127.0.0.1"), "Memdi-Node", DAY);
-    assertThat(read("memdi.tls.node-name = Memdi-Node").left()).isPositive();
+    assertThat(read("memdi.tls.node-name = Memdi-Node").node().left()).isPositive();
   }
 
   @Test
-  void messageSaysHowToConvertAnOlderKey() throws Exception {
+  void messageSaysHowToRemoveThePasswordOfAKey() throws Exception {
     Files.writeString(
         files.file("node.key"),
         "-----BEGIN EC PRIVATE KEY-----\n"
@@ -194,6 +194,6 @@ class CertificatesTest {
 
   @Test
   void timeLeftIsThatOfTheCertificateThatExpiresFirst() {
-    assertThat(read().left()).isBetween(DAY.minusMinutes(5), DAY);
+    assertThat(read().node().left()).isBetween(DAY.minusMinutes(5), DAY);
   }
 }

@@ -11,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import javax.security.auth.x500.X500Principal;
 
 /** A CA in a directory of its own, with one certificate for all nodes on this machine. */
 public final class TestCertificates {
@@ -84,6 +86,24 @@ public final class TestCertificates {
                 "ca-file", file("ca.crt").toString()))
         .atPath("memdi.tls")
         .withFallback(ConfigFactory.empty());
+  }
+
+  /** Makes or replaces a certificate for servers only, and returns the settings that use it. */
+  public Config issueServer(Duration lifetime) throws IOException {
+    Instant now = Instant.now();
+    authority.issue(
+        "server",
+        new CertificateWriter.Wish(
+            CertificateWriter.Use.SERVER,
+            new X500Principal("CN=server"),
+            List.of("127.0.0.1"),
+            now.minus(DAY),
+            now.plus(lifetime)));
+    return ConfigValueFactory.fromMap(
+            Map.of(
+                "server-cert-file", file("server.crt").toString(),
+                "server-key-file", file("server.key").toString()))
+        .atPath("memdi.tls");
   }
 
   /** For a client that trusts both CAs, and shows no certificate. */

@@ -1,0 +1,113 @@
+package dev.memdi.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.MemdiClient;
+import dev.memdi.Ports;
+import dev.memdi.cluster.NodeSource.Answer;
+import dev.memdi.config.Address;
+import dev.memdi.example.OwnCa;
+import dev.memdi.testing.Await;
+import dev.memdi.testkit.MemdiTestKit;
+import dev.memdi.tls.TestCertificates;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node with a second certificate, which is for servers only, and from another CA. */
+@Tag("cluster")
+@Timeout(120)
+class ServerCertificateTest {
+  private static final double DAY = Duration.ofDays(1).toSeconds();
+
+  @TempDir Path directory;
+
+  @Test
+  void clientsSeeTheSecondCertificateAndNodesTheFirst() throws Exception {
+    TestCertificates nodes = TestCertificates.in(directory.resolve("nodes"));
+    TestCertificates other = TestCertificates.in(directory.resolve("public"));
+    int port = Ports.free();
+    Config config =
+        ConfigFactory.parseString(
+                "memdi { tls.reload-every = 50ms, node.resp { enabled = on, port = %d }, node.http.port = 0 }"
+                    .formatted(port))
+            .withFallback(other.issueServer(Duration.ofDays(30)))
+            .withFallback(nodes.config());
+    try (MemdiTestKit cluster = MemdiTestKit.start(1, config)) {
+      int http = cluster.node(0).serveHttp().orElseThrow().getPort();
+      cluster.node(0).serveResp();
+
+      try (MemdiClient client = OwnCa.connect("memdis://127.0.0.1:" + port, other.file("ca.crt"))) {
+        assertThat(client.keyValues().texts().increment("visits", 1)).isEqualTo(1);
+      }
+      assertThatThrownBy(() -> metrics(http, nodes.client()))
+          .isInstanceOf(SSLHandshakeException.class);
+      assertThat(report(http, nodes.client()).problem()).isEmpty();
+      String metrics = metrics(http, other.client());
+      assertThat(days(metrics, "memdi_tls_expires_seconds")).isEqualTo(1);
+      assertThat(days(metrics, "memdi_tls_server_expires_seconds")).isEqualTo(30);
+
+      other.issueServer(Duration.ofDays(60));
+      Await.value(
+          "the node uses the renewed certificate",
+          () -> daysOfShown(http, other.client()),
+          days -> days == 60);
+      assertThat(days(metrics(http, other.client()), "memdi_tls_server_expires_seconds"))
+          .isEqualTo(60);
+    }
+  }
+
+  private static String metrics(int port, SSLContext tls) throws IOException, InterruptedException {
+    URI uri = URI.create("https://127.0.0.1:" + port + "/metrics");
+    try (HttpClient client = HttpClient.newBuilder().sslContext(tls).build()) {
+      return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
+    }
+  }
+
+  private static long days(String metrics, String name) {
+    var line = Pattern.compile("(?m)^" + name + "\\S* (\\S+)$").matcher(metrics);
+    assertThat(line.find()).as(name).isTrue();
+    return Math.round(Double.parseDouble(line.group(1)) / DAY);
+  }
+
+  private static long daysOfShown(int port, SSLContext tls) {
+    try (var socket = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", port)) {
+      var shown = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+      return Math.round(
+          Duration.between(Instant.now(), shown.getNotAfter().toInstant()).toSeconds() / DAY);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Answer report(int port, SSLContext tls) {
+    Address registry = new Address("127.0.0.1", port);
+    try (RegistryClient client =
+        new RegistryClient(List.of(registry), "b", () -> Optional.of(tls), "")) {
+      CompletableFuture<Answer> answer = new CompletableFuture<>();
+      client.ask(new Address("127.0.0.1", Ports.free()), Optional.empty(), answer::complete);
+      return answer.join();
+    }
+  }
+}
