@@ -146,6 +146,13 @@ public final class KeyValues {
     return done(new Operation.Set(key, value, Expiry.NEVER, condition), Result.Written.class);
   }
 
+  /** Sets the key like {@link #setIf(Condition, Key, Bytes)}, and lets it expire. */
+  public CompletionStage<Result.Written> setIf(
+      Condition condition, Key key, Bytes value, Duration ttl) {
+    return done(
+        new Operation.Set(key, value, new Expiry.After(ttl), condition), Result.Written.class);
+  }
+
   /** Replaces the value {@code expected} by {@code replacement} and keeps the key's TTL. */
   public CompletionStage<Result.Written> compareAndSet(Key key, Bytes expected, Bytes replacement) {
     return done(

@@ -46,13 +46,14 @@ public final class TextHashes {
   }
 
   public Optional<String> get(String key, String field) {
-    return Texts.await(hashes.get(Key.utf8(key), Bytes.utf8(field))).map(Bytes::utf8);
+    return Texts.await(hashes.get(Key.utf8(key), Bytes.utf8(field)))
+        .map(value -> Texts.text(key, value));
   }
 
   /** Reads several fields. The values are in the order of {@code fields}. */
   public List<Optional<String>> getMany(String key, List<String> fields) {
     return Texts.await(hashes.getMany(Key.utf8(key), TextSets.bytes(fields))).stream()
-        .map(value -> value.map(Bytes::utf8))
+        .map(value -> value.map(bytes -> Texts.text(key, bytes)))
         .toList();
   }
 
@@ -60,7 +61,7 @@ public final class TextHashes {
   public Map<String, String> getAll(String key) {
     Map<String, String> fields = new LinkedHashMap<>();
     Texts.await(hashes.getAll(Key.utf8(key)))
-        .forEach((field, value) -> fields.put(field.utf8(), value.utf8()));
+        .forEach((field, value) -> fields.put(Texts.text(key, field), Texts.text(key, value)));
     return Collections.unmodifiableMap(fields);
   }
 
@@ -68,7 +69,8 @@ public final class TextHashes {
   public void forEach(String key, BiConsumer<String, String> action) {
     Texts.forEach(
         after -> hashes.scan(Key.utf8(key), after, Texts.PAGE),
-        element -> action.accept(element.name().utf8(), element.value().utf8()));
+        element ->
+            action.accept(Texts.text(key, element.name()), Texts.text(key, element.value())));
   }
 
   /** Removes a field. Returns false if the hash did not have it. */

@@ -51,7 +51,8 @@ public final class TextSets {
   /** Reads all members. Refused if they are too many for one answer; see {@link #forEach}. */
   public Set<String> members(String key) {
     Set<String> members = new LinkedHashSet<>();
-    Texts.await(sets.members(Key.utf8(key))).forEach(member -> members.add(member.utf8()));
+    Texts.await(sets.members(Key.utf8(key)))
+        .forEach(member -> members.add(Texts.text(key, member)));
     return Collections.unmodifiableSet(members);
   }
 
@@ -59,7 +60,7 @@ public final class TextSets {
   public void forEach(String key, Consumer<String> action) {
     Texts.forEach(
         after -> sets.scan(Key.utf8(key), after, Texts.PAGE),
-        element -> action.accept(element.name().utf8()));
+        element -> action.accept(Texts.text(key, element.name())));
   }
 
   /** Returns whether the set has a member. */

@@ -8,12 +8,17 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * A view of {@link KeyValues} whose methods wait for their result, for virtual threads. Keys and
@@ -21,14 +26,27 @@ import java.util.function.Function;
  * callback of {@link KeyValues}.
  *
  * <p>Methods throw {@link RefusedException} if the operation was certainly not done, and {@link
- * UnknownOutcomeException} if it may have been.
+ * UnknownOutcomeException} if it may have been. A read of bytes that are not UTF-8 is refused too.
  */
 public final class Texts {
-  /** A key was set to {@code value} or, if that is empty, deleted or expired. */
+  /**
+   * A key was set to {@code value} or, if that is empty, deleted or expired. Bytes that are not
+   * UTF-8 become U+FFFD here, since a watch has to go on.
+   */
   public record Change(String key, Optional<String> value) {}
+
+  /**
+   * A part of a {@linkplain #scan scan}.
+   *
+   * @param entries keys and their values, in the order of the keys' bytes
+   * @param next the argument {@code after} for the next page; empty if this is the last one
+   */
+  public record Page(Map<String, String> entries, Optional<String> next) {}
 
   /** How many elements {@link #forEach} reads at a time. */
   static final int PAGE = 1000;
+
+  private static final int REPLACEMENT = 0xfffd;
 
   private final KeyValues store;
 
@@ -47,7 +65,53 @@ public final class Texts {
   }
 
   public Optional<String> get(String key) {
-    return await(store.get(Key.utf8(key))).map(found -> found.value().utf8());
+    return await(store.get(Key.utf8(key))).map(found -> text(key, found.value()));
+  }
+
+  /** Reads several keys; see {@link KeyValues#getMany}. The values are in the order of the keys. */
+  public List<Optional<String>> getMany(List<String> keys) {
+    List<Optional<Result.Found>> found =
+        keys.isEmpty() ? List.of() : await(store.getMany(keys.stream().map(Key::utf8).toList()));
+    return IntStream.range(0, keys.size())
+        .mapToObj(i -> found.get(i).map(one -> text(keys.get(i), one.value())))
+        .toList();
+  }
+
+  /** Returns whether a key of any type exists. */
+  public boolean contains(String key) {
+    return await(store.contains(Key.utf8(key)));
+  }
+
+  /**
+   * Reads up to {@code limit} keys that start with {@code prefix}, and their values. Leaves out
+   * those that hold a hash or a set.
+   *
+   * @param after empty for the first page
+   */
+  public Page scan(String prefix, Optional<String> after, int limit) {
+    Result.Page page = await(store.scan(Bytes.utf8(prefix), after.map(Key::utf8), limit));
+    LinkedHashMap<String, String> entries = new LinkedHashMap<>();
+    page.entries()
+        .forEach(entry -> {
+          Bytes name = entry.key().bytes();
+          String key = text(name.toString(), name);
+          entries.put(key, text(key, entry.value()));
+        });
+    return new Page(
+        Collections.unmodifiableMap(entries),
+        page.more() ? Optional.of(entries.sequencedKeySet().getLast()) : Optional.empty());
+  }
+
+  /** Decodes what {@code key} holds. Damaged text would be taken for the value, or written back. */
+  static String text(String key, Bytes bytes) {
+    String text = bytes.utf8();
+    if (text.indexOf(REPLACEMENT) >= 0 && !Bytes.utf8(text).equals(bytes)) {
+      throw new RefusedException(
+          new Refusal.Invalid(
+              "the key %s has bytes that are not UTF-8: read them with KeyValues, not with texts()"
+                  .formatted(key)));
+    }
+    return text;
   }
 
   public void set(String key, String value) {
@@ -62,6 +126,11 @@ public final class Texts {
   /** Sets a key that does not exist. Returns false if it does. */
   public boolean setIfAbsent(String key, String value) {
     return holds(store.setIf(Condition.ABSENT, Key.utf8(key), Bytes.utf8(value)));
+  }
+
+  /** Sets a key that does not exist, and lets it expire. Returns false if it does exist. */
+  public boolean setIfAbsent(String key, String value, Duration ttl) {
+    return holds(store.setIf(Condition.ABSENT, Key.utf8(key), Bytes.utf8(value), ttl));
   }
 
   /** Replaces the value {@code expected}. Returns false if the key has another value or none. */

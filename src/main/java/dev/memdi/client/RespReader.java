@@ -33,7 +33,11 @@ final class RespReader {
       case '*', '~' -> skip(number(line));
       case '%' -> skip(2L * number(line));
       case '+', ':', '_', '#', ',', '(' -> new RespMessage.Other();
-      default -> throw new IOException("not the Redis protocol: a message begins with " + kind);
+      default ->
+          throw new IOException(
+              kind == 'H' && line.startsWith("TTP/")
+                  ? "this is an HTTP port: use the port of the Redis protocol (memdi.node.resp.port)"
+                  : "not the Redis protocol: a message begins with the byte " + kind);
     };
   }
 

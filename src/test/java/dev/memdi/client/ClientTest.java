@@ -19,7 +19,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -127,6 +129,53 @@ class ClientTest {
         IntStream.range(0, 32).mapToObj(i -> store.get(key)).toList();
     await(store.set(Key.utf8("small"), Bytes.EMPTY));
     reads.forEach(read -> assertThat(await(read)).isPresent());
+  }
+
+  @Test
+  void textsReadSeveralKeys() {
+    Texts store = client.keyValues().texts();
+    assertThat(store.setIfAbsent("page:ä", "3", Duration.ofHours(1))).isTrue();
+    assertThat(store.setIfAbsent("page:ä", "4", Duration.ofHours(1))).isFalse();
+    store.set("page:a", "1");
+    store.set("page:b", "\ufffd");
+
+    assertThat(store.ttl("page:ä")).isPresent();
+    assertThat(store.contains("page:a")).isTrue();
+    assertThat(store.contains("page:")).isFalse();
+    assertThat(store.getMany(List.of("page:ä", "page:", "page:a")))
+        .containsExactly(Optional.of("3"), Optional.empty(), Optional.of("1"));
+    assertThat(store.getMany(List.of())).isEmpty();
+    Texts.Page first = store.scan("page:", Optional.empty(), 2);
+    assertThat(first.entries())
+        .containsExactly(Map.entry("page:a", "1"), Map.entry("page:b", "\ufffd"));
+    assertThat(store.scan("page:", first.next(), 2))
+        .isEqualTo(new Texts.Page(Map.of("page:ä", "3"), Optional.empty()));
+  }
+
+  @Test
+  void textsRefuseToReadBytesThatAreNoText() {
+    KeyValues bytes = client.keyValues();
+    Bytes latin1 = Bytes.wrap(new byte[] {'M', (byte) 0xfc});
+    bytes.set(Key.utf8("raw:value"), latin1).toCompletableFuture().join();
+    bytes.sets().add(Key.utf8("raw:set"), latin1).toCompletableFuture().join();
+    bytes.hashes().set(Key.utf8("raw:hash"), Bytes.utf8("f"), latin1).toCompletableFuture().join();
+    Texts store = bytes.texts();
+
+    for (Runnable read :
+        List.<Runnable>of(
+            () -> store.get("raw:value"),
+            () -> store.getMany(List.of("raw:value")),
+            () -> store.scan("raw:", Optional.empty(), 9),
+            () -> store.sets().members("raw:set"),
+            () -> store.sets().forEach("raw:set", _ -> {}),
+            () -> store.hashes().get("raw:hash", "f"),
+            () -> store.hashes().getMany("raw:hash", List.of("f")),
+            () -> store.hashes().getAll("raw:hash"),
+            () -> store.hashes().forEach("raw:hash", (_, _) -> {}))) {
+      assertThatThrownBy(read::run)
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContainingAll("the key raw:", "not UTF-8");
+    }
   }
 
   @Test

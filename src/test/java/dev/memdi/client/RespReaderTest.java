@@ -30,6 +30,12 @@ class RespReaderTest {
     assertThatThrownBy(in::next).isInstanceOf(EOFException.class);
   }
 
+  @Test
+  void answerOfAnHttpPortIsNamed() {
+    assertThatThrownBy(reader("HTTP/1.1 400 Bad Request\r\n")::next)
+        .hasMessageContainingAll("this is an HTTP port", "memdi.node.resp.port");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"HTTP/1.1 400\r\n", "$x\r\n", "$1\r\nab\r\n", "$5\r\nab", "+a\rb", "$2"})
   void anythingElseIsAnError(String text) {

@@ -9,15 +9,15 @@ import java.util.function.LongConsumer;
 
 /** Runs each job on one server at a time. */
 final class Jobs {
-  private final Texts store;
+  private final Texts texts;
 
   Jobs(KeyValues store) {
-    this.store = store.texts();
+    this.texts = store.texts();
   }
 
   /** Runs a job, unless another server does; it gets a higher number than all runs before. */
   boolean run(String name, LongConsumer job) {
-    Optional<Lock> lock = store.tryLock("jobs/" + name, Duration.ofSeconds(10));
+    Optional<Lock> lock = texts.tryLock("jobs/" + name, Duration.ofSeconds(10));
     lock.ifPresent(held -> {
       try (held) {
         job.accept(held.fence());

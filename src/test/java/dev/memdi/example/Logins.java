@@ -10,19 +10,19 @@ import java.util.Optional;
 final class Logins {
   private static final Duration LASTS = Duration.ofMinutes(30);
 
-  private final Texts store;
+  private final Texts texts;
 
   Logins(KeyValues store) {
-    this.store = store.texts();
+    this.texts = store.texts();
   }
 
   void begin(String id, String user) {
-    store.set("session:" + id, user, LASTS);
-    store.increment("visits:" + user, 1);
+    texts.set("session:" + id, user, LASTS);
+    texts.increment("visits:" + user, 1);
   }
 
   Optional<String> user(String id) {
-    return store.get("session:" + id);
+    return texts.get("session:" + id);
   }
 
   public static void main(String[] arguments) {

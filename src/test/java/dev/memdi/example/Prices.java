@@ -11,18 +11,18 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Prices implements AutoCloseable {
   private static final String PREFIX = "price:";
 
-  private final Texts store;
+  private final Texts texts;
   private final Map<String, Optional<String>> known = new ConcurrentHashMap<>();
   private final Watch watch;
 
   Prices(KeyValues store) {
-    this.store = store.texts();
+    this.texts = store.texts();
     this.watch =
-        this.store.watch(PREFIX, change -> known.remove(change.key()), gap -> known.clear());
+        this.texts.watch(PREFIX, change -> known.remove(change.key()), gap -> known.clear());
   }
 
   Optional<String> of(String product) {
-    return known.computeIfAbsent(PREFIX + product, store::get);
+    return known.computeIfAbsent(PREFIX + product, texts::get);
   }
 
   @Override
