@@ -38,6 +38,12 @@ class ArchiveIT {
   void servesAndKeepsDataForAnyUser(@TempDir Path folder) throws Exception {
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     Path home = unpack(folder);
+    assertThat(List.of("README.md", "docs/running.md", "docs/internals/raft.md"))
+        .allMatch(page -> Files.isRegularFile(home.resolve(page)));
+    assertThat(home.resolve("lib"))
+        .isDirectoryContaining("glob:**/logback-classic-*")
+        .isDirectoryContaining("glob:**/jline-terminal-ffm-*")
+        .isDirectoryContaining("glob:**/netty-tcnative-boringssl-static-*");
     Path java = runtime(folder);
     Path data = Files.createDirectory(folder.resolve("data"));
     Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxrwxrwx"));
