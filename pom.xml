@@ -31,11 +31,13 @@
     <jackson.version>2.23.1</jackson.version>
     <netty.version>4.2.22.Final</netty.version>
     <micrometer.version>1.18.1</micrometer.version>
+    <slf4j.version>2.0.19</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <jline.version>4.6.0</jline.version>
     <picocli.version>4.7.7</picocli.version>
     <zstd-jni.version>1.6.0-2</zstd-jni.version>
     <jcache.version>1.1.1</jcache.version>
+    <spring.version>6.2.19</spring.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <!-- tests -->
@@ -43,6 +45,8 @@
     <jqwik.version>1.9.3</jqwik.version>
     <assertj.version>3.27.6</assertj.version>
     <archunit.version>1.5.0</archunit.version>
+    <hibernate.version>7.4.17.Final</hibernate.version>
+    <h2.version>2.5.252</h2.version>
     <hamcrest.version>1.3</hamcrest.version>
     <jedis.version>7.5.0</jedis.version>
     <lettuce.version>7.5.0.RELEASE</lettuce.version>
@@ -219,6 +223,7 @@
       <artifactId>netty-tcnative-boringssl-static</artifactId>
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>
+      <optional>true</optional>
       <exclusions>
         <exclusion>
           <groupId>io.netty</groupId>
@@ -231,6 +236,7 @@
       <artifactId>netty-tcnative-boringssl-static</artifactId>
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
+      <optional>true</optional>
       <exclusions>
         <exclusion>
           <groupId>io.netty</groupId>
@@ -244,25 +250,35 @@
       <version>${micrometer.version}</version>
     </dependency>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <version>${slf4j.version}</version>
+    </dependency>
+    <!-- What is optional belongs to the memdi command: target/lib has it, and applications don't get it. -->
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <version>${logback.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
+      <optional>true</optional>
     </dependency>
     <!-- The line editor of memdi cli. -->
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-reader</artifactId>
       <version>${jline.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-terminal-ffm</artifactId>
       <version>${jline.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -274,6 +290,25 @@
       <groupId>javax.cache</groupId>
       <artifactId>cache-api</artifactId>
       <version>${jcache.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- For one class, which only Spring Boot loads. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>${spring.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-beans</artifactId>
+      <version>${spring.version}</version>
       <scope>provided</scope>
     </dependency>
 
@@ -359,6 +394,19 @@
       <groupId>org.hamcrest</groupId>
       <artifactId>hamcrest-library</artifactId>
       <version>${hamcrest.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- a real user of JCache -->
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-jcache</artifactId>
+      <version>${hibernate.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>${h2.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- real clients of the Redis protocol -->

@@ -41,6 +41,25 @@
       <version>1.1.1</version>
       <scope>provided</scope>
     </dependency>
+    <!-- For one class, which only Spring Boot loads. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>6.2.19</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-beans</artifactId>
+      <version>6.2.19</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -50,6 +69,7 @@
         <directory>../src/main/resources</directory>
         <includes>
           <include>META-INF/services/javax.cache.spi.CachingProvider</include>
+          <include>META-INF/spring.factories</include>
         </includes>
       </resource>
     </resources>

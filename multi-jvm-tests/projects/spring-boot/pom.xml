@@ -30,6 +30,11 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-data-redis</artifactId>
     </dependency>
+    <!-- It must not move the cache from the Redis protocol to JCache. -->
+    <dependency>
+      <groupId>javax.cache</groupId>
+      <artifactId>cache-api</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.memdi</groupId>
       <artifactId>memdi</artifactId>

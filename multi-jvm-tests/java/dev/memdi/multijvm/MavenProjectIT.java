@@ -2,6 +2,7 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.tls.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,16 +29,24 @@ class MavenProjectIT {
   }
 
   @Test
-  void runsInPlainMavenProject() throws Exception {
+  void plainProjectKeepsItsCacheAndItsLoggingAndNeedsNoLibraryOfTheServer() throws Exception {
+    TestCertificates.in(folder.resolve("certs"));
+    String tls =
+        "-Dmemdi.tls.cert-file=../certs/node.crt -Dmemdi.tls.key-file=../certs/node.key"
+            + " -Dmemdi.tls.ca-file=../certs/ca.crt";
     maven(
         "plain",
         "compile",
         "org.codehaus.mojo:exec-maven-plugin:3.6.4:exec",
         "-Dexec.executable=" + MemdiProcess.JAVA,
-        "-Dexec.args=-cp %classpath example.Counter",
+        "-Dexec.args=" + tls + " -cp %classpath example.Counter",
         "-Dexec.outputFile=" + folder.resolve("said"));
 
-    assertThat(folder.resolve("said")).content().contains("counted to 2");
+    assertThat(folder.resolve("said"))
+        .content()
+        .contains("counted to 2", "test kit: 3", "BoringSSL can't be loaded")
+        .contains("cache: CaffeineCachingProvider", "log: JDK14LoggerFactory", "/pekko-actor_")
+        .doesNotContain("/logback-", "/picocli-", "/jline-", "/netty-tcnative", "/spring-");
   }
 
   @Test
@@ -50,7 +59,8 @@ class MavenProjectIT {
         .contains("read over HTTP: 1", "counted by two nodes: 2")
         .contains("tea: 1, then 1\n", "tea has changed: 2, then 2\n")
         .contains("all have changed: 4, milk: 5\n", "tea has a time to live: true\n")
-        .contains("a node was killed: 4\n", "milk is still there: 5\n");
+        .contains("a node was killed: 4\n", "milk is still there: 5\n")
+        .contains("type=jcache gives MemdiCachingProvider", "Provider gives MemdiCachingProvider");
   }
 
   private Path maven(String project, String... goals) throws Exception {

@@ -5,11 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InvalidClassException;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.io.OutputStream;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.cache.CacheException;
@@ -20,7 +25,16 @@ import org.jspecify.annotations.Nullable;
  * create other objects. Text is stored as such, so that everybody can read it.
  */
 final class JavaSerializer implements CacheSerializer {
-  private static final String VALUES_OF_THE_JDK = "java.lang.*;java.math.*;java.time.*;java.util.*";
+  private static final String VALUES_OF_THE_JDK =
+      String.join(
+          ";",
+          "java.io.Serializable", // as the type of an array
+          "java.lang.*;java.math.*;java.time.**;java.util.*;java.util.regex.Pattern",
+          "java.net.URI;java.net.Inet*", // not URL, which asks the name service for its hash code
+          "java.sql.Date;java.sql.Time;java.sql.Timestamp",
+          "java.util.concurrent.Concurrent*;java.util.concurrent.CopyOnWrite*",
+          "java.util.concurrent.TimeUnit;java.util.concurrent.atomic.*",
+          "java.util.concurrent.locks.*"); // parts of a ConcurrentHashMap
 
   /** Of a stream of Java serialization; no text in UTF-8 begins with it. */
   private static final byte MAGIC = (byte) 0xac;
@@ -28,9 +42,12 @@ final class JavaSerializer implements CacheSerializer {
   private final ClassLoader loader;
   private final ObjectInputFilter filter;
 
+  /** The classes in objects that were written, and could be read again. */
+  private final Set<Class<?>> readable = ConcurrentHashMap.newKeySet();
+
   /**
-   * Knows the classes of {@code known}, a pattern of {@link ObjectInputFilter}, and those beside
-   * {@code types}.
+   * Knows the classes of {@code known}, a pattern of {@link ObjectInputFilter}, those beside {@code
+   * types}, and the superclasses of {@code types}.
    */
   JavaSerializer(ClassLoader loader, String known, Class<?>... types) {
     this.loader = loader;
@@ -38,14 +55,16 @@ final class JavaSerializer implements CacheSerializer {
         ObjectInputFilter.Config.createFilter(
             Stream.concat(
                     Stream.of(VALUES_OF_THE_JDK, known),
-                    Stream.of(types).map(JavaSerializer::beside))
+                    Stream.of(types).flatMap(JavaSerializer::neededBy))
                 .filter(pattern -> !pattern.isEmpty())
                 .collect(Collectors.joining(";", "", ";!*")));
   }
 
-  private static String beside(Class<?> type) {
+  private static Stream<String> neededBy(Class<?> type) {
     String home = type.getPackageName();
-    return home.isEmpty() ? type.getName() : home + ".*";
+    return Stream.concat(
+        Stream.of(home.isEmpty() ? "" : home + ".*"),
+        Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass).map(Class::getName));
   }
 
   @Override
@@ -54,10 +73,31 @@ final class JavaSerializer implements CacheSerializer {
       return text.getBytes(UTF_8);
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (Output output = new Output(bytes)) {
+    Set<Class<?>> untried = new HashSet<>();
+    try (Output output = new Output(bytes, untried)) {
       output.writeObject(object);
     }
-    return bytes.toByteArray();
+    byte[] written = bytes.toByteArray();
+    if (!untried.isEmpty()) {
+      try { // only reading shows what readResolve returns, or that a constructor is missing
+        deserialize(written);
+      } catch (IOException | ClassNotFoundException e) {
+        throw new IOException("it could not be read again: " + e.getMessage(), e);
+      }
+      readable.addAll(untried);
+    }
+    return written;
+  }
+
+  /** Returns the bytes that all keys share which equal {@code key}, whose own are {@code plain}. */
+  byte[] canonical(Object key, byte[] plain) throws IOException {
+    boolean hasNoParts = key instanceof String || key instanceof Long || key instanceof Integer;
+    return hasNoParts ? plain : CanonicalKey.of(key, plain, this);
+  }
+
+  private static String unknown(Class<?> type) {
+    return "this cache does not know %s: name it in %s"
+        .formatted(type.getTypeName().replace("[]", ""), MemdiCaches.CLASSES);
   }
 
   @Override
@@ -66,32 +106,55 @@ final class JavaSerializer implements CacheSerializer {
       return new String(bytes, UTF_8);
     }
     try (Input input = new Input(new ByteArrayInputStream(bytes))) {
-      return input.readObject();
+      try {
+        return input.readObject();
+      } catch (InvalidClassException e) {
+        throw input.rejected == null
+            ? e
+            : new InvalidClassException(e.getMessage() + "; " + unknown(input.rejected), e);
+      }
     }
   }
 
   /** Refuses what {@link Input} would refuse: a value that nobody can read is of no use. */
   private final class Output extends ObjectOutputStream {
-    Output(OutputStream out) throws IOException {
+    private final Set<Class<?>> untried;
+
+    Output(OutputStream out, Set<Class<?>> untried) throws IOException {
       super(out);
-      enableReplaceObject(true);
+      this.untried = untried;
+    }
+
+    /** Is called for each class in the stream, also for superclasses. */
+    @Override
+    protected void annotateClass(Class<?> type) {
+      if (readable.contains(type)) {
+        return;
+      }
+      if (filter.checkInput(new OfClass(type)) == ObjectInputFilter.Status.REJECTED) {
+        throw new CacheException(unknown(type));
+      }
+      untried.add(type);
     }
 
     @Override
-    protected Object replaceObject(Object object) {
-      if (filter.checkInput(new OfClass(object.getClass())) == ObjectInputFilter.Status.REJECTED) {
-        throw new CacheException(
-            "this cache does not know %s: name it in %s"
-                .formatted(object.getClass().getName(), MemdiCaches.CLASSES));
-      }
-      return object;
+    protected void annotateProxyClass(Class<?> type) {
+      annotateClass(type);
     }
   }
 
   private final class Input extends ObjectInputStream {
+    private @Nullable Class<?> rejected;
+
     Input(ByteArrayInputStream in) throws IOException {
       super(in);
-      setObjectInputFilter(filter);
+      setObjectInputFilter(found -> {
+        ObjectInputFilter.Status status = filter.checkInput(found);
+        if (status == ObjectInputFilter.Status.REJECTED) {
+          rejected = found.serialClass();
+        }
+        return status;
+      });
     }
 
     @Override

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The caches of an application in one keyspace. The key of an entry is {@code jcache/NAME/KEY}.
- * Programs that use the same name share the entries, but not the configuration. System properties
- * replace those that were not given.
+ * Programs that use the same name share the entries, but not the configuration. Properties that
+ * were not given come from the file that the URI names, or else from the system.
  */
 public final class MemdiCaches implements CacheManager {
   /** The property with the keyspace; by default, that of the cluster. */
@@ -42,6 +42,7 @@ public final class MemdiCaches implements CacheManager {
   private final URI uri;
   private final ClassLoader loader;
   private final Properties properties;
+  private final Properties ofFile;
   private final Map<String, MemdiCache<?, ?>> caches = new ConcurrentHashMap<>();
 
   private @Nullable MemdiClient client;
@@ -61,20 +62,30 @@ public final class MemdiCaches implements CacheManager {
     this.uri = uri;
     this.loader = loader;
     this.properties = properties;
+    this.ofFile = SettingsFile.isAt(uri) ? SettingsFile.read(uri) : new Properties();
     this.store = store;
   }
 
   private synchronized KeyValues store() {
     if (store == null) {
+      String nodes = nodes();
       try {
-        client = MemdiClient.connect(uri.toString());
+        client = MemdiClient.connect(nodes);
       } catch (RefusedException e) {
-        throw new CacheException("cannot connect to " + shownUri() + ": " + e.getMessage(), e);
+        throw new CacheException("cannot connect to " + shown(nodes) + ": " + e.getMessage(), e);
       }
       String keyspace = setting(KEYSPACE);
       store = keyspace.isEmpty() ? client.keyValues() : client.keyspace(keyspace);
     }
     return store;
+  }
+
+  private String nodes() {
+    if (!SettingsFile.isAt(uri)) {
+      return uri.toString();
+    }
+    String named = setting(MemdiCachingProvider.URI_PROPERTY);
+    return named.isEmpty() ? provider.getDefaultURI().toString() : named;
   }
 
   @Override
@@ -116,7 +127,9 @@ public final class MemdiCaches implements CacheManager {
   }
 
   private String setting(String name) {
-    return properties.getProperty(name, System.getProperty(name, ""));
+    return properties
+        .getProperty(name, ofFile.getProperty(name, System.getProperty(name, "")))
+        .strip();
   }
 
   private static Bytes prefix(String cache) {
@@ -217,7 +230,11 @@ public final class MemdiCaches implements CacheManager {
 
   /** Without user and secret. */
   String shownUri() {
-    return uri.toString().replaceFirst("//[^/]*@", "//");
+    return shown(uri.toString());
+  }
+
+  private static String shown(String uri) {
+    return uri.replaceFirst("//[^/]*@", "//");
   }
 
   @Override

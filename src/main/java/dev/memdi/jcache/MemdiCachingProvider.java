@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches in memdi, for {@code javax.cache.Caching}. A URI is that of {@link
- * dev.memdi.MemdiClient#connect(String)}.
+ * dev.memdi.MemdiClient#connect(String)}, or that of a {@code .properties} file with the settings.
  */
 public final class MemdiCachingProvider implements CachingProvider {
   /** The system property with the URI that is used if a program gives none. */
@@ -21,6 +21,10 @@ public final class MemdiCachingProvider implements CachingProvider {
   private record Name(URI uri, ClassLoader loader) {}
 
   private final Map<Name, MemdiCaches> opened = new HashMap<>();
+
+  public MemdiCachingProvider() {
+    ProviderSearch.join();
+  }
 
   /** Returns caches in {@code store}, such as that of a node in this JVM. */
   public static MemdiCaches over(KeyValues store, Properties properties) {

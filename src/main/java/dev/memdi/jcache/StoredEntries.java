@@ -11,6 +11,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,14 @@ final class StoredEntries<K, V> {
 
   /** Some entries in the order of their keys; {@code last} is empty if no others follow. */
   record Page<K, V>(List<Stored<K, V>> entries, Optional<Key> last) {}
+
+  /**
+   * The key of an entry in the store.
+   *
+   * @param former where memdi 0.1.0 has put the entry, if that is elsewhere. It used the plain
+   *     serialization of a key. Reads look there too, and a write first moves the entry.
+   */
+  private record Place(Key key, Optional<Key> former) {}
 
   private static final int PAGE = 100;
 
@@ -49,15 +58,19 @@ final class StoredEntries<K, V> {
   }
 
   Optional<Stored<K, V>> get(K key) {
-    return await(store.get(at(key))).map(found -> stored(key, found));
+    Place place = place(key);
+    Optional<Result.Found> former = former(place);
+    return await(store.get(place.key())).or(() -> former).map(found -> stored(key, found));
   }
 
   /** In the order of {@code keys}. */
   List<Optional<Stored<K, V>>> getAll(List<? extends K> keys) {
+    List<Place> places = keys.stream().map(this::place).toList();
+    List<Optional<Result.Found>> former = places.stream().map(this::former).toList();
     List<Optional<Result.Found>> found =
-        keys.isEmpty() ? List.of() : await(store.getMany(keys.stream().map(this::at).toList()));
+        keys.isEmpty() ? List.of() : await(store.getMany(places.stream().map(Place::key).toList()));
     return IntStream.range(0, keys.size())
-        .mapToObj(i -> found.get(i).map(one -> stored(keys.get(i), one)))
+        .mapToObj(i -> found.get(i).or(() -> former.get(i)).map(one -> stored(keys.get(i), one)))
         .toList();
   }
 
@@ -66,22 +79,24 @@ final class StoredEntries<K, V> {
   }
 
   boolean contains(K key) {
-    return await(store.contains(at(key)));
+    Place place = place(key);
+    return former(place).isPresent() || await(store.contains(place.key()));
   }
 
   /** Returns false if the condition does not hold. */
   boolean set(K key, V value, Expiry expiry, Condition condition) {
-    return isDone(new Operation.Set(at(key), write(valueType, value), expiry, condition));
+    Bytes bytes = write(valueType, value);
+    return isDone(new Operation.Set(forWrite(key), bytes, expiry, condition));
   }
 
   /** Returns false if the condition does not hold. */
   boolean delete(K key, Condition condition) {
-    return isDone(new Operation.Delete(at(key), condition));
+    return isDone(new Operation.Delete(forWrite(key), condition));
   }
 
   /** Deletes whatever the key has, and returns whether that was something. */
   boolean delete(K key) {
-    return await(store.delete(at(key)));
+    return await(store.delete(forWrite(key)));
   }
 
   Page<K, V> page(Optional<Key> after) {
@@ -118,8 +133,44 @@ final class StoredEntries<K, V> {
     return page.more() ? Optional.of(page.entries().getLast().key()) : Optional.empty();
   }
 
-  private Key at(K key) {
-    return new Key(prefix.concat(write(keyType, key)));
+  private Place place(K key) {
+    Bytes plain = write(keyType, key);
+    Bytes canonical = canonical(key, plain);
+    return new Place(
+        new Key(prefix.concat(canonical)),
+        canonical.equals(plain) ? Optional.empty() : Optional.of(new Key(prefix.concat(plain))));
+  }
+
+  private Bytes canonical(K key, Bytes plain) {
+    try {
+      return serializer instanceof JavaSerializer java
+          ? Bytes.wrap(java.canonical(key, plain.array()))
+          : plain;
+    } catch (IOException e) {
+      throw cannotStore(key, e);
+    }
+  }
+
+  private Optional<Result.Found> former(Place place) {
+    return place.former().flatMap(key -> await(store.get(key)));
+  }
+
+  /** Moves the entry from its former place. Of several writers, only one succeeds in that. */
+  private Key forWrite(K key) {
+    Place place = place(key);
+    former(place)
+        .ifPresent(found -> {
+          Condition unchanged = new Condition.AtRevision(found.revision());
+          if (isDone(new Operation.Delete(place.former().orElseThrow(), unchanged))) {
+            Expiry rest = found.ttl().map(StoredEntries::after).orElse(Expiry.NEVER);
+            isDone(new Operation.Set(place.key(), found.value(), rest, Condition.ABSENT));
+          }
+        });
+    return place.key();
+  }
+
+  private static Expiry after(Duration ttl) {
+    return new Expiry.After(Duration.ofMillis(Math.max(1, ttl.toMillis())));
   }
 
   private Bytes withoutPrefix(Key key) {
@@ -131,8 +182,12 @@ final class StoredEntries<K, V> {
     try {
       return Bytes.wrap(serializer.serialize(type.cast(object)));
     } catch (IOException e) {
-      throw new CacheException("cannot store a " + object.getClass().getName() + ": " + e, e);
+      throw cannotStore(object, e);
     }
+  }
+
+  private static CacheException cannotStore(Object object, IOException why) {
+    return new CacheException("cannot store a " + object.getClass().getName() + ": " + why, why);
   }
 
   private <T> T read(Class<T> type, Bytes bytes) {

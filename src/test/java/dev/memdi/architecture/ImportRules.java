@@ -90,6 +90,19 @@ final class ImportRules {
           resideInAnyPackage(
               "dev.memdi.edge..", "dev.memdi.client..", "dev.memdi.link..", "dev.memdi.tls.."));
 
+  static final ArchRule OPTIONAL_LIBRARIES_ONLY_WHERE_THEY_ARE_THERE =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("dev.memdi.cli..")
+          .and()
+          .haveNameNotMatching(
+              "dev\\.memdi\\.(Main|node\\.Log(Levels|Silence)|testkit\\.QuietLogs"
+                  + "|jcache\\.SpringBootCacheType)(\\$.*)?")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("ch.qos..", "picocli..", "org.jline..", "org.springframework..")
+          .because("applications don't get these libraries with memdi");
+
   /** It comes with the contract of journals and snapshot stores; all other tests are JUnit's. */
   static final ArchRule SCALATEST_ONLY_IN_THE_TCK_TESTS =
       only(

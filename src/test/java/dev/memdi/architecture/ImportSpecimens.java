@@ -120,6 +120,10 @@ final class ImportSpecimens {
         .breaking(PERSISTENCE, "dev.memdi.raft", "org.apache.pekko.persistence.Any x;")
         .breaking(NETTY, "dev.memdi.routing", "io.netty.Any x;")
         .breaking(
+            "OPTIONAL_LIBRARIES_ONLY_WHERE_THEY_ARE_THERE",
+            "dev.memdi.node",
+            "picocli.CommandLine x;")
+        .breaking(
             "SCALATEST_ONLY_IN_THE_TCK_TESTS", "dev.memdi.durable.journal", "org.scalatest.Any x;");
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.Environment;
 
 /** What client/pom.xml packs works with Java 21, and without anything of a node. */
 @Tag("cluster")
@@ -60,8 +64,16 @@ class ClientArtifactTest {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter complaints = new StringWriter();
     String release = first("client/pom.xml", "<maven.compiler.release>(.*?)<");
-    String provided =
-        jar(NullMarked.class) + File.pathSeparator + jar(Cache.class); // neither is there to run it
+    StringJoiner provided = new StringJoiner(File.pathSeparator); // none is there to run it
+    for (Class<?> type :
+        List.of(
+            NullMarked.class,
+            Cache.class,
+            ApplicationContext.class,
+            BeanFactory.class,
+            Environment.class)) {
+      provided.add(jar(type).toString());
+    }
     List<String> options =
         List.of(
             "--release",
@@ -73,7 +85,7 @@ class ClientArtifactTest {
             "-d",
             classes.toString(),
             "-classpath",
-            provided);
+            provided.toString());
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       var sources = files.getJavaFileObjectsFromPaths(sources());
       assertThat(compiler.getTask(complaints, files, null, options, null, sources).call())

@@ -13,11 +13,15 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
+import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.cache.Cache;
 import javax.cache.CacheException;
@@ -115,6 +119,50 @@ class MemdiCachesTest {
                 "any",
                 new MutableConfiguration<String, Object>().setTypes(String.class, Object.class));
     assertThat(knowing.get("file")).isEqualTo(new File("x"));
+  }
+
+  private record Route(String from, String to) implements Serializable {}
+
+  private static final Route ONE_OBJECT = new Route("Rome", "Rome");
+  private static final Route TWO_OBJECTS = new Route("Rome", new StringBuilder("Rome").toString());
+
+  @Test
+  void equalKeysFindEachOther() {
+    Cache<Route, Integer> fares = cache(0, "fares", Route.class, Integer.class);
+
+    fares.put(TWO_OBJECTS, 1);
+    assertThat(fares.getAndPut(ONE_OBJECT, 2)).isEqualTo(1);
+    assertThat(fares).hasSize(1);
+    assertThat(fares.remove(TWO_OBJECTS)).isTrue();
+    assertThat(fares.get(ONE_OBJECT)).isNull();
+  }
+
+  @Test
+  void entriesOfTheEarlierReleaseAreReadAndMovedByTheirNextChange() throws IOException {
+    KeyValues store = cluster.keyValues(0);
+    List<Object> keys = List.of(TWO_OBJECTS, List.of("a"), Set.of("a", "b"));
+    for (Object key : keys) {
+      Key plain = new Key(Bytes.utf8("jcache/old/").concat(serialized(key)));
+      store.set(plain, Bytes.utf8("old"), Duration.ofHours(1)).toCompletableFuture().join();
+    }
+    Cache<Object, String> cache =
+        caches(0, Map.of(MemdiCaches.CLASSES, Route.class.getName()))
+            .createCache("old", new MutableConfiguration<>());
+    assertThat(cache.getAll(Set.copyOf(keys))).hasSize(3);
+    assertThat(cache.get(TWO_OBJECTS)).isEqualTo("old");
+    assertThat(cache.containsKey(TWO_OBJECTS)).isTrue();
+    assertThat(cache.putIfAbsent(TWO_OBJECTS, "other")).isFalse();
+
+    assertThat(cache.replace(TWO_OBJECTS, "old", "new")).isTrue();
+    assertThat(cache.get(ONE_OBJECT)).isEqualTo("new");
+    var stored = store.scan(Bytes.utf8("jcache/old/"), Optional.empty(), 9).toCompletableFuture();
+    assertThat(stored.join().entries())
+        .hasSize(3)
+        .allMatch(entry -> store.ttl(entry.key()).toCompletableFuture().join().isPresent());
+
+    assertThat(cache.remove(List.of("a"))).isTrue();
+    cache.removeAll();
+    assertThat(cache).isEmpty();
   }
 
   private static Bytes serialized(Object object) throws IOException {

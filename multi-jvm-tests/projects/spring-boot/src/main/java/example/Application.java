@@ -48,6 +48,9 @@ public class Application {
           context -> context.getBeanFactory().registerSingleton("cluster", cluster));
       application.run(arguments).close();
     }
+    OnlyCache.printProviderWith("spring.cache.type=jcache");
+    OnlyCache.printProviderWith(
+        "spring.cache.jcache.provider=dev.memdi.jcache.MemdiCachingProvider");
   }
 
   private static Config redis(int port) {
