@@ -821,7 +821,7 @@ paths:
           description: One sentence, and everything that is wrong
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/Health'}
+              schema: {$ref: '#/components/schemas/ClusterHealth'}
         '400': {$ref: '#/components/responses/invalid'}
         '503': {$ref: '#/components/responses/unavailable'}
 
@@ -1436,12 +1436,36 @@ paths:
     get:
       operationId: ready
       tags: [probes]
-      summary: Check whether the node is ready for clients
+      summary: Check whether the node has caught up with all its shards, so that the next one may restart
       parameters:
+        - name: ignore
+          in: query
+          description: Leave out shards on disk that have lost their majority
+          schema: {type: string, enum: [majority-lost]}
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
           description: The node is ready
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Health'}
+        '400': {$ref: '#/components/responses/invalid'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
+  /health/serving:
+    get:
+      operationId: serving
+      tags: [probes]
+      summary: Check whether clients should be sent to the node
+      parameters:
+        - name: keyspace
+          in: query
+          description: The keyspace that the clients use. Without it, any will do
+          schema: {type: string}
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The node can serve at least one shard, or a leaderless keyspace
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Health'}
@@ -2392,15 +2416,23 @@ components:
               action: {type: string, examples: [join, leave, restart, remove-node, transfer-leadership]}
               target: {type: string, description: The node or shard that it concerned}
         next: {type: integer, format: int64, description: Where to continue}
-    Health:
+    ClusterHealth:
       type: object
-      required: [well, summary, problems]
+      required: [well, summary, problems, affectedKeyspaces, silentNodes]
       properties:
         well: {type: boolean}
-        summary: {type: string, description: One sentence for people, which may change}
+        summary: {type: string, description: "For people, and it may change: the worst problem, and what still works"}
         problems:
           type: array
           description: Everything that is wrong, the worst first
+          items: {type: string}
+        affectedKeyspaces:
+          type: array
+          description: The keyspaces in which requests can fail
+          items: {type: string}
+        silentNodes:
+          type: array
+          description: The members that did not answer within a second
           items: {type: string}
         warnings:
           type: array
@@ -2521,4 +2553,4 @@ components:
       type: object
       required: [status]
       properties:
-        status: {type: string, enum: [live, ready]}
+        status: {type: string, enum: [live, ready, serving]}

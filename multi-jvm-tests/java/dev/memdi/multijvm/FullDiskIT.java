@@ -48,6 +48,13 @@ class FullDiskIT {
       CLUSTER.awaitLeader(0, others);
       CLUSTER.awaitLeader(1, others);
       clients.awaitProgressAt(others);
+      Await.until(
+          "the health to name the disk",
+          () -> {
+            String health = others.getFirst().send("GET", "/cluster/health").body();
+            return Await.unless(health.contains(node + ": the log can't be used"), health);
+          });
+      HealthInvariant.checkWhatIsServed(others.getFirst());
 
       DISKS.makeRoom(node);
       CLUSTER.awaitWhole();

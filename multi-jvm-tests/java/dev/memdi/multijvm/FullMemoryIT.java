@@ -86,6 +86,8 @@ class FullMemoryIT {
       assertThat(held).isBetween(100, 200); // of 34 MB
       assertThat(node.send("GET", "/kv/first-0").body()).hasSize(VALUE.length);
       assertThat(put(node, "first-0")).as("a value of the same size").isEqualTo(200);
+      HealthInvariant.checkWhatIsServed(node);
+      assertThat(node.metric("memdi_problems{kind=\"memory-full\"}")).isEqualTo(1);
 
       node.terminate();
       start(node);

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Node processes for the tests of one class. A test finds all of them up and voters of every shard:
- * those that the test before it left or, if it failed, new ones. Register it in a static field.
+ * those that the test before it left or, if it failed, new ones. After each test, the {@link
+ * HealthInvariant} must hold. Register it in a static field.
  */
 final class RealCluster
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -181,9 +182,20 @@ final class RealCluster
 
   @Override
   public void afterEach(ExtensionContext test) throws Exception {
-    if (test.getExecutionException().isPresent()) {
-      failed = true;
-      stop();
+    boolean passed = false;
+    try {
+      if (test.getExecutionException().isEmpty()) {
+        nodes.stream()
+            .filter(node -> node.isAlive() && !node.isStopped())
+            .findFirst()
+            .ifPresent(HealthInvariant::checkIfWell);
+        passed = true;
+      }
+    } finally {
+      if (!passed) {
+        failed = true;
+        stop();
+      }
     }
   }
 

@@ -28,6 +28,7 @@ import dev.memdi.routing.Administration;
 import dev.memdi.routing.AdministratorClient;
 import dev.memdi.routing.Broadcaster;
 import dev.memdi.routing.Channels;
+import dev.memdi.routing.EdgeFindings;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -98,6 +99,7 @@ public final class Memdi implements Extension {
     StoredKeyspaces stored = DataClaim.make(system, settings);
     StoredData.Source onDisk = StorageCheck.run(system, settings, board.findings());
     Tls.of(system).report(meters, board.findings());
+    board.findings().watch(EdgeFindings.of(system)::current);
     NodeGuardian.Sessions parts =
         new NodeStart(system, new Peer(id, address()), live, settings, board)
             .start(safety, storeRules, stored.records(onDisk, board::created, board::dropped));

@@ -8,7 +8,7 @@ import java.util.Locale;
  * name before the text.
  *
  * @param text a clause without a full stop: what is wrong, and what to do
- * @param keyspaces the keyspaces in which requests fail; ignored if the kind lets none fail
+ * @param keyspaces the keyspaces in which requests fail; empty if none does
  */
 public record Finding(Kind kind, String text, List<String> keyspaces) {
   /** What a finding means for clients, the worst first. */
@@ -25,14 +25,32 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
 
   /** The kinds of findings. Nodes send each other their names, so never rename one. */
   public enum Kind {
-    /** Two live processes have one name or one data directory. */
-    DUPLICATE_NODE(Effect.DEGRADED),
+    /** Two live processes have one name. */
+    DUPLICATE_NODE(Effect.REQUESTS_FAIL),
+    /** A replica has known no leader for longer than elections take. */
+    NO_LEADER(Effect.REQUESTS_FAIL),
+    /** A leaderless keyspace reaches too few replicas. */
+    NO_QUORUM(Effect.REQUESTS_FAIL),
+    /** A write to a log has been open for long. */
+    LOG_STALLED(Effect.REQUESTS_FAIL),
+    /** A leader has not applied the long log that it started with. */
+    REPLAYING(Effect.REQUESTS_FAIL),
+    /** The node rejects new connections of clients. */
+    TOO_MANY_CLIENTS(Effect.REQUESTS_FAIL),
+    MEMORY_FULL(Effect.WRITES_FAIL),
+    QUOTA_FULL(Effect.WRITES_FAIL),
+    /** A log can't be read or written, for example because the disk is full. */
+    LOG_FAILED(Effect.WRITES_FAIL),
+    /** A replica has stopped for good. */
+    REPLICA_FAILED(Effect.DEGRADED),
+    /** The catalog has no leader. */
+    NO_CATALOG(Effect.DEGRADED),
     /** The disk holds data of a keyspace that the node does not serve from it. */
     UNUSED_DATA(Effect.WARNING),
     /** A certificate that the node shows, or one of its CAs, expires soon. */
     CERTIFICATE_EXPIRES(Effect.WARNING),
     /** A certificate that the node shows, or one of its CAs, has expired. */
-    CERTIFICATE_EXPIRED(Effect.DEGRADED),
+    CERTIFICATE_EXPIRED(Effect.REQUESTS_FAIL),
     /** A problem of a later version. */
     OTHER_PROBLEM(Effect.DEGRADED),
     /** A warning of a later version. */
@@ -65,5 +83,10 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
   /** A finding that makes no request fail. */
   public Finding(Kind kind, String text) {
     this(kind, text, List.of());
+  }
+
+  /** Whether the two differ in their keyspaces at most. */
+  public boolean isLike(Finding other) {
+    return kind == other.kind && text.equals(other.text);
   }
 }

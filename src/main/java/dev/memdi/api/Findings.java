@@ -1,9 +1,13 @@
 package dev.memdi.api;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -34,9 +38,23 @@ public final class Findings {
   public List<Finding> current() {
     List<Finding> all = new ArrayList<>(raised.values());
     sources.forEach(source -> all.addAll(source.get()));
-    return all.stream()
-        .distinct()
-        .sorted(Comparator.comparing(finding -> finding.kind().effect()))
+    return merged(all);
+  }
+
+  /** Joins findings that differ only in their keyspaces, and puts the worst first. */
+  public static List<Finding> merged(Collection<Finding> findings) {
+    Map<Finding, SortedSet<String>> keyspaces = new LinkedHashMap<>();
+    for (Finding finding : findings) {
+      keyspaces
+          .computeIfAbsent(new Finding(finding.kind(), finding.text()), _ -> new TreeSet<>())
+          .addAll(finding.keyspaces());
+    }
+    return keyspaces.entrySet().stream()
+        .map(each ->
+            new Finding(each.getKey().kind(), each.getKey().text(), List.copyOf(each.getValue())))
+        .sorted(
+            Comparator.comparing((Finding finding) -> finding.kind().effect())
+                .thenComparing(Finding::kind))
         .toList();
   }
 }

@@ -17,6 +17,7 @@ import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClusterHealth;
+import dev.memdi.routing.Probe;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.StoredData;
 import java.time.Duration;
@@ -274,6 +275,11 @@ public final class CatalogAdministration implements Administration {
   @Override
   public CompletionStage<ClusterHealth> health(int replicas) {
     return administration.health(replicas);
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> probe(Probe probe) {
+    return administration.probe(probe);
   }
 
   /** The other nodes hear of a removal only when nothing more can move away from the node. */

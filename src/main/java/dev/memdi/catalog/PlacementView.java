@@ -66,8 +66,9 @@ final class PlacementView {
         entry.field("zone"),
         entry.field(STATE),
         number(entry, "since"),
-        cluster.nodes().stream()
-            .anyMatch(node -> node.id().name().equals(name) && node.reachable()),
+        report.isPresent() // the membership notices a crash only after many seconds
+            && cluster.nodes().stream()
+                .anyMatch(node -> node.id().name().equals(name) && node.reachable()),
         new ClusterPlacement.Space(
             report.map(NodeUsage::memory).map(Status.Memory::used),
             report

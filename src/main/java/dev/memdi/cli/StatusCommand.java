@@ -9,8 +9,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description = {
-      "Says in one sentence whether the cluster is well. If it is not, lists everything that is"
-          + " wrong, and ends with exit code 1.",
+      "Says whether the cluster is well: a write and a read would succeed in every keyspace, and"
+          + " every shard has all its copies. If it is not, says what is wrong and what still works,"
+          + " and ends with exit code 1.",
       ""
     })
 public final class StatusCommand extends ClusterCommand {

@@ -136,6 +136,7 @@ final class LogOpener extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> opened() {
+    storage.health().works();
     DurableLog.Recovered<StoredPartition> read = found.orElseThrow();
     partition.tell(
         new PartitionLogMessage.Opened(log.orElseThrow(), read, says(read.state()), removed));
@@ -222,6 +223,7 @@ final class LogOpener extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> failed(Throwable cause) {
+    storage.health().failed(DurableLog.reason(cause));
     getContext()
         .getLog()
         .error(

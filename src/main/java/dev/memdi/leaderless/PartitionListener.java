@@ -8,6 +8,7 @@ import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ReadQuorum;
 import dev.memdi.leaderless.core.TableKeys;
 import dev.memdi.leaderless.core.Version;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -16,8 +17,8 @@ public interface PartitionListener {
   /** Whether the partition still gets what it has missed. Called when that changes. */
   default void catchesUp(boolean catchesUp) {}
 
-  /** Whether this node has a replica that counts. Not called if every node has one. */
-  default void seated(boolean here) {}
+  /** The nodes whose replicas count. Not called if every node has one. */
+  default void seated(List<String> nodes) {}
 
   /** What this replica knows of its quorums. Called after each step. */
   default void knows(ReadQuorum quorum) {}

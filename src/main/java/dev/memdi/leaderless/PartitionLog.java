@@ -128,6 +128,7 @@ final class PartitionLog {
   }
 
   private void lost() {
+    storage.health().writeEnded();
     log = Optional.empty();
     writing.ifPresent(batch -> unwritten.addAll(batch.changes()));
     writing = Optional.empty();
@@ -212,6 +213,7 @@ final class PartitionLog {
   }
 
   private void send(DurableLog.Command<PartitionEvent> command) {
+    storage.health().writeBegun();
     log.orElseThrow().tell(command);
   }
 
@@ -221,6 +223,7 @@ final class PartitionLog {
     Optional<Saving> saved = saving.filter(each -> each.with().ticket() == answered);
     switch (reply) {
       case DurableLog.Done _ when written.isPresent() -> {
+        storage.health().writeEnded();
         writing = Optional.empty();
         if (written.get().forced() && !mayLack) {
           onDisk = written.get().clock();

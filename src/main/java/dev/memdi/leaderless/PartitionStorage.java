@@ -1,6 +1,7 @@
 package dev.memdi.leaderless;
 
 import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.LogHealth;
 import java.util.function.LongSupplier;
 
 /**
@@ -11,7 +12,17 @@ import java.util.function.LongSupplier;
  * @param logBytes the size of the log at which a snapshot replaces it
  */
 public record PartitionStorage(
-    String name, DurableLog.Plugins plugins, boolean isSync, LongSupplier logBytes) {
+    String name,
+    DurableLog.Plugins plugins,
+    boolean isSync,
+    LongSupplier logBytes,
+    LogHealth health) {
+  /** For a log whose health nobody reads. */
+  public PartitionStorage(
+      String name, DurableLog.Plugins plugins, boolean isSync, LongSupplier logBytes) {
+    this(name, plugins, isSync, logBytes, new LogHealth(() -> 0));
+  }
+
   /** That of a partition on a node. */
   public static String logName(String node, String keyspace, int partition) {
     return "memdi/%s/leaderless/%s/%d".formatted(node, keyspace, partition);

@@ -74,7 +74,7 @@ final class SeatKeeper {
     nodes.moved(seats);
     others.moved(new SeatedReplicas(self, seats, goal, rules, completeAt));
     disk.moved(seats.epoch());
-    listener.seated(seats.nodes().contains(self));
+    listener.seated(seats.nodes());
   }
 
   /** What this node knows, for its next life. */

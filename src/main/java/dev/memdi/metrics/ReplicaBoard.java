@@ -5,15 +5,18 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.Status;
+import dev.memdi.durable.LogHealth;
 import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.Space;
 import dev.memdi.raft.RequestCounter;
+import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.RemovedWriteRules;
 import dev.memdi.raft.core.RemovedWrites;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.store.DataMemory;
+import dev.memdi.store.KeyspaceUse;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreListener;
 import java.util.List;
@@ -46,14 +49,17 @@ final class ReplicaBoard implements StoreListener {
   private volatile long appliedIndex;
   private volatile long keys;
   private volatile long bytes;
-  private final DataMemory memory;
+  private final DataMemory.Share memory;
+  private final LogHealth log;
+  private volatile @Nullable KeyspaceUse use;
   private final AtomicLong footprint = new AtomicLong(); // as counted in the node's memory
   private final LeaderReports reports;
   private final SnapshotCopies copies;
 
-  ReplicaBoard(int shard, DataMemory memory) {
+  ReplicaBoard(int shard, DataMemory memory, Clock clock) {
     this.shard = shard;
-    this.memory = memory;
+    this.memory = memory.share(shard);
+    this.log = new LogHealth(clock::nanos);
     this.faults = new ReplicaFaults(shard);
     this.reports = new LeaderReports(shard);
     this.copies = new SnapshotCopies(shard);
@@ -69,13 +75,36 @@ final class ReplicaBoard implements StoreListener {
       replaysUntil = before.log().bytes() > LONG_LOG_BYTES ? before.log().lastIndex() : 0;
       appliedIndex = replaysUntil > 0 ? 0 : appliedIndex; // it may be that of an earlier store
     }
+    Seen last = seen;
+    if (last == null || !last.core.configuration().equals(core.configuration())) {
+      heldBy(core.configuration());
+    }
     seen = new Seen(core, core.log().lastIndex(), core.log().bytes());
     copies.stepped(core, clock);
     if (core.leader().isPresent()) {
       faults.logFailure(null);
+      log.works();
     }
     long millis = clock.epochMillis();
     losses.updateAndGet(ledger -> ledger.after(before, step, millis));
+  }
+
+  private void heldBy(Configuration configuration) {
+    List<String> nodes = configuration.members().stream().map(each -> each.id().name()).toList();
+    memory.heldBy(true, nodes::contains);
+  }
+
+  LogHealth log() {
+    return log;
+  }
+
+  void limitedBy(KeyspaceUse keyspace) {
+    use = keyspace;
+  }
+
+  boolean isOverQuota() {
+    KeyspaceUse keyspace = use;
+    return keyspace != null && keyspace.isFull();
   }
 
   /** The writes that were removed from its log, also by earlier actors of this replica. */
@@ -91,6 +120,10 @@ final class ReplicaBoard implements StoreListener {
   void suspended(@Nullable String why) {
     seen = null;
     faults.logFailure(why);
+    log.writeEnded();
+    if (why != null) {
+      log.failed(why);
+    }
   }
 
   ReplicaFaults faults() {
@@ -105,6 +138,9 @@ final class ReplicaBoard implements StoreListener {
     keys = 0;
     bytes = 0;
     takes(0);
+    memory.heldBy(false, _ -> false);
+    log.writeEnded();
+    log.works();
   }
 
   /**

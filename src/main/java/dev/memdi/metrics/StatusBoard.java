@@ -2,6 +2,7 @@ package dev.memdi.metrics;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
@@ -12,6 +13,7 @@ import dev.memdi.api.Status;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.LogHealth;
 import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.Space;
 import dev.memdi.raft.ReplicaListener;
@@ -22,9 +24,11 @@ import dev.memdi.raft.core.RemovedWrites;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.Latencies;
+import dev.memdi.routing.LeaderlessReport;
 import dev.memdi.routing.NodeReport;
 import dev.memdi.routing.Readiness;
 import dev.memdi.store.DataMemory;
+import dev.memdi.store.KeyspaceUse;
 import dev.memdi.store.StoreListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -84,13 +88,14 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     this.version = version;
     this.settings = settings;
     this.memory = memory;
-    this.limits = new ClusterLimits(memory::isFull);
+    this.limits = new ClusterLimits(memory::mayBeFull, memory::isFull);
     this.clock = clock;
     this.startedAt = clock.nanos();
     this.registry = registry;
     settings.keyspaces().inOrder().forEach(this::created);
     catalog = shard(Keyspaces.SYSTEM_SHARD, settings.keyspaces().system());
     MemoryMeters.register(registry, memory);
+    findings.watch(this::ofReplicas);
     FindingMeters.register(registry, findings);
     load = new LoadMeter(clock, registry, LoadMeter::ofProcess);
   }
@@ -103,6 +108,40 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   @Override
   public Findings findings() {
     return findings;
+  }
+
+  private List<Finding> ofReplicas() {
+    ShardFindings found = new ShardFindings(self.name(), memory);
+    shards.values().forEach(shard -> found.add(shard.keyspace(), shard.replica()));
+    found.addCatalog(catalog.replica());
+    leaderless.keyspaces().forEach(found::add);
+    return found.all();
+  }
+
+  @Override
+  public Map<Integer, Long> sharesIfFull() {
+    return memory.sharesIfFull();
+  }
+
+  @Override
+  public void fullNodes(Map<String, Map<Integer, Long>> byNode) {
+    memory.reported(byNode);
+  }
+
+  @Override
+  public void started(LeaderlessReport keyspace) {
+    leaderless.add(keyspace);
+  }
+
+  @Override
+  public void dropped(LeaderlessReport keyspace) {
+    leaderless.remove(keyspace);
+    keyspace.partitions().forEach(memory::forget);
+  }
+
+  @Override
+  public List<LeaderlessReport> leaderless() {
+    return leaderless.keyspaces();
   }
 
   /** What clients can't write at the moment. */
@@ -118,7 +157,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   }
 
   private Shard shard(int number, Keyspace keyspace) {
-    ReplicaBoard replica = new ReplicaBoard(number, memory);
+    ReplicaBoard replica = new ReplicaBoard(number, memory, clock);
     return new Shard(keyspace, replica, new ShardMeters(number, keyspace, replica, registry));
   }
 
@@ -129,6 +168,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
       if (gone != null) {
         gone.replica().unborn();
       }
+      memory.forget(shard);
       ShardMeters.remove(shard, registry);
     }
   }
@@ -138,13 +178,14 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     return number >= Keyspaces.SYSTEM_SHARD ? catalog : shards.get(number); // or a rebuilt one
   }
 
+  @Override
   public Optional<Keyspace> keyspaceOf(int shard) {
     return Optional.ofNullable(shards.get(shard)).map(Shard::keyspace);
   }
 
   private ReplicaBoard board(int shard) {
     Shard found = shard(shard);
-    return found == null ? new ReplicaBoard(shard, new DataMemory(0)) : found.replica();
+    return found == null ? new ReplicaBoard(shard, new DataMemory(0), clock) : found.replica();
   }
 
   /** The replicas of all keyspaces, by the numbers of their shards. */
@@ -164,6 +205,21 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   @Override
   public void persisted(int shard, long index) {
     board(shard).persisted(index);
+  }
+
+  @Override
+  public void writing(int shard, boolean open) {
+    LogHealth log = board(shard).log();
+    if (open) {
+      log.writeBegun();
+    } else {
+      log.writeEnded();
+    }
+  }
+
+  @Override
+  public void limitedBy(int shard, KeyspaceUse use) {
+    board(shard).limitedBy(use);
   }
 
   @Override

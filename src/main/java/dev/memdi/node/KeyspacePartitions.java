@@ -49,7 +49,9 @@ final class KeyspacePartitions {
   private final List<ActorRef<ShardSession.Command>> sessions = new ArrayList<>();
   private final List<LocalReads> reads = new ArrayList<>();
   private final List<Key> decisions = new ArrayList<>();
-  private final PartitionSizes sizes;
+  private final PartitionSizes sizes = new PartitionSizes();
+  private final PartitionsReport report;
+  private volatile Keyspace shown; // it may get another name
   private final NodeParts parts;
   private final PartitionBudget.Share share;
   private final ActorRef<DigestReads.Command> digestReads;
@@ -71,7 +73,14 @@ final class KeyspacePartitions {
     this.share = share;
     ActorLocator locator = new ActorLocator(context.getSystem());
     this.parts = parts;
-    this.sizes = new PartitionSizes(parts.memory()::changed);
+    this.shown = keyspace.view();
+    this.report =
+        new PartitionsReport(
+            parts.self().id().name(),
+            () -> parts.live().keyspace(shown),
+            parts.memory(),
+            parts.clock());
+    parts.board().started(report);
     for (int i = 0; i < LeaderlessKeyspace.PARTITIONS; i++) {
       PartitionPlan plan =
           new PartitionPlan(
@@ -87,19 +96,23 @@ final class KeyspacePartitions {
           new PartitionHistory(parts.self().id().incarnation(), share::historyBytes, parts.clock());
       PublishedKeys published = new PublishedKeys();
       reads.add(new LocalReads(published, parts.clock(), keyspace.siblings().shown()));
+      PartitionsReport.Part part = report.part(i);
       PartitionParts of =
           PartitionParts.of(
               parts.self().id(),
               plan,
               parts.clock(),
-              sizes,
-              parts.memory()::isFull,
+              (keys, bytes, heap) -> {
+                sizes.changed(keys, bytes);
+                part.heapChanged(heap);
+              },
+              part::isFull,
               parts.settings().limits().sessionPendingBytes(),
               share::recentBytes,
               post(plan, locator, sender),
               (now, next) -> move(plan.partition(), now, next),
               referee,
-              listener(keyspace, plan, parts, sizes, history, published),
+              listener(plan, history, published),
               history,
               published);
       if (keyspace.isOnDisk()) {
@@ -148,6 +161,7 @@ final class KeyspacePartitions {
    * @param now the keyspace, which may have got another name
    */
   Router router(LeaderlessKeyspace now) {
+    shown = now.view();
     return new LeaderlessRouter(
         now, router(now.view(), sessions, parts), sizes::sum, reads, digestReads);
   }
@@ -172,6 +186,7 @@ final class KeyspacePartitions {
   }
 
   void viewChanged(ClusterView view) {
+    report.viewChanged(view);
     partitions.forEach(partition -> partition.tell(new Partition.ViewChanged(view)));
     digestReads.tell(new DigestReads.ViewChanged(view));
   }
@@ -187,6 +202,7 @@ final class KeyspacePartitions {
 
   /** The keyspace was dropped. The guardian hears of the end of each partition. */
   void drop(ActorContext<NodeGuardian.Command> context) {
+    parts.board().dropped(report);
     agreement.ifPresent(context::stop);
     digestReads.tell(new DigestReads.Drop());
     int first = keyspace.view().first();
@@ -212,24 +228,24 @@ final class KeyspacePartitions {
         PartitionStorage.logName(parts.self().id().name(), keyspace.id(), plan.partition()),
         new DurableLog.Plugins(storage.journal(), storage.snapshotStore()),
         keyspace.durability() == Durability.SYNC,
-        share::logBytes);
+        share::logBytes,
+        report.part(plan.partition()).log());
   }
 
-  private static PartitionListener listener(
-      LeaderlessKeyspace keyspace,
-      PartitionPlan plan,
-      NodeParts parts,
-      PartitionSizes sizes,
-      PartitionHistory history,
-      PublishedKeys published) {
+  private PartitionListener listener(
+      PartitionPlan plan, PartitionHistory history, PublishedKeys published) {
+    PartitionsReport.Part part = report.part(plan.partition());
     return new PartitionListener() {
       @Override
       public void knows(ReadQuorum quorum) {
         published.know(quorum);
+        part.knows(quorum);
       }
 
       @Override
-      public void seated(boolean here) {
+      public void seated(List<String> nodes) {
+        boolean here = nodes.contains(parts.self().id().name());
+        part.seated(nodes);
         history.isElsewhere(!here);
         sizes.isElsewhere(plan.partition(), !here);
       }

@@ -2,31 +2,19 @@ package dev.memdi.node;
 
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.LeaderlessKeyspace;
-import dev.memdi.leaderless.TableListener;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongConsumer;
 
 /** Adds up what this node's partitions of a leaderless keyspace hold. Thread-safe. */
-final class PartitionSizes implements TableListener {
+final class PartitionSizes {
   private final LongAdder keys = new LongAdder();
   private final LongAdder bytes = new LongAdder();
   private final Set<Integer> elsewhere = ConcurrentHashMap.newKeySet();
-  private final LongConsumer heapChanged;
 
-  /**
-   * @param heapChanged is told by how many bytes the heap that the keys take has changed
-   */
-  PartitionSizes(LongConsumer heapChanged) {
-    this.heapChanged = heapChanged;
-  }
-
-  @Override
-  public void changed(int moreKeys, long moreBytes, long heap) {
+  void changed(int moreKeys, long moreBytes) {
     keys.add(moreKeys);
     bytes.add(moreBytes);
-    heapChanged.accept(heap);
   }
 
   /** Whether this node has no replica of a partition. */

@@ -29,7 +29,10 @@ final class LogWriter {
   private final Optional<LogLag> lag;
   private final RetainedSegments heldBack;
   private final SnapshotOnDisk onDisk;
+  private final ReplicaListener listener;
+  private final int shard;
   private RaftCore core;
+  private long open = -1; // the ticket of the latest write
   private boolean exposed;
   private boolean capturing;
 
@@ -42,10 +45,13 @@ final class LogWriter {
       ActorRef<DurableLog.Reply> replyTo,
       RetainedSegments heldBack,
       ReplicaEnvironment environment,
+      int shard,
       InitialState initialState,
       long life) {
     this.log = log;
     this.replyTo = replyTo;
+    this.listener = environment.listener();
+    this.shard = shard;
     this.founded = initialState.founded();
     this.lag = environment.lag();
     this.heldBack = heldBack;
@@ -195,7 +201,12 @@ final class LogWriter {
    */
   Optional<WriteAhead.Batch> durable(DurableLog.Reply reply) {
     return switch (reply) {
-      case DurableLog.Done done -> writeAhead.done(done.ticket());
+      case DurableLog.Done done -> {
+        if (done.ticket() == open) {
+          listener.writing(shard, false);
+        }
+        yield writeAhead.done(done.ticket());
+      }
       case DurableLog.Kept kept -> {
         heldBack.settled(); // requests since then were about the old log
         onDisk.ended(true);
@@ -221,7 +232,11 @@ final class LogWriter {
     if (next.isPresent() && next.get().changes().isEmpty()) {
       return writeAhead.done(next.get().ticket());
     }
-    next.ifPresent(batch -> log.tell(command(batch)));
+    if (next.isPresent()) {
+      open = next.get().ticket();
+      listener.writing(shard, true);
+      log.tell(command(next.get()));
+    }
     return Optional.empty();
   }
 

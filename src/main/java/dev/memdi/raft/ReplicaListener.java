@@ -5,6 +5,7 @@ import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
+import dev.memdi.store.KeyspaceUse;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,6 +19,12 @@ public interface ReplicaListener {
 
   /** The journal has this replica's log up to that index. Called on the replicator's thread. */
   default void persisted(int shard, long index) {}
+
+  /** The log was given a write, or has confirmed it. Called on the replicator's thread. */
+  default void writing(int shard, boolean open) {}
+
+  /** The replica starts, and compares its keyspace with the quota there. */
+  default void limitedBy(int shard, KeyspaceUse use) {}
 
   /** The replica starts, and counts its requests there. */
   default void counting(int shard, RequestCounter requests) {}

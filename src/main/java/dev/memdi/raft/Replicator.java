@@ -192,6 +192,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
                     context.messageAdapter(DurableLog.Reply.class, Logged::new),
                     environment.heldBack(shard, context.getSystem()),
                     environment,
+                    shard,
                     initialState,
                     meet.life()));
     this.driver = new CoreDriver(environment, shard, writes, effects, log, initialState.core());

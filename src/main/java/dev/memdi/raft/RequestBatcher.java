@@ -1,6 +1,7 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.Burst;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
@@ -52,6 +53,7 @@ final class RequestBatcher {
     this.askToFlush = askToFlush;
     this.requests = new RequestCounter(actors.reads());
     environment.listener().counting(shard, requests);
+    environment.listener().limitedBy(shard, environment.use());
   }
 
   void write(Replicator.Write asked) {
@@ -73,7 +75,8 @@ final class RequestBatcher {
   }
 
   private Replicator.Write withinRoom(Replicator.Write asked) {
-    if (environment.memory().isFull()) {
+    // operators need the catalog to make room: to add a node, or to move or drop data
+    if (shard < Keyspaces.SYSTEM_SHARD && environment.memory().isFull(shard)) {
       return without(WriteBounds.Room.FULL, asked);
     }
     return environment.use().isFull() ? without(WriteBounds.Room.OVER_QUOTA, asked) : asked;

@@ -41,6 +41,12 @@ public interface Administration {
     return cluster().thenApply(cluster -> ClusterHealth.of(cluster, replicas));
   }
 
+  /** Why this node fails the probe; empty if it passes. */
+  default CompletionStage<Optional<String>> probe(Probe probe) {
+    return node()
+        .thenApply(node -> node.ready() ? Optional.empty() : Optional.of(node.readiness()));
+  }
+
   /** Whether each shard of a keyspace has a leader, and all nodes that are there know it. */
   default CompletionStage<Boolean> isServing(Keyspace keyspace) {
     return cluster()

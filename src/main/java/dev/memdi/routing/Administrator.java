@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -100,6 +101,17 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   /** An operator wants the receiver's node to stop. */
   record Leave(NodeId node) implements Remote {}
 
+  /**
+   * The sender's data has reached its limit. Earlier versions don't know this message.
+   *
+   * @param bytes what each of its shards takes
+   */
+  record MemoryFull(NodeId node, Map<Integer, Long> bytes) implements Remote {
+    MemoryFull {
+      bytes = Collections.unmodifiableMap(new TreeMap<>(bytes));
+    }
+  }
+
   public record ViewChanged(ClusterView view) implements Command {}
 
   /** See {@link Administration#node}; {@code whenDone} runs on this actor's thread. */
@@ -107,6 +119,11 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   /** Asks all nodes for their state. */
   record TellCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) implements Command {}
+
+  record TellHealth(int replicas, Consumer<ClusterHealth> whenDone) implements Command {}
+
+  /** {@code whenDone} gets the reason why the node fails the probe, if it does. */
+  record TellProbe(Probe probe, Consumer<Optional<String>> whenDone) implements Command {}
 
   record TellLosses(Consumer<Status.Losses> whenDone) implements Command {}
 
@@ -157,6 +174,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   private final RemovalExecutor removalExecutor;
   private final NodeHealth health;
   private final NodeSurveys surveys;
+  private final FullNodes fullNodes;
   private ClusterView view = ClusterView.EMPTY;
 
   private Administrator(
@@ -169,6 +187,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
     this.removalExecutor =
         new RemovalExecutor(removalPlan, parts, context.getSelf(), context.getLog());
     this.health = new NodeHealth(self, parts.clock(), parts.settings(), parts.board());
+    this.fullNodes = new FullNodes(self, parts.board(), parts.refs());
     this.surveys =
         new NodeSurveys(
             parts,
@@ -207,6 +226,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
       }
       case ViewChanged(ClusterView changed) -> {
         view = changed;
+        health.viewChanged(view);
         forgetGone();
         if (health.isIncomplete(view)) {
           survey(clusterReport -> {}); // at once, since the node is not ready before
@@ -216,6 +236,12 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
       case TellCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) ->
           survey(report ->
               whenDone.accept(NodeHealth.cluster(view, removalPlan.unwanted(), report), report));
+      case TellHealth(int replicas, Consumer<ClusterHealth> whenDone) ->
+          survey(report ->
+              whenDone.accept(health.ofCluster(view, removalPlan.unwanted(), report, replicas)));
+      case TellProbe(Probe probe, Consumer<Optional<String>> whenDone) ->
+          whenDone.accept(health.obstacle(probe, view, removalPlan.unwanted()));
+      case MemoryFull report -> fullNodes.reported(report);
       case TransferLeadership transfer -> transfer(transfer);
       case RemoveNode remove -> remove(remove);
       case StopNode stop -> stop(stop);
@@ -227,7 +253,11 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   /** Ticks only while there may be something to do, since a timer wakes an idle node. */
   private void setTimer() {
-    boolean needed = !removalPlan.unwanted().isEmpty() || health.mayDependOnOthers(view);
+    boolean needed =
+        !removalPlan.unwanted().isEmpty()
+            || health.mayDependOnOthers(view)
+            || health.needsTicks(view)
+            || fullNodes.needsTicks();
     if (!needed) {
       timers.cancel(Tick.class);
     } else if (!timers.isTimerActive(Tick.class)) {
@@ -310,6 +340,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   }
 
   private void tick() {
+    fullNodes.tick(view);
     removalPlan.tick(view);
     forgetGone();
     removalExecutor.tellOthers(view);

@@ -5,6 +5,7 @@ import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -36,8 +37,12 @@ public final class AdministratorClient implements Administration {
 
   @Override
   public CompletionStage<ClusterHealth> health(int replicas) {
-    return survey((cluster, report) ->
-        ClusterHealth.of(cluster, report::hasReported, report.findings(), replicas));
+    return tell(whenDone -> new Administrator.TellHealth(replicas, whenDone));
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> probe(Probe probe) {
+    return tell(whenDone -> new Administrator.TellProbe(probe, whenDone));
   }
 
   @Override

@@ -12,7 +12,9 @@ import dev.memdi.cluster.ActorMessageSerializer;
 import dev.memdi.cluster.RefCodec;
 import java.io.NotSerializableException;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -34,6 +36,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   private static final String STORED_REPORT = "v1";
   private static final String UNWANT = "u1";
   private static final String LEAVE = "l1";
+  private static final String MEMORY_FULL = "m1";
 
   private final RefCodec refs;
 
@@ -83,6 +86,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       case Administrator.StoredReport _ -> STORED_REPORT;
       case Administrator.Unwant _ -> UNWANT;
       case Administrator.Leave _ -> LEAVE;
+      case Administrator.MemoryFull _ -> MEMORY_FULL;
     };
   }
 
@@ -132,6 +136,15 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
         unwant.nodes().forEach(node -> StatusCodec.writeNodeId(node, out));
       }
       case Administrator.Leave leave -> StatusCodec.writeNodeId(leave.node(), out);
+      case Administrator.MemoryFull full -> {
+        StatusCodec.writeNodeId(full.node(), out);
+        out.putVarint(full.bytes().size());
+        full.bytes()
+            .forEach((shard, bytes) -> {
+              out.putVarint(shard);
+              out.putSigned(bytes);
+            });
+      }
     }
   }
 
@@ -159,6 +172,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
               new StoredData(readNames(in), readNames(in)));
       case UNWANT -> new Administrator.Unwant(readNodes(in));
       case LEAVE -> new Administrator.Leave(StatusCodec.readNodeId(in));
+      case MEMORY_FULL -> new Administrator.MemoryFull(StatusCodec.readNodeId(in), readBytes(in));
       default -> throw unknown(name);
     };
   }
@@ -170,6 +184,15 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
 
   private static List<String> readNames(ByteReader in) {
     return Stream.generate(in::takeText).limit(in.takeCount("keyspaces")).toList();
+  }
+
+  private static Map<Integer, Long> readBytes(ByteReader in) {
+    int count = in.takeCount("shards");
+    Map<Integer, Long> bytes = new TreeMap<>();
+    for (int i = 0; i < count; i++) {
+      bytes.put((int) in.takeUpTo(Integer.MAX_VALUE, "a shard"), in.takeSigned());
+    }
+    return bytes;
   }
 
   private static SortedSet<NodeId> readNodes(ByteReader in) {

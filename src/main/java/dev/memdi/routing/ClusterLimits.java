@@ -4,26 +4,31 @@ import dev.memdi.api.ClusterView;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /** What the cluster can't take at the moment, as far as this node knows. Thread-safe. */
 public final class ClusterLimits {
-  private final BooleanSupplier memoryFull;
+  private final BooleanSupplier mayBeFull;
+  private final IntPredicate full;
   private final CompletableFuture<Void> known = new CompletableFuture<>();
   private volatile int level;
 
-  /** Creates the limits of a node that has not seen the cluster yet. */
-  public ClusterLimits(BooleanSupplier memoryFull) {
-    this(memoryFull, 0);
-  }
-
-  private ClusterLimits(BooleanSupplier memoryFull, int level) {
-    this.memoryFull = memoryFull;
-    this.level = level;
+  /**
+   * Creates the limits of a node that has not seen the cluster yet.
+   *
+   * @param mayBeFull false if all shards have memory; cheaper than asking for each
+   * @param full whether the shard of that number has no memory for more data
+   */
+  public ClusterLimits(BooleanSupplier mayBeFull, IntPredicate full) {
+    this.mayBeFull = mayBeFull;
+    this.full = full;
   }
 
   /** A cluster of this version that always has memory. */
   public static ClusterLimits none() {
-    ClusterLimits limits = new ClusterLimits(() -> false, ClusterView.Node.LATEST);
+    ClusterLimits limits = new ClusterLimits(() -> false, _ -> false);
+    limits.level = ClusterView.Node.LATEST;
     limits.known.complete(null);
     return limits;
   }
@@ -40,9 +45,9 @@ public final class ClusterLimits {
     return known.minimalCompletionStage();
   }
 
-  /** Whether the memory for data is full. */
-  boolean isMemoryFull() {
-    return memoryFull.getAsBoolean();
+  /** Whether any shard from {@code first} to below {@code end} has no memory for more data. */
+  boolean isMemoryFull(int first, int end) {
+    return mayBeFull.getAsBoolean() && IntStream.range(first, end).anyMatch(full);
   }
 
   /** The lowest level of all nodes. Earlier versions can't read a log with what is above theirs. */

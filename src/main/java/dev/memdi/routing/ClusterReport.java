@@ -176,6 +176,14 @@ final class ClusterReport {
         .allMatch(node -> hasReported(node.id()));
   }
 
+  /** Whether a node of that name reports a replica of the shard that has data. */
+  boolean holds(int shard, NodeId node) {
+    return reports.values().stream()
+        .filter(report -> isSame(report.id(), node))
+        .flatMap(report -> replica(report, shard).stream())
+        .anyMatch(replica -> replica.role() != Status.Role.UNBORN);
+  }
+
   boolean hasReported(NodeId node) {
     return reports.containsKey(node);
   }

@@ -120,6 +120,12 @@ public final class CreatedRouter implements Router {
   }
 
   @Override
+  public boolean isMemoryFull(int shard) {
+    Router router = present.router();
+    return router != null && router.isMemoryFull(shard);
+  }
+
+  @Override
   public int level() {
     Router router = present.router();
     return router == null ? ClusterView.Node.LATEST : router.level(); // else submit says why

@@ -123,6 +123,11 @@ public final class GuardedAdministration implements Administration {
   }
 
   @Override
+  public CompletionStage<Optional<String>> probe(Probe probe) {
+    return guarded(Verb.STATUS, "see-node", "", () -> administration.probe(probe));
+  }
+
+  @Override
   public CompletionStage<Boolean> isServing(Keyspace keyspace) {
     return guarded(Verb.STATUS, "see-cluster", "", () -> administration.isServing(keyspace));
   }

@@ -220,6 +220,11 @@ public final class GuardedRouter implements Router {
   }
 
   @Override
+  public boolean isMemoryFull(int shard) {
+    return router.isMemoryFull(shard);
+  }
+
+  @Override
   public Optional<KeyspaceSize> size() {
     return router.size();
   }

@@ -100,6 +100,11 @@ public record LeaderlessRouter(
   }
 
   @Override
+  public boolean isMemoryFull(int shard) {
+    return router.isMemoryFull(shard);
+  }
+
+  @Override
   public int shardOf(Key key) {
     return router.shardOf(key);
   }

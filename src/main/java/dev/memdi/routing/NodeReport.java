@@ -1,10 +1,13 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Findings;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reports this node's replicas without asking any other node. */
 @FunctionalInterface
@@ -15,6 +18,40 @@ public interface NodeReport {
   default Findings findings() {
     return new Findings();
   }
+
+  /** The keyspace of a shard that this node knows. */
+  default Optional<Keyspace> keyspaceOf(int shard) {
+    return Optional.empty();
+  }
+
+  /** The names of all keyspaces that clients can use. */
+  default List<String> keyspaces() {
+    Stream<String> led =
+        node().replicas().stream()
+            .flatMap(replica -> keyspaceOf(replica.shard()).stream())
+            .map(Keyspace::name)
+            .filter(name -> !name.equals(Keyspace.REFEREE));
+    return Stream.concat(led, leaderless().stream().map(LeaderlessReport::keyspace))
+        .distinct()
+        .toList();
+  }
+
+  /** The leaderless keyspaces that have {@link #started} and were not {@link #dropped}. */
+  default List<LeaderlessReport> leaderless() {
+    return List.of();
+  }
+
+  default void started(LeaderlessReport keyspace) {}
+
+  default void dropped(LeaderlessReport keyspace) {}
+
+  /** The bytes of each shard on this node, while the node is at its limit; otherwise empty. */
+  default Map<Integer, Long> sharesIfFull() {
+    return Map.of();
+  }
+
+  /** What the other nodes that are full have reported lately: see {@link #sharesIfFull}. */
+  default void fullNodes(Map<String, Map<Integer, Long>> byNode) {}
 
   /** What the data of this node takes. */
   default NodeUsage usage() {

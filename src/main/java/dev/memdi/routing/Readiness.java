@@ -7,6 +7,7 @@ import dev.memdi.api.Status;
 import dev.memdi.config.ClusterSettings;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
  * Decides whether a node is ready. It is if, of every shard, it holds a voter that knows its
@@ -46,10 +47,20 @@ public final class Readiness {
       ClusterView view,
       ClusterSettings settings,
       Optional<ClusterReport> clusterReport) {
+    return judge(report, view, settings, clusterReport, _ -> true);
+  }
+
+  /** Judges a node by those of its replicas that {@code count}. */
+  static Status.Node judge(
+      NodeReport report,
+      ClusterView view,
+      ClusterSettings settings,
+      Optional<ClusterReport> clusterReport,
+      Predicate<Status.Replica> count) {
     Status.Node node = report.node();
     Optional<String> trouble =
         new Readiness(node, view, settings, clusterReport, report::leaderMissing)
-            .trouble()
+            .trouble(count)
             .or(() -> replaying(node, report))
             .or(() -> report.catchingUp().map("catching up with keyspace "::concat));
     return new Status.Node(
@@ -70,7 +81,7 @@ public final class Readiness {
         .map(shard -> "replaying the log of shard " + shard);
   }
 
-  private Optional<String> trouble() {
+  private Optional<String> trouble(Predicate<Status.Replica> count) {
     for (int shard = 0; shard < settings.keyspaces().shards(); shard++) {
       if (ClusterReport.replica(node, shard).isEmpty()) {
         return Optional.of("the replica of shard %d has failed: restart the node".formatted(shard));
@@ -78,7 +89,7 @@ public final class Readiness {
     }
     for (Status.Replica replica : node.replicas()) {
       Optional<String> trouble = troubleWith(replica).map(text -> withDamage(text, replica));
-      if (trouble.isPresent()) {
+      if (trouble.isPresent() && count.test(replica)) {
         return trouble;
       }
     }

@@ -56,8 +56,8 @@ public interface Router {
   Keyspace keyspace();
 
   /**
-   * Whether the memory for data is full, as far as this node knows. A node that holds no data does
-   * not know. The shard's leader decides whether a write is refused.
+   * Whether any shard has no memory for more data, as far as this node knows. A node without a
+   * replica of a shard does not know. The shard's leader decides whether a write is refused.
    */
   default boolean isMemoryFull() {
     return false;
@@ -66,6 +66,11 @@ public interface Router {
   /** The lowest {@link ClusterView.Node#level} in the cluster, which limits what a log may hold. */
   default int level() {
     return ClusterView.Node.LATEST;
+  }
+
+  /** Whether that shard of the keyspace has no memory, as in {@link #isMemoryFull()}. */
+  default boolean isMemoryFull(int shard) {
+    return isMemoryFull();
   }
 
   /** Whether keys may hold collections: all nodes know them. */

@@ -98,7 +98,12 @@ public final class ShardRouter implements Router {
 
   @Override
   public boolean isMemoryFull() {
-    return limits.isMemoryFull();
+    return limits.isMemoryFull(keyspace.first(), keyspace.end());
+  }
+
+  @Override
+  public boolean isMemoryFull(int shard) {
+    return limits.isMemoryFull(keyspace.first() + shard, keyspace.first() + shard + 1);
   }
 
   @Override
@@ -146,7 +151,9 @@ public final class ShardRouter implements Router {
       send(part.shard(), request.of(part.operation()), answer);
       return;
     }
-    if (request.operation() instanceof Operation.Write && isMemoryFull()) {
+    if (request.operation() instanceof Operation.Write
+        && isMemoryFull()
+        && parts.stream().anyMatch(part -> isMemoryFull(part.shard()))) {
       // some shards would do their part while others have no memory for theirs
       whenDone.accept(new Outcome.Refused(Refusal.Busy.FULL));
       return;

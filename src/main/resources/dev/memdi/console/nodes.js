@@ -22,8 +22,8 @@ const show = list(byId('nodes'), ({ node }) => {
     number('requests'),
     number('p99', 'roomy'),
     number('cpu', 'roomy'),
-    number('heap', 'roomy'),
-    number('data'),
+    number('heap', 'roomy size'),
+    number('data', 'size'),
     number('leads', 'roomy'),
     element('td', { class: 'orders' }, ...(may('operate') ? orders(node) : [])),
   );
@@ -62,10 +62,10 @@ const orders = (node) =>
 /** Says how much is used and, where there is room, of how much. */
 function fill(cell, { used, limit } = {}) {
   if (!cell.firstChild) {
-    cell.append(element('span'), element('span', { class: 'roomy' }));
+    cell.append(element('span'), ' ', element('span', { class: 'roomy' }));
   }
   say(cell.firstChild, used === undefined ? NOTHING : bytes(used));
-  say(cell.lastChild, limit ? ` of ${bytes(limit)}` : '');
+  say(cell.lastChild, limit ? `of ${bytes(limit)}` : '');
 }
 
 /** `load` is missing for a node that did not answer. */

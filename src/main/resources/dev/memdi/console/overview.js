@@ -41,6 +41,8 @@ async function refresh() {
   }
   nodes = cluster.nodes.map((member, i) => ({
     ...member,
+    // the membership notices a crash only after many seconds
+    reachable: member.reachable && !health.silentNodes.includes(member.node),
     colour: i % COLOURS,
     isOwn: member.node === own,
     load: load.nodes.find(({ node: name }) => name === member.node),

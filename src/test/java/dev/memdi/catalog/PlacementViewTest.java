@@ -55,6 +55,14 @@ class PlacementViewTest {
   }
 
   @Test
+  void nodeThatDoesNotReportIsUnreachableBeforeTheMembershipKnows() {
+    NodeUsage ofA = new NodeUsage(id("a"), Status.Memory.UNKNOWN, 0, List.of());
+
+    assertThat(view(List.of(ofA)).nodes().getFirst().reachable()).isTrue();
+    assertThat(view(List.of()).nodes().getFirst().reachable()).isFalse();
+  }
+
+  @Test
   void entriesAndReportsAreCombined() {
     NodeUsage usage =
         new NodeUsage(

@@ -29,6 +29,19 @@ class ConsoleClusterTest {
       return button && button.closest('tr').sectionRowIndex + 1;
       """;
 
+  /** Puts long texts into the table of nodes, and returns by how much it is too wide. */
+  private static final String OVERFLOW_WITH_LONG_TEXTS =
+      """
+      const row = document.querySelector('#nodes tr:last-child');
+      row.querySelector('small').textContent = 'memdi-2.memdi.default.svc.cluster.local:25521';
+      for (const cell of [row.cells[5], row.cells[6]]) {
+        cell.firstChild.textContent = '1000.0 MiB';
+        cell.lastChild.textContent = 'of 1000.0 MiB';
+      }
+      const card = row.closest('.card');
+      return card.scrollWidth - card.clientWidth;
+      """;
+
   private static Browser browser;
   private ConsoleCluster cluster;
 
@@ -66,7 +79,11 @@ class ConsoleClusterTest {
   void theSentenceTellsOfAKilledNodeAndOfTheOwnOne() {
     cluster.kill(2);
     browser.text("#sentence", text -> text.startsWith("Not well: node-2 does not answer"));
-    browser.text("#nodes tr:last-child .state", "no answer"::equals);
+    assertThat(
+            browser.run("return document.querySelector('#nodes tr:last-child .state').textContent"))
+        .as("as soon as the sentence says so")
+        .isEqualTo("no answer");
+    browser.text("#sentence", text -> text.endsWith("answer. All keys are still served."));
 
     cluster.kill(0);
     browser.text("#sentence", "node-0 does not answer."::equals);
@@ -75,10 +92,11 @@ class ConsoleClusterTest {
   }
 
   @Test
-  void sizeOfALeaderlessKeyspaceIsShown() {
+  void sizeOfALeaderlessKeyspaceIsShownAndNodesFitThePage() {
     Texts presence = cluster.node(0).keyspace("presence").texts();
     presence.set("alice", "online");
     browser.text("#leaderless-rows tr", "presence 1 11 B"::equals);
+    assertThat(browser.run(OVERFLOW_WITH_LONG_TEXTS)).as("pixels to scroll").isEqualTo(0L);
   }
 
   /** A transfer may come to nothing, so it is ordered until the page shows the new leader. */

@@ -6,6 +6,7 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Durability;
+import dev.memdi.api.Finding;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
@@ -15,6 +16,7 @@ import dev.memdi.api.Status;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.durable.IncompleteLogException;
+import dev.memdi.durable.LogHealth;
 import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Member;
@@ -103,6 +105,49 @@ class StatusBoardTest {
       board.storeListener(1).applied(index, index, state);
     }
     assertThat(board.isReplaying(1)).isFalse();
+  }
+
+  private List<Finding.Kind> problems() {
+    return board.findings().current().stream().map(Finding::kind).toList();
+  }
+
+  @Test
+  void logWriteThatIsOpenForLongIsAProblem() {
+    board.writing(1, true);
+    clock.nanos += LogHealth.LONG_WRITE.toNanos() - 1;
+    assertThat(problems()).isEmpty();
+
+    clock.nanos++;
+    assertThat(problems()).containsExactly(Finding.Kind.LOG_STALLED);
+    assertThat(meters.get("memdi.problems").tag("kind", "log-stalled").gauge().value()).isOne();
+
+    board.writing(1, false);
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void failedLogStaysAProblemBetweenItsAttempts() {
+    board.suspended(1, new IOException("the disk is full"));
+    clock.nanos += LogHealth.AFTER_FAILURE.toNanos();
+    assertThat(problems()).containsExactly(Finding.Kind.LOG_FAILED);
+
+    board.suspended(1, new IOException("the disk is full"));
+    lead();
+    assertThat(problems()).containsExactly(Finding.Kind.LOG_FAILED);
+
+    clock.nanos += LogHealth.AFTER_FAILURE.toNanos();
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void failedReplicaAndMissingLeadersAreProblems() {
+    board.failed(0, new IllegalStateException());
+    board.leaderMissing(1, Optional.of("b is silent"));
+    board.leaderMissing(Keyspaces.SYSTEM_SHARD, Optional.of("b is silent"));
+
+    assertThat(problems())
+        .containsExactly(
+            Finding.Kind.NO_LEADER, Finding.Kind.REPLICA_FAILED, Finding.Kind.NO_CATALOG);
   }
 
   private void lead() {

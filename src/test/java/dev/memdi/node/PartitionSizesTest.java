@@ -6,7 +6,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import org.junit.jupiter.api.Test;
 
 class PartitionSizesTest {
-  private final PartitionSizes sizes = new PartitionSizes(heap -> {});
+  private final PartitionSizes sizes = new PartitionSizes();
 
   private void areElsewhere(int partitions) {
     for (int i = 0; i < partitions; i++) {
@@ -16,14 +16,14 @@ class PartitionSizesTest {
 
   @Test
   void partitionsElsewhereAreTakenToBeLikeThoseHere() {
-    sizes.changed(10, 100, 0);
+    sizes.changed(10, 100);
     areElsewhere(LeaderlessKeyspace.PARTITIONS / 2);
     assertThat(sizes.sum().keys()).isEqualTo(20);
   }
 
   @Test
   void whatIsLeftOnANodeWithoutPartitionsCountsOnce() {
-    sizes.changed(10, 100, 0);
+    sizes.changed(10, 100);
     areElsewhere(LeaderlessKeyspace.PARTITIONS);
     assertThat(sizes.sum().keys()).isEqualTo(10);
   }

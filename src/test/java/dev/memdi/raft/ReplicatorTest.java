@@ -238,7 +238,8 @@ class ReplicatorTest {
   void withoutRoomTheLogSaysSoAndTheLeadersMemoryIsNoAnswer() {
     LoneReplicator replicator = replicator(ALONE);
     replicator.lead();
-    replicator.memory.changed(replicator.memory.limit());
+    replicator.memory.share(0).heldBy(true, _ -> false);
+    replicator.memory.share(0).changed(replicator.memory.limit());
     BurstEncoder writes = new BurstEncoder(1, new WriteBounds(5, 6));
     writes.add(77, Operation.Set.of(Key.utf8("k"), Bytes.utf8("v")));
     Burst burst = writes.build(77);

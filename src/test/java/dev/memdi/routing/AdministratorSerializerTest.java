@@ -19,6 +19,7 @@ import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import net.jqwik.api.EdgeCasesMode;
@@ -139,6 +140,7 @@ class AdministratorSerializerTest {
     roundtrip(
         new Administrator.DescribeStored(
             7, KIT.<Administrator.Command>createTestProbe().getRef(), "carts"));
+    roundtrip(new Administrator.MemoryFull(b, Map.of(0, 5L, 1 << 24, 1L << 40)));
   }
 
   /** Such a report ends after the shards. */

@@ -56,6 +56,8 @@ class AdministratorTest {
   private final LinkedBlockingQueue<Object> told = new LinkedBlockingQueue<>();
   private volatile Status.Node board =
       node("a", leader(0, 1, "a", "b", "c"), follower(1, 1, "b", "a", "b", "c"));
+  private volatile Map<Integer, Long> shares = Map.of();
+  private volatile Map<String, Map<Integer, Long>> fullNodes = Map.of();
   private final Findings findings = new Findings();
   private final ActorRef<Administrator.Command> administrator =
       kit.spawn(
@@ -81,6 +83,16 @@ class AdministratorTest {
     @Override
     public Findings findings() {
       return findings;
+    }
+
+    @Override
+    public Map<Integer, Long> sharesIfFull() {
+      return shares;
+    }
+
+    @Override
+    public void fullNodes(Map<String, Map<Integer, Long>> byNode) {
+      fullNodes = Map.copyOf(byNode);
     }
   }
 
@@ -183,13 +195,12 @@ class AdministratorTest {
         id(name), new Status.Memory(5, 9), 3, List.of(new NodeUsage.ShardSize(0, 1, 2)));
   }
 
-  @Test
-  void healthHasTheFindingsOfAllNodesThatKnowSome() throws Exception {
-    Finding unused = new Finding(Finding.Kind.UNUSED_DATA, "carts is unused");
-    Finding twice = new Finding(Finding.Kind.DUPLICATE_NODE, "b runs twice");
-    findings.raise("carts", unused);
-    ClusterView.Node b = THREE.nodes().get(1);
-    ClusterView.Node upgraded =
+  /** Only b has the present version. */
+  private static ClusterView withLaterB(ClusterView view) {
+    List<ClusterView.Node> nodes = new ArrayList<>(view.nodes());
+    ClusterView.Node b = nodes.get(1);
+    nodes.set(
+        1,
         new ClusterView.Node(
             b.id(),
             b.address(),
@@ -199,20 +210,56 @@ class AdministratorTest {
             false,
             b.memory(),
             false,
-            ClusterView.Node.FINDINGS);
-    see(new ClusterView(List.of(THREE.nodes().get(0), upgraded, THREE.nodes().get(2))));
+            ClusterView.Node.FINDINGS));
+    return new ClusterView(nodes);
+  }
+
+  @Test
+  void fullNodeReportsItsShardsToNodesThatKnowSuchReports() throws Exception {
+    shares = Map.of(0, 100L);
+    see(withLaterB(view("a", "b", "c", "d")));
+    awaitAdministrator();
+
+    time.timePasses(Administrator.TICK);
+
+    colleague("b").expectMessage(new Administrator.MemoryFull(id("a"), shares));
+    awaitAdministrator();
+    colleague("c").expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  void reportOfAFullNodeEndsUnlessItIsRepeated() throws Exception {
+    see(THREE);
+    administrator.tell(new Administrator.MemoryFull(id("b"), Map.of(0, 100L)));
+    for (int i = 0; i < FullNodes.TICKS; i++) {
+      awaitAdministrator();
+      assertThat(fullNodes).containsOnlyKeys("b");
+      time.timePasses(Administrator.TICK);
+    }
+    awaitAdministrator();
+    assertThat(fullNodes).isEmpty();
+  }
+
+  @Test
+  void healthHasTheFindingsOfAllNodesThatKnowSome() throws Exception {
+    Finding unused = new Finding(Finding.Kind.UNUSED_DATA, "carts is unused");
+    Finding failed = new Finding(Finding.Kind.REPLICA_FAILED, "a replica has failed");
+    findings.raise("carts", unused);
+    see(withLaterB(THREE));
 
     CompletionStage<ClusterHealth> health = desk.health(3);
     Administrator.Describe later = colleague("b").expectMessageClass(Administrator.Describe.class);
     Administrator.Describe earlier =
         colleague("c").expectMessageClass(Administrator.Describe.class);
     Status.Node ofB = node("b", follower(0, 1, "a", "a", "b", "c"), leader(1, 1, "a", "b", "c"));
-    administrator.tell(new Administrator.Report(later.survey(), ofB, List.of(unused, twice)));
-    administrator.tell(new Administrator.Report(earlier.survey(), node("c"), List.of()));
+    Status.Node ofC =
+        node("c", follower(0, 1, "a", "a", "b", "c"), follower(1, 1, "b", "a", "b", "c"));
+    administrator.tell(new Administrator.Report(later.survey(), ofB, List.of(unused, failed)));
+    administrator.tell(new Administrator.Report(earlier.survey(), ofC, List.of()));
 
     assertThat(later.findings()).isTrue();
     assertThat(earlier.findings()).isFalse();
-    assertThat(result(health).problems()).containsExactly("b: b runs twice");
+    assertThat(result(health).problems()).containsExactly("b: a replica has failed");
     assertThat(result(health).warnings()).containsExactly("a, b: carts is unused");
   }
 

@@ -1,74 +1,202 @@
 package dev.memdi.routing;
 
+import static dev.memdi.routing.Reports.follower;
+import static dev.memdi.routing.Reports.id;
+import static dev.memdi.routing.Reports.leader;
+import static dev.memdi.routing.Reports.node;
+import static dev.memdi.routing.Reports.unborn;
+import static dev.memdi.routing.Reports.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Finding;
+import dev.memdi.api.Finding.Kind;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Node a leads all shards: 0 and 1 of keyspace default, and 2 of cache. */
 class ClusterHealthTest {
-  private static final NodeId A = new NodeId("a", 1);
-  private static final NodeId B = new NodeId("b", 2);
-  private static final NodeId C = new NodeId("c", 3);
+  private final Map<NodeId, Status.Node> reports = new TreeMap<>();
+  private final Map<NodeId, List<Finding>> findings = new TreeMap<>();
+  private ClusterView view = view("a", "b", "c");
+  private boolean startsAlone;
 
-  private static Status.Member node(NodeId id, boolean reachable) {
-    return new Status.Member(id, id.name() + ":1", Optional.empty(), "up", reachable);
+  ClusterHealthTest() {
+    report("a", led(0), led(1), led(2));
+    report("b", followed(0), followed(1), followed(2));
+    report("c", followed(0), followed(1), followed(2));
   }
 
-  private static Status.Shard shard(int number, NodeId leader, Status.Peer... replicas) {
-    return new Status.Shard(number, Optional.ofNullable(leader), 1, 1, List.of(replicas));
+  private static Status.Replica led(int shard) {
+    return leader(shard, 1, "a", "b", "c");
   }
 
-  private static Status.Peer voter(NodeId id, long lag) {
-    return new Status.Peer(id, true, Optional.of(lag));
+  private static Status.Replica followed(int shard) {
+    return follower(shard, 1, "a", "a", "b", "c");
   }
 
-  private static ClusterHealth judge(boolean isThere, Status.Shard... shards) {
-    return ClusterHealth.of(
-        new Status.Cluster(
-            List.of(node(A, true), node(B, true), node(C, isThere)), List.of(shards)),
-        3);
+  private void report(String name, Status.Replica... replicas) {
+    reports.put(id(name), node(name, replicas));
   }
 
-  private static Status.Shard whole(int number) {
-    return shard(number, A, voter(A, 0), voter(B, 7), voter(C, 0));
+  private void find(String name, Kind kind, String text, String... keyspaces) {
+    findings.put(id(name), List.of(new Finding(kind, text, List.of(keyspaces))));
+  }
+
+  private ClusterHealth health() {
+    ClusterReport report = new ClusterReport(3, view, reports);
+    Diagnosis.Evidence evidence =
+        new Diagnosis.Evidence(
+            Optional.of(report),
+            findings,
+            Reports.TWO_KEYSPACES.keyspaces()::of,
+            List.of("default", "cache", "presence"),
+            List.of("presence"),
+            startsAlone);
+    return new Diagnosis(NodeHealth.cluster(view, new TreeSet<>(), report), evidence, 3).health();
   }
 
   @Test
-  void saysThatAllIsWell() {
-    assertThat(judge(true, whole(0), whole(1)))
+  void warningLeavesTheClusterWell() {
+    find("b", Kind.UNUSED_DATA, "carts is unused");
+
+    assertThat(health())
         .isEqualTo(
             new ClusterHealth(
-                "All is well: 3 nodes, 2 shards; every shard has a leader and 3 copies.",
+                "All is well: 3 nodes, 3 shards; every shard has a leader and 3 copies.",
+                List.of(),
+                List.of("b: carts is unused"),
                 List.of(),
                 List.of()));
   }
 
   @Test
-  void namesTheWorstFirst() {
-    ClusterHealth health = judge(false, whole(0), shard(1, null), shard(2, null));
+  void oneDeadNodeIsOneProblem() {
+    reports.remove(id("c"));
 
-    assertThat(health.isWell()).isFalse();
-    assertThat(health.summary())
+    assertThat(health().summary())
+        .isEqualTo("Not well: c does not answer. All keys are still served.");
+    assertThat(health().silent()).containsExactly("c");
+  }
+
+  @Test
+  void oneStoppedNodeIsOneProblem() {
+    reports.remove(id("c"));
+    view = view("a", "b");
+
+    assertThat(health().problems())
+        .containsExactly("2 of the 3 nodes that are needed for 3 copies are there");
+  }
+
+  @Test
+  void leaderWhoseMajorityHasJustDiedServesNothing() {
+    reports.keySet().retainAll(List.of(id("a")));
+
+    assertThat(health().problems())
+        .containsExactly("3 of 3 shards have no leader (shards 0, 1, 2)", "b, c do not answer");
+    assertThat(health().affected()).containsExactly("cache", "default");
+  }
+
+  @Test
+  void shardWithoutALeaderAffectsOnlyItsKeyspace() {
+    report("a", led(0), led(1), followed(2));
+    find("b", Kind.NO_LEADER, "no leader for long", "cache");
+
+    assertThat(health().summary())
         .isEqualTo(
-            "Not well: 2 of 3 shards have no leader, and can't be read or written (shards 1, 2),"
-                + " and 3 more problems.");
-    assertThat(health.problems().subList(1, 4))
-        .containsExactly(
-            "c does not answer",
-            "2 of the 3 nodes that are needed for 3 copies are there",
-            "1 of 3 shards has 2 of 3 copies (shard 0)");
+            "Not well: 1 of 3 shards has no leader (shard 2). Reads and writes can fail in keyspace"
+                + " cache; keyspaces default, presence are still served.");
+  }
+
+  @Test
+  void nodeThatCannotReachALeaderIsNamed() {
+    find("b", Kind.NO_LEADER, "no leader for long", "cache");
+
+    assertThat(health().problems()).containsExactly("b: no leader for long");
+  }
+
+  @Test
+  void fullMemoryIsOneProblemAndLeavesTheReads() {
+    find("a", Kind.MEMORY_FULL, "memory is full", "default", "cache");
+    find("b", Kind.MEMORY_FULL, "memory is full", "presence");
+
+    assertThat(health().summary())
+        .isEqualTo("Not well: memory is full. Writes can fail in all keyspaces; reads still work.");
+  }
+
+  @Test
+  void expiredCertificateAffectsAllKeyspaces() {
+    find("a", Kind.CERTIFICATE_EXPIRED, "it has expired");
+
+    assertThat(health().summary()).endsWith("Reads and writes can fail in all keyspaces.");
+  }
+
+  @Test
+  void refereeAffectsTheWritesOfLeaderlessKeyspaces() {
+    find("a", Kind.LOG_STALLED, "it hangs", Keyspace.REFEREE);
+
+    assertThat(health().affected()).containsExactly("presence");
+  }
+
+  @Test
+  void voterThatHasRestartedEmptyIsNoCopy() {
+    report("c", unborn(0), followed(1), followed(2));
+
+    assertThat(health().problems()).containsExactly("1 of 3 shards has 2 of 3 copies (shard 0)");
+  }
+
+  @Test
+  void fullDiskOfAFollowerIsOneProblem() {
+    report("c", unborn(0), unborn(1), unborn(2));
+    find("c", Kind.LOG_FAILED, "the disk is full");
+
+    assertThat(health().summary())
+        .isEqualTo("Not well: c: the disk is full. All keys are still served.");
+  }
+
+  @Test
+  void loneNodeIsWellOnlyIfItsClusterStartsWithOne() {
+    view = view("a");
+    reports.clear();
+    report(
+        "a", IntStream.range(0, 3).mapToObj(i -> leader(i, 1, "a")).toArray(Status.Replica[]::new));
+    assertThat(health().isWell()).isFalse();
+
+    startsAlone = true;
+
+    assertThat(health().summary())
+        .isEqualTo("All is well: 1 node, 3 shards; every shard has a leader and 1 copy.");
+    assertThat(health().warnings()).singleElement().asString().contains("memdi.cluster.replicas");
   }
 
   @Test
   void aCopyThatIsMadeOrFarBehindDoesNotCount() {
-    Status.Peer learner = new Status.Peer(C, false, Optional.empty());
-    assertThat(
-            Stream.of(learner, voter(C, 1_000_000))
-                .map(third -> judge(true, shard(0, A, voter(A, 0), voter(B, 0), third)).summary()))
-        .containsOnly("Not well: 1 of 1 shards has 2 of 3 copies (shard 0).");
+    Status.Peer learner = new Status.Peer(id("c"), false, Optional.empty());
+    assertThat(Stream.of(learner, voter("c", 1_000_000)).map(ClusterHealthTest::problemWith))
+        .containsOnly("1 of 1 shards has 2 of 3 copies (shard 0)");
+  }
+
+  private static String problemWith(Status.Peer third) {
+    List<Status.Member> nodes =
+        Stream.of("a", "b", "c")
+            .map(name -> new Status.Member(id(name), "", Optional.empty(), "up", true))
+            .toList();
+    Status.Shard shard =
+        new Status.Shard(
+            0, Optional.of(id("a")), 1, 1, List.of(voter("a", 0), voter("b", 7), third));
+    return ClusterHealth.of(new Status.Cluster(nodes, List.of(shard)), 3).problems().getFirst();
+  }
+
+  private static Status.Peer voter(String name, long lag) {
+    return new Status.Peer(id(name), true, Optional.of(lag));
   }
 }

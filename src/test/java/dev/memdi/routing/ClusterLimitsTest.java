@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ClusterLimitsTest {
-  private final ClusterLimits limits = new ClusterLimits(() -> false);
+  private final ClusterLimits limits = new ClusterLimits(() -> false, _ -> false);
 
   @Test
   void collectionsNeedAllNodesToKnowThem() {

@@ -65,7 +65,7 @@ class ShardRouterTest {
             reads,
             keyspace,
             Long.MAX_VALUE,
-            new ClusterLimits(() -> full));
+            new ClusterLimits(() -> full, this::isFull));
   }
 
   @Test
@@ -92,8 +92,13 @@ class ShardRouterTest {
     assertThat(asked(spread)).hasSize(2);
     full = true;
     assertThat(asked(spread)).isEmpty();
+    assertThat(asked(sets("a", "c"))).as("shards that have room").hasSize(2);
     assertThat(asked(sets("{t}a", "{t}b"))).hasSize(1);
     assertThat(asked(new Operation.Count(Bytes.EMPTY))).hasSize(SHARDS);
+  }
+
+  private boolean isFull(int shard) {
+    return Stream.of("a", "c").noneMatch(key -> router.shardOf(Key.utf8(key)) == shard);
   }
 
   private static Operation sets(String... keys) {

@@ -4,6 +4,7 @@ import dev.memdi.config.OpenFiles;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,8 +17,8 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
 
   private final int most;
-  private int taken;
-  private boolean outOfFiles;
+  private final AtomicInteger taken = new AtomicInteger();
+  private volatile boolean outOfFiles;
 
   /** The channel must accept one connection per read, or there could be more than {@code most}. */
   ConnectionLimit(int most) {
@@ -43,8 +44,13 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     context.fireChannelRead(connection);
   }
 
+  /** Whether a new client would wait or be rejected. Any thread may ask. */
+  boolean isReached() {
+    return taken.get() >= most || (outOfFiles && !OpenFiles.OF_PROCESS.haveRoomForClient());
+  }
+
   private void count(Channel listening, int more) {
-    taken += more;
-    listening.config().setAutoRead(taken < most);
+    taken.addAndGet(more);
+    listening.config().setAutoRead(taken.get() < most);
   }
 }

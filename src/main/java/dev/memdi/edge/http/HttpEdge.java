@@ -12,6 +12,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.EdgeFindings;
 import dev.memdi.routing.Routers;
 import dev.memdi.tls.ClientTls;
 import dev.memdi.tls.Tls;
@@ -76,7 +77,7 @@ public final class HttpEdge {
     List<Route> routes = new ArrayList<>();
     routes.addAll(RegistryRoutes.routes());
     routes.addAll(RegistryRoutes.routesOfItsOwn());
-    routes.addAll(new ProbeRoutes(absent::node, meters).routes());
+    routes.addAll(new ProbeRoutes(absent, meters).routes());
     UnguardedServices node = services(new Routers(List.of(absent)), absent, access, settings);
     return serve(
         system, threads, LiveSettings.fixed(settings), node, new RouteTable(routes), meters);
@@ -93,6 +94,11 @@ public final class HttpEdge {
     return bind(system, threads, settings, node, routes, meters, drain)
         .thenApply(server -> {
           stopInOrder(server, drain, system);
+          EdgeFindings.of(system)
+              .watchClients(
+                  server::isFull,
+                  "new HTTP clients are not accepted; raise pekko.http.server.max-connections or"
+                      + " ulimit -n");
           return server.localAddress();
         });
   }
@@ -223,7 +229,7 @@ public final class HttpEdge {
     routes.addAll(RegistryRoutes.routes());
     routes.addAll(CopyRoute.routes());
     routes.addAll(CollectionsRoute.routes());
-    routes.addAll(new ProbeRoutes(administration::node, meters).routes());
+    routes.addAll(new ProbeRoutes(administration, meters).routes());
     routes.addAll(AccessRoute.routes());
     routes.addAll(ConsoleRoutes.routes());
     routes.addAll(PlainTextRoutes.routes());

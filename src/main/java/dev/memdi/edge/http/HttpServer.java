@@ -106,6 +106,12 @@ final class HttpServer {
     }
   }
 
+  /** Whether a new client would wait or be rejected. */
+  boolean isFull() {
+    ConnectionLimit limit = listening.channel().pipeline().get(ConnectionLimit.class);
+    return limit != null && limit.isReached();
+  }
+
   InetSocketAddress localAddress() {
     return (InetSocketAddress) listening.channel().localAddress();
   }

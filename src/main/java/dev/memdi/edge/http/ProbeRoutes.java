@@ -1,31 +1,35 @@
 package dev.memdi.edge.http;
 
 import dev.memdi.access.Need;
-import dev.memdi.api.Status;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.Probe;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Routes for monitoring: liveness, readiness and Prometheus metrics. */
+/**
+ * Routes for monitoring: liveness, readiness, whether a node serves clients, and Prometheus
+ * metrics.
+ */
 final class ProbeRoutes {
   private static final ContentType PROMETHEUS =
       ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
 
-  private final Supplier<CompletionStage<Status.Node>> status;
+  private final Administration node;
   private final PrometheusMeterRegistry meters;
 
-  /** {@code status} is the state of this node, whoever asks for it. */
-  ProbeRoutes(Supplier<CompletionStage<Status.Node>> status, PrometheusMeterRegistry meters) {
-    this.status = status;
+  /** {@code node} checks no rights, since probes need no user. */
+  ProbeRoutes(Administration node, PrometheusMeterRegistry meters) {
+    this.node = node;
     this.meters = meters;
   }
 
@@ -33,7 +37,18 @@ final class ProbeRoutes {
     Set<String> none = Set.of();
     return List.of(
         new Route(HttpMethods.GET, "/health/live", Need.NOTHING, none, this::live),
-        new Route(HttpMethods.GET, "/health/ready", Need.NOTHING, Set.of("timeout"), this::ready),
+        new Route(
+            HttpMethods.GET,
+            "/health/ready",
+            Need.NOTHING,
+            Set.of("ignore", "timeout"),
+            this::ready),
+        new Route(
+            HttpMethods.GET,
+            "/health/serving",
+            Need.NOTHING,
+            Set.of("keyspace", "timeout"),
+            this::serving),
         new Route(HttpMethods.GET, "/metrics", Need.STATUS, none, this::metrics));
   }
 
@@ -43,14 +58,34 @@ final class ProbeRoutes {
   }
 
   private CompletionStage<HttpResponse> ready(RequestContext context) {
+    Optional<String> ignore = context.text("ignore");
+    if (ignore.isEmpty()) {
+      return answer(
+          context,
+          "ready",
+          node.node()
+              .thenApply(own -> own.ready() ? Optional.empty() : Optional.of(own.readiness())));
+    }
+    if (!ignore.get().equals("majority-lost")) {
+      throw Rejection.invalid("parameter 'ignore' can only be majority-lost");
+    }
+    return answer(context, "ready", node.probe(new Probe.ReadyButForLostMajority()));
+  }
+
+  private CompletionStage<HttpResponse> serving(RequestContext context) {
+    return answer(context, "serving", node.probe(new Probe.Serving(context.text("keyspace"))));
+  }
+
+  private static CompletionStage<HttpResponse> answer(
+      RequestContext context, String status, CompletionStage<Optional<String>> obstacle) {
     return context
         .sending()
-        .await(status.get(), ProblemType.NOT_READY)
-        .thenApply(node -> {
-          if (!node.ready()) {
-            throw new Rejection(Problem.of(ProblemType.NOT_READY, node.readiness()));
+        .await(obstacle, ProblemType.NOT_READY)
+        .thenApply(why -> {
+          if (why.isPresent()) {
+            throw new Rejection(Problem.of(ProblemType.NOT_READY, why.get()));
           }
-          return status("ready");
+          return status(status);
         });
   }
 

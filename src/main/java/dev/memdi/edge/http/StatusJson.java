@@ -31,6 +31,8 @@ final class StatusJson {
     json.writeBooleanField("well", health.isWell());
     json.writeStringField("summary", health.summary());
     texts(json, "problems", health.problems());
+    texts(json, "affectedKeyspaces", health.affected());
+    texts(json, "silentNodes", health.silent());
     if (!health.warnings().isEmpty()) {
       texts(json, "warnings", health.warnings());
     }

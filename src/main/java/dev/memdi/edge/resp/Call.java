@@ -15,9 +15,12 @@ public record Call(Command command, List<Bytes> words, Client client, RespBacken
     return words.size();
   }
 
-  /** Whether the command may add data while this node knows that the data memory is full. */
+  /** Whether the command may add data while this node knows that a shard of its keys is full. */
   public boolean lacksRoom() {
-    return command.flags().contains("denyoom") && client.router().isMemoryFull();
+    Router router = client.router();
+    return command.flags().contains("denyoom")
+        && router.isMemoryFull()
+        && keys().stream().anyMatch(key -> router.isMemoryFull(router.shardOf(new Key(key))));
   }
 
   public Bytes word(int at) {

@@ -10,6 +10,7 @@ import dev.memdi.config.Settings;
 import dev.memdi.edge.resp.command.StandardCommands;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Channels;
+import dev.memdi.routing.EdgeFindings;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
 import dev.memdi.tls.ClientTls;
@@ -134,6 +135,10 @@ public final class RespEdge {
         new UnguardedNode(
             routers, administration, channels, access, settings.limits().sessionPendingBytes());
     RespEdge edge = new RespEdge(backend, node, threads, Tls.of(system).clients());
+    EdgeFindings.of(system)
+        .watchClients(
+            () -> edge.turningAway && edge.isFull(),
+            "new Redis clients are rejected; raise memdi.node.resp.max-clients or ulimit -n");
     return edge.bind()
         .thenApply(listening -> {
           edge.stopInOrder(listening, system);
@@ -174,6 +179,11 @@ public final class RespEdge {
                   }
                 });
     return bound;
+  }
+
+  private boolean isFull() {
+    return backend.clients().open().size() >= backend.clients().most()
+        || !OpenFiles.OF_PROCESS.haveRoomForClient();
   }
 
   private void accept(Channel channel) {

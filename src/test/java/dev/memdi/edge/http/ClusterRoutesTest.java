@@ -175,6 +175,9 @@ class ClusterRoutesTest extends HttpEdgeFixture {
     get("/health/ready").isProblem(503, "not-ready", "refused", "shard 0 has no leader");
     administration.ready = true;
     get("/health/ready").isJson(200, "{\"status\":\"ready\"}");
+    get("/health/ready?ignore=majority-lost").isJson(200, "{\"status\":\"ready\"}");
+    get("/health/ready?ignore=all").is(400);
+    get("/health/serving?keyspace=default").isJson(200, "{\"status\":\"serving\"}");
     administration.silent = true;
     get("/health/ready?timeout=1ms").isProblem(503, "not-ready", "refused", "did not answer");
   }

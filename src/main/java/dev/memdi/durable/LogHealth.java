@@ -1,0 +1,85 @@
+package dev.memdi.durable;
+
+import dev.memdi.api.Finding;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices that a log hangs or has failed, whatever journal stores it. The log's owner reports its
+ * writes; any thread reads the findings.
+ */
+public final class LogHealth {
+  /** The default timeout of requests: those that wait for such a write have failed. */
+  public static final Duration LONG_WRITE = Duration.ofSeconds(5);
+
+  /** A failed log is opened again each second, and seems to work until its next write. */
+  public static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
+
+  private record Failure(String reason, long at) {}
+
+  private final LongSupplier nanos;
+  private volatile boolean writing;
+  private volatile long writingSince;
+  private volatile boolean broken;
+  private volatile @Nullable Failure last;
+
+  public LogHealth(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  /** The log was given a write. It has one at a time. */
+  public void writeBegun() {
+    writingSince = nanos.getAsLong();
+    writing = true;
+  }
+
+  /** The log has confirmed its write, or its owner waits for none any more. */
+  public void writeEnded() {
+    writing = false;
+  }
+
+  public void failed(String reason) {
+    last = new Failure(reason, nanos.getAsLong());
+    broken = true;
+    writing = false;
+  }
+
+  /** The log is in use again. */
+  public void works() {
+    if (broken) {
+      broken = false;
+    }
+  }
+
+  /**
+   * The finding that a write has been open for long.
+   *
+   * @param keyspaces those whose requests wait for this log
+   */
+  public Optional<Finding> stall(List<String> keyspaces) {
+    return writing && nanos.getAsLong() - writingSince >= LONG_WRITE.toNanos()
+        ? Optional.of(
+            new Finding(
+                Finding.Kind.LOG_STALLED,
+                "a write to the log has been open for over %d s; check the disk or the database"
+                    .formatted(LONG_WRITE.toSeconds()),
+                keyspaces))
+        : Optional.empty();
+  }
+
+  /**
+   * The finding that the log has failed.
+   *
+   * @param keyspaces those whose writes wait for this log
+   */
+  public Optional<Finding> failure(List<String> keyspaces) {
+    return Optional.ofNullable(last)
+        .filter(failure -> broken || nanos.getAsLong() - failure.at() < AFTER_FAILURE.toNanos())
+        .map(failure ->
+            new Finding(
+                Finding.Kind.LOG_FAILED, "the log can't be used: " + failure.reason(), keyspaces));
+  }
+}

@@ -1,0 +1,98 @@
+package dev.memdi.metrics;
+
+import dev.memdi.api.Finding;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Status;
+import dev.memdi.routing.LeaderlessReport;
+import dev.memdi.store.DataMemory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Collects the problems of a node's replicas at one moment. */
+final class ShardFindings {
+  private final String self;
+  private final DataMemory memory;
+  private final List<Finding> findings = new ArrayList<>();
+  private final SortedSet<String> fullNodes = new TreeSet<>();
+  private final SortedSet<String> fullKeyspaces = new TreeSet<>();
+
+  ShardFindings(String self, DataMemory memory) {
+    this.self = self;
+    this.memory = memory;
+  }
+
+  void add(Keyspace keyspace, ReplicaBoard replica) {
+    String name = keyspace.name();
+    addFaults(replica);
+    replica.log().stall(List.of(name)).ifPresent(findings::add);
+    if (replica.faults().leaderMissing().isPresent() || replica.faults().hasLostMajority()) {
+      add(Finding.Kind.NO_LEADER, "a shard has had no leader for long", name);
+    }
+    boolean leads = replica.role() == Status.Role.LEADER;
+    if (leads && replica.isReplaying()) {
+      add(Finding.Kind.REPLAYING, "a leader is still replaying its log", name);
+    }
+    if (leads && replica.isOverQuota()) {
+      add(
+          Finding.Kind.QUOTA_FULL,
+          "keyspace %s has reached its quota; delete keys, or raise it with memdi keyspace quota"
+              .formatted(name),
+          name);
+    }
+    addMemory(name, replica.shard());
+  }
+
+  /** Clients don't need the catalog, but its log shares their disk. */
+  void addCatalog(ReplicaBoard replica) {
+    addFaults(replica);
+    replica.log().stall(List.of()).ifPresent(findings::add);
+    if (replica.faults().leaderMissing().isPresent()) {
+      findings.add(
+          new Finding(
+              Finding.Kind.NO_CATALOG,
+              "the catalog has no leader, so settings, moves and keyspaces can't change"));
+    }
+  }
+
+  /** The other replicas carry on, so these alone make no request fail. */
+  private void addFaults(ReplicaBoard replica) {
+    replica.log().failure(List.of()).ifPresent(findings::add);
+    if (replica.faults().failure().isPresent()) {
+      findings.add(
+          new Finding(Finding.Kind.REPLICA_FAILED, "a replica has failed; restart the node"));
+    }
+  }
+
+  void add(LeaderlessReport keyspace) {
+    findings.addAll(keyspace.findings(_ -> true));
+    keyspace.partitions().forEach(partition -> addMemory(keyspace.keyspace(), partition));
+  }
+
+  private void addMemory(String keyspace, int shard) {
+    if (memory.isFull(shard)) {
+      fullKeyspaces.add(keyspace);
+      fullNodes.addAll(memory.fullNodes(shard));
+    }
+  }
+
+  private void add(Finding.Kind kind, String text, String keyspace) {
+    findings.add(new Finding(kind, text, List.of(keyspace)));
+  }
+
+  List<Finding> all() {
+    if (!fullKeyspaces.isEmpty()) {
+      if (memory.isFullHere()) {
+        fullNodes.add(self);
+      }
+      findings.add(
+          new Finding(
+              Finding.Kind.MEMORY_FULL,
+              "memory is full on %s, so writes that add data are refused"
+                  .formatted(String.join(", ", fullNodes)),
+              List.copyOf(fullKeyspaces)));
+    }
+    return findings;
+  }
+}

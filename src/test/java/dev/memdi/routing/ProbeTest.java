@@ -1,0 +1,122 @@
+package dev.memdi.routing;
+
+import static dev.memdi.routing.Reports.follower;
+import static dev.memdi.routing.Reports.id;
+import static dev.memdi.routing.Reports.leader;
+import static dev.memdi.routing.Reports.unborn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.MachineClock;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** The probes of node a. Shards 0 and 1 are those of keyspace default, and 2 is that of cache. */
+class ProbeTest {
+  private static final ClusterView THREE = Reports.view("a", "b", "c");
+
+  private Status.Node node = Reports.node("a", unborn(0), unborn(1), unborn(2));
+  private List<Integer> withoutLeader = List.of();
+  private final NodeHealth health =
+      new NodeHealth(
+          id("a"),
+          new MachineClock(),
+          Reports.TWO_KEYSPACES,
+          new NodeReport() {
+            @Override
+            public Status.Node node() {
+              return node;
+            }
+
+            @Override
+            public Optional<Keyspace> keyspaceOf(int shard) {
+              return Reports.TWO_KEYSPACES.keyspaces().of(shard);
+            }
+
+            @Override
+            public Optional<String> leaderMissing(int shard) {
+              return Optional.of("b and c are silent").filter(_ -> withoutLeader.contains(shard));
+            }
+          });
+
+  private static Status.Replica followed(int shard) {
+    return follower(shard, 1, "b", "a", "b", "c");
+  }
+
+  private boolean passes(Probe probe) {
+    return health.obstacle(probe, THREE, new TreeSet<>()).isEmpty();
+  }
+
+  private boolean serves() {
+    return passes(new Probe.Serving(Optional.empty()));
+  }
+
+  private boolean serves(String keyspace) {
+    return passes(new Probe.Serving(Optional.of(keyspace)));
+  }
+
+  @Test
+  void shardWithoutALeaderLeavesTheNodeToTheClientsOfOtherKeyspaces() {
+    node = Reports.node("a", followed(0), followed(1), followed(2));
+    withoutLeader = List.of(2);
+
+    assertThat(health.node(THREE, new TreeSet<>()).ready()).isFalse();
+    assertThat(serves()).isTrue();
+    assertThat(serves("default")).isTrue();
+    assertThat(serves("cache")).isFalse();
+    assertThat(serves("unknown")).isFalse();
+  }
+
+  @Test
+  void nodeServesThroughAnElectionButNotWhenItIsCutOff() {
+    node = Reports.node("a", follower(0, 2, "", "a", "b", "c"), unborn(1), unborn(2));
+    assertThat(serves()).isTrue();
+
+    withoutLeader = List.of(0);
+
+    assertThat(serves()).isFalse();
+  }
+
+  @Test
+  void nodeWithoutReplicasServesOnceItKnowsALeader() {
+    assertThat(serves()).isFalse();
+
+    Status.Node other = Reports.node("b", leader(0, 1, "b", "c"));
+    health.found(new ClusterReport(3, THREE, Map.of(other.id(), other)), THREE);
+
+    assertThat(serves()).isTrue();
+    assertThat(
+            health.obstacle(
+                new Probe.Serving(Optional.empty()), THREE, new TreeSet<>(List.of(id("a")))))
+        .contains("an operator is removing this node");
+  }
+
+  @Test
+  void startIgnoresALostMajorityButNoReplicaThatHasToCatchUp() {
+    Status.Replica lost =
+        new Status.Replica(
+            2,
+            Status.Role.FOLLOWER,
+            Status.Recall.MAJORITY_LOST,
+            1,
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            0,
+            5,
+            0,
+            List.of());
+    node = Reports.node("a", followed(0), unborn(1), lost);
+    assertThat(passes(new Probe.ReadyButForLostMajority())).isFalse();
+
+    node = Reports.node("a", followed(0), followed(1), lost);
+
+    assertThat(passes(new Probe.ReadyButForLostMajority())).isTrue();
+    assertThat(health.node(THREE, new TreeSet<>()).ready()).isFalse();
+  }
+}
