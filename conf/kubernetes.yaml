@@ -25,7 +25,7 @@ spec:
     - name: cluster
       port: 25521
 ---
-# For clients: connects to any node that is ready.
+# For clients: connects to any node that serves.
 apiVersion: v1
 kind: Service
 metadata:
@@ -66,6 +66,9 @@ metadata:
   name: memdi
 spec:
   maxUnavailable: 1
+  # A pod that is not ready must not block the drain of its machine. It comes back with its disk. If you have
+  # keyspaces in memory that must survive a drain during an outage, remove this line.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app: memdi
@@ -138,9 +141,20 @@ spec:
               containerPort: 6379
             - name: cluster
               containerPort: 25521
+          # A new pod counts as ready only when it has caught up with every shard. So an update or a drain does
+          # not stop the next pod too early. That may take long, and a restart would not help: the limit is a day.
+          startupProbe:
+            httpGet:
+              path: /health/ready?ignore=majority-lost
+              port: http
+            periodSeconds: 5
+            timeoutSeconds: 3
+            failureThreshold: 17280
+          # From then on, it gets clients while it can serve any shard. A shard without a leader has none on any
+          # pod, so the strict check would take all pods from all clients.
           readinessProbe:
             httpGet:
-              path: /health/ready
+              path: /health/serving
               port: http
             periodSeconds: 5
             timeoutSeconds: 3
@@ -149,7 +163,6 @@ spec:
             httpGet:
               path: /health/live
               port: http
-            initialDelaySeconds: 60
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6

@@ -72,6 +72,7 @@ class KubernetesIT {
     boolean together = set.at("/spec/podManagementPolicy").asText().equals("Parallel");
     boolean named = service.at("/spec/publishNotReadyAddresses").asBoolean();
     JsonNode container = set.at("/spec/template/spec/containers/0");
+    String startup = container.at("/startupProbe/httpGet/path").asText();
     String probe = container.at("/readinessProbe/httpGet/path").asText();
 
     for (int i = 0; i < set.at("/spec/replicas").asInt(); i++) {
@@ -86,11 +87,23 @@ class KubernetesIT {
       }
     }
 
+    pods.forEach(pod -> awaitReady(pod, startup));
     pods.forEach(pod -> awaitReady(pod, probe));
     for (Pod pod : pods) {
       assertThat(status(pod, "")).as("without a user").isEqualTo(401);
       assertThat(status(pod, "admin:" + SECRET)).isEqualTo(200);
     }
+  }
+
+  /** A pod is ready only after its startup probe, so a rolling update waits for the strict one. */
+  @Test
+  void restartsWaitForTheStrictCheckAndClientsDoNot() throws IOException {
+    JsonNode container = find("StatefulSet", "memdi").at("/spec/template/spec/containers/0");
+
+    assertThat(container.at("/startupProbe/httpGet/path").asText()).startsWith("/health/ready");
+    assertThat(container.at("/readinessProbe/httpGet/path").asText()).isEqualTo("/health/serving");
+    assertThat(find("PodDisruptionBudget", "memdi").at("/spec/unhealthyPodEvictionPolicy").asText())
+        .isEqualTo("AlwaysAllow");
   }
 
   private static int status(Pod pod, String user) throws IOException, InterruptedException {
