@@ -31,9 +31,19 @@ class ExampleConfigsTest {
           files.filter(file -> file.toString().endsWith(".conf")).sorted().toList();
       assertThat(examples).hasSizeGreaterThanOrEqualTo(3);
       return examples.stream()
-          .map(file -> dynamicTest(file.toString(), () -> assertThat(read(file)).isNotNull()))
+          .map(file -> dynamicTest(file.toString(), () -> assertStartsWithAllCopies(file)))
           .toList();
     }
+  }
+
+  @Test
+  void debianPackageStartsWithAllCopies() {
+    assertStartsWithAllCopies(Path.of("src/packaging/deb/memdi.conf"));
+  }
+
+  /** Otherwise the cluster that it starts is not well. */
+  private static void assertStartsWithAllCopies(Path file) {
+    assertThat(read(file).cluster().replicas()).isEqualTo(read(file).cluster().expect());
   }
 
   @Test
