@@ -89,28 +89,16 @@ public final class StorageCheck {
 
   private StoredData.Source onDisk() throws IOException {
     if (storage.isEmbedded()) {
-      checkPlugins(disk().list());
+      Optional<String> parted =
+          PluginPlaces.of(storage, system.settings().config())
+              .check(Note.inFile(disk(), "plugin-directories.txt"));
+      if (parted.isPresent()) {
+        throw refusal("memdi.node.data", parted.get());
+      }
     } else if (hasDirectory()) {
       warn(storage.data(), "memdi.node.journal is " + storage.journal());
     }
     return hasOwnJournal() ? serve(unused(Note.inFile(disk(), LEADERLESS))) : awaitJournal();
-  }
-
-  /** Events without their snapshot count as damaged. A snapshot alone passes for a whole log. */
-  private void checkPlugins(List<String> files) {
-    if (!hasOwnJournal() && files.stream().anyMatch(JournalDirectory::isOfJournal)) {
-      throw halfMoved("memdi.node.journal", NodeSettings.Storage.EMBEDDED_JOURNAL);
-    }
-    if (!hasOwnSnapshots() && files.stream().anyMatch(JournalDirectory::isOfSnapshots)) {
-      throw halfMoved("memdi.node.snapshot-store", NodeSettings.Storage.EMBEDDED_SNAPSHOT_STORE);
-    }
-  }
-
-  private InvalidConfigException halfMoved(String key, String plugin) {
-    return refusal(
-        key,
-        "%s has files of %s, which the node's logs need: use that plugin"
-            .formatted(storage.data(), plugin));
   }
 
   /** The database may start at the same time as the node. */
