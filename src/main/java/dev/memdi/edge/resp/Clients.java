@@ -19,6 +19,7 @@ public final class Clients {
   private final LongAdder cutOff = new LongAdder();
   private final AtomicLong toldOfErrors = new AtomicLong(); // time of the last log line about one
   private final AtomicLong unparsed = new AtomicLong();
+  private final InputBudget input = InputBudget.ofHeap();
   private volatile long most;
   private volatile long receivedBefore; // at the last reset of the statistics
 
@@ -45,6 +46,10 @@ public final class Clients {
   /** The received bytes of all clients that are not parsed yet. */
   AtomicLong unparsed() {
     return unparsed;
+  }
+
+  InputBudget input() {
+    return input;
   }
 
   long nextId() {

@@ -37,7 +37,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
   Connection(RespBackend backend, UnguardedNode node) {
     this.backend = backend;
     this.node = node;
-    this.inbox = new RequestQueue(backend.live(), backend.clients().unparsed(), this::isStranger);
+    this.inbox =
+        new RequestQueue(
+            backend.live(),
+            backend.clients().unparsed(),
+            backend.clients().input(),
+            this::isStranger);
   }
 
   @Override

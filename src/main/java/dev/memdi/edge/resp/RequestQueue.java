@@ -23,6 +23,7 @@ public final class RequestQueue {
   private final long mostUnparsed;
   private final AtomicLong unparsedOfAll;
   private final long mostUnparsedOfAll;
+  private final InputBudget.Part budget;
   private final Deque<WireRequest> queue = new ArrayDeque<>();
   private final InputBuffer unread = new InputBuffer();
 
@@ -42,9 +43,14 @@ public final class RequestQueue {
    * @param isStranger whether the client still has to sign in. It then gets little memory: its
    *     requests are short, and each is executed before the next is parsed.
    */
-  RequestQueue(Supplier<Settings> live, AtomicLong unparsedOfAll, BooleanSupplier isStranger) {
+  RequestQueue(
+      Supplier<Settings> live,
+      AtomicLong unparsedOfAll,
+      InputBudget budget,
+      BooleanSupplier isStranger) {
     Settings settings = live.get();
     this.isStranger = isStranger;
+    this.budget = budget.part();
     this.unparsedOfAll = unparsedOfAll;
     this.mostUnparsedOfAll = settings.limits().memory() / PART_OF_MEMORY;
     this.parser =
@@ -66,6 +72,12 @@ public final class RequestQueue {
       countUnparsed();
     } else {
       parse();
+    }
+    if (budget.isTooMuch()) {
+      protocolError = "ERR the requests of all clients take too much memory: try again later";
+      unread.clear();
+      behind = false;
+      countUnparsed();
     }
   }
 
@@ -98,6 +110,11 @@ public final class RequestQueue {
       unparsedOfAll.addAndGet(more);
       unparsed.setOpaque(unread.length());
     }
+    countAll();
+  }
+
+  private void countAll() {
+    budget.holds(closed ? 0 : waiting.getPlain() + begun.getPlain() + unread.length());
   }
 
   private void addWaiting(long bytes) {
@@ -125,6 +142,7 @@ public final class RequestQueue {
 
   void removeFirst() {
     addWaiting(-queue.remove().weight());
+    countAll();
     if (behind && hasRoom()) {
       parse();
     }

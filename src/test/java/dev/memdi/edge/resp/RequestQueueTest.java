@@ -18,7 +18,38 @@ class RequestQueueTest {
               .withFallback(ConfigFactory.load()));
 
   private final AtomicLong ofAll = new AtomicLong();
-  private final RequestQueue inbox = new RequestQueue(() -> SETTINGS, ofAll, () -> false);
+  private final InputBudget budget = new InputBudget(50_000);
+  private final RequestQueue inbox = connection();
+
+  private RequestQueue connection() {
+    return new RequestQueue(() -> SETTINGS, ofAll, budget, () -> false);
+  }
+
+  /** A connection in the middle of a request with a large value. */
+  private RequestQueue uploading() {
+    RequestQueue connection = connection();
+    String begun = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000\r\n" + "v".repeat(60_000);
+    connection.take(Unpooled.copiedBuffer(begun, US_ASCII));
+    return connection;
+  }
+
+  @Test
+  void largeRequestIsRejectedWhileOthersHoldTheMemoryOfAll() {
+    RequestQueue first = uploading();
+    assertThat(first.protocolError()).isEmpty();
+
+    assertThat(uploading().protocolError()).get().asString().contains("too much memory");
+    inbox.take(pings(3));
+    assertThat(inbox.protocolError()).as("small requests go on").isEmpty();
+
+    first.take(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
+    first.removeFirst();
+    RequestQueue later = uploading();
+    assertThat(later.protocolError()).isEmpty();
+
+    later.close();
+    assertThat(uploading().protocolError()).isEmpty();
+  }
 
   private static ByteBuf pings(int count) {
     return Unpooled.copiedBuffer("PING\r\n".repeat(count), US_ASCII);
@@ -26,7 +57,7 @@ class RequestQueueTest {
 
   @Test
   void clientsThatReadNothingShareWhatMayBeKeptForThem() {
-    RequestQueue other = new RequestQueue(() -> SETTINGS, ofAll, () -> false);
+    RequestQueue other = connection();
     inbox.take(pings(1000));
     assertThat(other.takesMore(false)).isTrue();
 
