@@ -37,9 +37,14 @@ final class HealthInvariant {
     Await.until(
         "requests to succeed as the health of " + node + " promises",
         () -> {
-          HttpResponse<String> answer = node.send("GET", "/cluster/health");
-          if (answer.statusCode() != 200) {
-            return Optional.empty(); // it needs a user, or is of the first release
+          HttpResponse<String> answer;
+          try {
+            answer = node.send("GET", "/cluster/health");
+          } catch (IOException e) {
+            return Await.unless(!alsoIfUnwell, e.toString()); // a silent node promises nothing
+          }
+          if (answer.statusCode() != 200) { // it needs a user, or is of the first release
+            return Await.unless(!alsoIfUnwell, answer.body());
           }
           JsonNode health = JSON.readTree(answer.body());
           return alsoIfUnwell || health.path("well").asBoolean()
