@@ -1,5 +1,6 @@
 package dev.memdi.tls;
 
+import dev.memdi.config.Settings;
 import dev.memdi.tls.CertificatePaths.Entry;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -15,6 +16,7 @@ import java.security.interfaces.RSAKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -37,7 +39,18 @@ record CertificateSet(
   }
 
   /** What a node's certificate must say. */
-  record Need(String host, String nodeName) {}
+  record Need(Optional<String> host, String nodeName) {
+    /**
+     * A node that is found by DNS or a registry takes the IP address of its machine, which nobody
+     * knew when the certificate was made. Other nodes check only {@code nodeName}.
+     */
+    static Need of(Settings settings) {
+      String host = settings.cluster().host();
+      boolean changes =
+          settings.cluster().discovery().findsOthers() && HostNames.address(host).isPresent();
+      return new Need(changes ? Optional.empty() : Optional.of(host), settings.tls().nodeName());
+    }
+  }
 
   /** The files of a certificate, as they were read. */
   record Files(PemFile certificates, PemFile key, PemFile authorities) {}
@@ -136,11 +149,11 @@ record CertificateSet(
                   .formatted(need.nodeName())
               + found);
     }
-    if (!HostNames.include(own, need.host())) {
+    if (need.host().isPresent() && !HostNames.include(own, need.host().get())) {
       throw new TlsFileException(
           path,
           "is not for the host %s (memdi.cluster.host), which clients and other nodes use"
-                  .formatted(need.host())
+                  .formatted(need.host().get())
               + found);
     }
   }

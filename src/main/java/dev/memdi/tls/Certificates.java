@@ -22,7 +22,7 @@ final class Certificates {
 
   private Certificates(Settings all, InstantSource clock) throws TlsFileException {
     this.settings = all.tls();
-    CertificateSet.Need need = new CertificateSet.Need(all.cluster().host(), settings.nodeName());
+    CertificateSet.Need need = CertificateSet.Need.of(all);
     this.node =
         new WatchedCertificate(
             source(settings.certFile(), settings.keyFile()),

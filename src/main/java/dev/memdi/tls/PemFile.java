@@ -1,6 +1,7 @@
 package dev.memdi.tls;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.config.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -62,7 +63,12 @@ record PemFile(String path, Bytes content) {
   }
 
   private List<Block> blocks() throws TlsFileException {
-    String text = new String(content.array(), StandardCharsets.ISO_8859_1);
+    String text;
+    try {
+      text = TextFile.decodeLeniently(content.array());
+    } catch (IOException e) {
+      throw new TlsFileException(path, String.valueOf(e.getMessage()));
+    }
     List<Block> blocks = new ArrayList<>();
     Matcher block = BLOCK.matcher(text);
     while (block.find()) {

@@ -10,6 +10,7 @@ import dev.memdi.config.Settings;
 import dev.memdi.tls.CertificateWriter.Use;
 import dev.memdi.tls.CertificateWriter.Wish;
 import io.netty.handler.ssl.OpenSslContext;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -112,6 +113,25 @@ class CertificatesTest {
         "node.crt: is not for the host 10.0.0.9 (memdi.cluster.host), which clients and other nodes"
             + " use; it is for memdi-node, localhost, 127.0.0.1",
         "memdi.cluster.host = \"10.0.0.9\"");
+  }
+
+  @Test
+  void nodeThatFindsOthersNeedsNoIpAddressInItsCertificate() {
+    String registry = "memdi.cluster.registries = [\"registry:3100\"]";
+    for (String discovery : List.of("memdi.cluster.dns = \"memdi:25521\"", registry)) {
+      assertThat(own(read(discovery, "memdi.cluster.host = \"10.0.0.9\""))).isNotNull();
+    }
+    isRefused("is not for the host other", registry, "memdi.cluster.host = other");
+  }
+
+  @Test
+  void filesFromWindowsAreReadOrRefusedWithTheCause() throws Exception {
+    String pem = Files.readString(files.file("node.crt"));
+    Files.writeString(files.file("node.crt"), "\uFEFF" + pem.replace("\n", "\r\n"));
+    assertThat(own(read())).isNotNull();
+
+    Files.writeString(files.file("node.crt"), pem, StandardCharsets.UTF_16);
+    isRefused("node.crt: is in UTF-16; save it as UTF-8");
   }
 
   @Test
