@@ -331,6 +331,21 @@ class MainTest {
   }
 
   @Test
+  void checkWarnsOfDataThatTheNodeWouldNotUse(@TempDir Path data) throws Exception {
+    Files.writeString(data.resolve("memdi.properties"), "node=a\nformat=2\n");
+    Files.writeString(data.resolve("leaderless-keyspaces.txt"), "carts\nlikes");
+    String keyspaces = "[{name=default},{name=likes,mode=leaderless,durability=sync}]";
+
+    assertThat(checkOnly("--data=" + data, "--set=memdi.keyspaces=" + keyspaces)).isZero();
+    assertThat(checkOnly("--data=" + data, "--durability=memory")).isZero();
+
+    assertThat(out.toString().lines().filter(line -> line.startsWith("warning: ")))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("keyspace carts has data on disk"),
+            line -> assertThat(line).contains(data + " holds data, but no keyspace"));
+  }
+
+  @Test
   void checkNamesTheProblemsOfAllFilesAtOnce(@TempDir Path data) throws Exception {
     Files.writeString(data.resolve("memdi.properties"), "node=b\nformat=2\n");
     Path users = Files.writeString(data.resolve("users.conf"), "users.ada.roles = [boss]");

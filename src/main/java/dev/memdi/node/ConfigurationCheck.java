@@ -63,6 +63,7 @@ public final class ConfigurationCheck {
   private void checkMachine() {
     problems.addAll(PreflightChecks.ofMachine(config, warnings::add));
     DataClaim.check(settings);
+    StorageCheck.preview(config, settings, warnings::add);
   }
 
   private void checkUsers(Map<String, String> environment) {

@@ -62,7 +62,7 @@ public final class NodeConfig {
   }
 
   /** Puts the files of the embedded journal and snapshot store into the node's data directory. */
-  private static Config withData(Config given, NodeSettings.Storage storage) {
+  static Config withData(Config given, NodeSettings.Storage storage) {
     Config whole = given;
     if (!storage.data().isBlank()) {
       for (String plugin :

@@ -45,15 +45,9 @@ record PluginPlaces(Path data, Optional<Path> journal, Optional<Path> snapshots)
    */
   Optional<String> check(Note note) throws IOException {
     String noted = note.read();
-    List<Path> earlier = Stream.concat(Stream.of(data), noted.lines().map(Path::of)).toList();
-    Optional<Path> events = leftBehind(earlier, journal, JournalDirectory::isOfJournal);
-    if (events.isPresent()) {
-      return Optional.of(text("journal", events.get(), "memdi.node.journal", "memdi-journal"));
-    }
-    Optional<Path> saved = leftBehind(earlier, snapshots, JournalDirectory::isOfSnapshots);
-    if (saved.isPresent()) {
-      return Optional.of(
-          text("snapshot", saved.get(), "memdi.node.snapshot-store", "memdi-snapshot-store"));
+    Optional<String> problem = problem(noted);
+    if (problem.isPresent()) {
+      return problem;
     }
     String now =
         String.join(
@@ -64,6 +58,21 @@ record PluginPlaces(Path data, Optional<Path> journal, Optional<Path> snapshots)
                 .toList());
     if (!now.equals(noted)) {
       note.write(now);
+    }
+    return Optional.empty();
+  }
+
+  /** Like {@link #check}, with the text of the note, and without writing. */
+  Optional<String> problem(String noted) throws IOException {
+    List<Path> earlier = Stream.concat(Stream.of(data), noted.lines().map(Path::of)).toList();
+    Optional<Path> events = leftBehind(earlier, journal, JournalDirectory::isOfJournal);
+    if (events.isPresent()) {
+      return Optional.of(text("journal", events.get(), "memdi.node.journal", "memdi-journal"));
+    }
+    Optional<Path> saved = leftBehind(earlier, snapshots, JournalDirectory::isOfSnapshots);
+    if (saved.isPresent()) {
+      return Optional.of(
+          text("snapshot", saved.get(), "memdi.node.snapshot-store", "memdi-snapshot-store"));
     }
     return Optional.empty();
   }

@@ -1,5 +1,6 @@
 package dev.memdi.node;
 
+import com.typesafe.config.Config;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
 import dev.memdi.api.KeyspaceLayout;
@@ -12,6 +13,7 @@ import dev.memdi.durable.JournalNote;
 import dev.memdi.durable.JournalQuarantine;
 import dev.memdi.durable.Note;
 import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.durable.journal.JournalDirectory;
 import dev.memdi.routing.StoredData;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -35,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class StorageCheck {
   private static final Logger LOG = LoggerFactory.getLogger(StorageCheck.class);
   private static final String LEADERLESS = "leaderless-keyspaces.txt";
+  private static final String PLACES = "plugin-directories.txt";
 
   private final ActorSystem<?> system;
   private final Settings settings;
@@ -71,6 +75,37 @@ public final class StorageCheck {
     }
   }
 
+  /**
+   * Like {@link #run} for the data directory, but changes and locks nothing.
+   *
+   * @param warnings gets the data that the node would not use
+   */
+  static void preview(Config config, Settings settings, Consumer<String> warnings) {
+    NodeSettings.Storage storage = settings.node().storage();
+    if (storage.data().isBlank() || !DataDirectory.isClaimed(Path.of(storage.data()))) {
+      return;
+    }
+    if (!settings.cluster().areOnDisk() || !storage.isEmbedded()) {
+      warnings.accept(storage.data() + " holds data, but no keyspace would be kept there");
+      return;
+    }
+    try (Disk disk = ReadOnlyDisk.open(Path.of(storage.data()))) {
+      Optional<String> parted =
+          PluginPlaces.of(storage, NodeConfig.withData(config, storage))
+              .problem(Note.inFile(disk, PLACES).read());
+      if (parted.isPresent()) {
+        throw refusal("memdi.node.data", parted.get());
+      }
+      UnusedData.unusedWith(Note.inFile(disk, LEADERLESS), settings.cluster().leaderless()).stream()
+          .map(
+              "keyspace %s has data on disk, but is missing in memdi.keyspaces or in memory"
+                  ::formatted)
+          .forEach(warnings);
+    } catch (IOException e) {
+      throw refusal("memdi.node.data", String.valueOf(e.getMessage()));
+    }
+  }
+
   private boolean hasOwnJournal() {
     return storage.journal().equals(NodeSettings.Storage.EMBEDDED_JOURNAL);
   }
@@ -90,8 +125,7 @@ public final class StorageCheck {
   private StoredData.Source onDisk() throws IOException {
     if (storage.isEmbedded()) {
       Optional<String> parted =
-          PluginPlaces.of(storage, system.settings().config())
-              .check(Note.inFile(disk(), "plugin-directories.txt"));
+          PluginPlaces.of(storage, system.settings().config()).check(Note.inFile(disk(), PLACES));
       if (parted.isPresent()) {
         throw refusal("memdi.node.data", parted.get());
       }

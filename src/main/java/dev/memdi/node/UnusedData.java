@@ -129,6 +129,13 @@ final class UnusedData implements StoredData.Source {
     return new StoredData(used, unused);
   }
 
+  /** The keyspaces in a note whose data these would leave unused. Changes nothing. */
+  static List<String> unusedWith(Note note, List<LeaderlessKeyspace> keyspaces) throws IOException {
+    Map<String, State> noted = parse(note.read());
+    keyspaces.stream().filter(LeaderlessKeyspace::isOnDisk).forEach(k -> noted.remove(k.name()));
+    return List.copyOf(noted.keySet());
+  }
+
   /** A warning for each keyspace with unused data. */
   List<Finding> findings() {
     return stored().unused().stream()
