@@ -206,7 +206,7 @@ class MemdiCommandsTest {
   void questionForAnotherKeyspaceOfThatNameIsRefused() {
     assertRefused(new ChangesQuestion(0, 17, Bytes.EMPTY, 1));
     assertRefused(new ChangesQuestion(4, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 1));
-    assertRefused(new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.utf8("o".repeat(1025)), 1));
+    assertRefused(new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.utf8("orders:".repeat(10_000)), 1));
   }
 
   private void assertRefused(ChangesQuestion question) {
@@ -224,7 +224,9 @@ class MemdiCommandsTest {
 
   @Test
   void limitsHold() {
-    assertThat(ask(new Operation.Get(Key.utf8("orders:" + "x".repeat(1024)))))
+    String longest = "orders:" + "x".repeat(64 * 1024 - 7);
+    assertThat(ask(new Operation.Get(Key.utf8(longest)))).isInstanceOf(Outcome.Done.class);
+    assertThat(ask(new Operation.Get(Key.utf8(longest + "x"))))
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
             refused -> assertThat(refused.refusal()).isInstanceOf(Refusal.TooLarge.class));
