@@ -22,6 +22,11 @@ import javax.net.ssl.SSLSocket;
  */
 final class NodeSocket {
   private static final int PATIENCE_MILLIS = (int) Duration.ofSeconds(2).toMillis();
+
+  /** A node hashes a password slowly, and after the other attempts from the same address. */
+  private static final int PASSWORD_PATIENCE_MILLIS = (int) Duration.ofSeconds(10).toMillis();
+
+  private static final String GENERATED_SECRET = "mdi_";
   private static final byte[] END = {'\r', '\n'};
 
   private final Socket plain;
@@ -79,6 +84,9 @@ final class NodeSocket {
   }
 
   private ClusterMap greet(ClientUrl url) throws IOException, NotConnectedException {
+    if (!url.user().isEmpty() && !url.secret().startsWith(GENERATED_SECRET)) {
+      plain.setSoTimeout(PASSWORD_PATIENCE_MILLIS);
+    }
     command(
         url.user().isEmpty()
             ? List.of("HELLO", "3")
