@@ -1,6 +1,7 @@
 package dev.memdi.api;
 
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -92,16 +93,31 @@ public final class Bytes implements Comparable<Bytes> {
     return h;
   }
 
-  /** Returns printable ASCII unchanged and anything else in hexadecimal; long strings are cut. */
+  /** Returns printable UTF-8 unchanged and anything else in hexadecimal; long strings are cut. */
   @Override
   public String toString() {
     int shown = Math.min(array.length, 64);
     String tail = array.length > shown ? "… (" + array.length + " bytes)" : "";
-    for (int i = 0; i < shown; i++) {
-      if (array[i] < 0x20 || array[i] == 0x7f) {
-        return "0x" + HexFormat.of().formatHex(array, 0, shown) + tail;
-      }
-    }
-    return new String(array, 0, shown, StandardCharsets.US_ASCII) + tail;
+    CharBuffer text = CharBuffer.allocate(shown);
+    boolean isText =
+        !StandardCharsets.UTF_8
+            .newDecoder() // it leaves out a letter that the cut has split
+            .decode(ByteBuffer.wrap(array, 0, shown), text, tail.isEmpty())
+            .isError();
+    return isText && text.flip().codePoints().allMatch(Bytes::isPrintable)
+        ? text + tail
+        : "0x" + HexFormat.of().formatHex(array, 0, shown) + tail;
+  }
+
+  /** Other letters could control a terminal, or forge a line of a log. */
+  private static boolean isPrintable(int letter) {
+    return switch (Character.getType(letter)) {
+      case Character.CONTROL,
+          Character.FORMAT,
+          Character.LINE_SEPARATOR,
+          Character.PARAGRAPH_SEPARATOR ->
+          false;
+      default -> true;
+    };
   }
 }
