@@ -284,6 +284,74 @@ paths:
         '504': {$ref: '#/components/responses/unknown'}
         '507': {$ref: '#/components/responses/full'}
 
+  /kv/{key}/type:
+    parameters:
+      - $ref: '#/components/parameters/key'
+    get:
+      operationId: type
+      tags: [keys]
+      summary: Read the type and the TTL of any key
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/read'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The key exists; `ttlMillis` is missing if it does not expire
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [type]
+                properties:
+                  type: {enum: [string, hash, set]}
+                  ttlMillis: {type: integer, format: int64}
+        '400': {$ref: '#/components/responses/invalid'}
+        '404': {$ref: '#/components/responses/notFound'}
+        '413': {$ref: '#/components/responses/tooLarge'}
+        '429': {$ref: '#/components/responses/busy'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
+
+  /kv/{key}/expire:
+    parameters:
+      - $ref: '#/components/parameters/key'
+    post:
+      operationId: expire
+      tags: [keys]
+      summary: Set or remove the TTL of any key, and leave its content
+      parameters:
+        - name: ttl
+          in: query
+          required: true
+          description: The new TTL, such as 30s; `never` removes it
+          schema:
+            oneOf:
+              - enum: [never]
+              - $ref: '#/components/schemas/Duration'
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/ack'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The new TTL, if there is one
+          headers:
+            Memdi-Ack: {$ref: '#/components/headers/Memdi-Ack'}
+            Memdi-Copies: {$ref: '#/components/headers/Memdi-Copies'}
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  ttlMillis: {type: integer, format: int64}
+        '400': {$ref: '#/components/responses/invalid'}
+        '404': {$ref: '#/components/responses/notFound'}
+        '413': {$ref: '#/components/responses/tooLarge'}
+        '422': {$ref: '#/components/responses/unprocessable'}
+        '429': {$ref: '#/components/responses/busy'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
+
   /kv/{key}/cas:
     parameters:
       - $ref: '#/components/parameters/key'
@@ -573,6 +641,12 @@ paths:
           in: query
           description: Only keys after this one; pass `next` of the previous page unchanged
           schema: {type: string}
+        - name: show
+          in: query
+          description: >
+            `values` leaves out hashes and sets. `all` lists them too, and adds `type` to each entry.
+            `names` is like `all` without the values.
+          schema: {enum: [values, all, names], default: values}
         - name: count
           in: query
           description: 'true: return only the number of keys; can not be combined with limit or after'
@@ -1934,6 +2008,7 @@ components:
             properties:
               key: {type: string}
               keyBase64: {type: string, contentEncoding: base64}
+              type: {enum: [string, hash, set]}
               value: {type: string}
               valueBase64: {type: string, contentEncoding: base64}
               revision: {type: integer, format: int64}

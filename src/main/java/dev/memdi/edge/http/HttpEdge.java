@@ -216,6 +216,7 @@ public final class HttpEdge {
     List<Route> routes = new ArrayList<>();
     routes.addAll(KeyRoutes.routes());
     routes.addAll(UpdateRoutes.routes());
+    routes.addAll(AnyKeyRoutes.routes());
     routes.addAll(MemberRoutes.routes());
     routes.addAll(FieldRoutes.routes());
     routes.addAll(ScanRoutes.routes());

@@ -113,7 +113,7 @@ final class KeyRoutes {
     };
   }
 
-  private static Problem notFound(Key key) {
+  static Problem notFound(Key key) {
     return Problem.of(ProblemType.NOT_FOUND, "the key '%s' does not exist".formatted(key));
   }
 

@@ -9,14 +9,27 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Route that lists keys in order, page by page, or counts them. */
 final class ScanRoutes {
   private static final int STANDARD_LIMIT = 100;
+
+  /** What a list has. */
+  private enum Show {
+    /** Keys with their values; no hashes and sets. */
+    VALUES,
+    /** All keys with their types. */
+    NAMES,
+    /** All keys with their types, and the values of those that have one. */
+    ALL
+  }
 
   private ScanRoutes() {}
 
@@ -26,7 +39,7 @@ final class ScanRoutes {
             HttpMethods.GET,
             "/kv",
             Need.READ,
-            Set.of("keyspace", "prefix", "limit", "after", "count", "read", "timeout"),
+            Set.of("keyspace", "prefix", "limit", "after", "count", "show", "read", "timeout"),
             ScanRoutes::scanOrCount));
   }
 
@@ -72,27 +85,59 @@ final class ScanRoutes {
 
   private static CompletionStage<HttpResponse> scan(RequestContext context, Bytes prefix) {
     int limit = limit(context);
-    return context
-        .sending()
-        .submit(new Operation.Scan(prefix, context.bytes("after").map(Key::new), limit))
-        .thenApplyAsync(ScanRoutes::page, context.backend().executor());
+    Show show = context.choice("show", Show.VALUES);
+    Optional<Key> after = context.bytes("after").map(Key::new);
+    RequestContext.Sending sending = context.sending();
+    Executor executor = context.backend().executor();
+    Operation values = new Operation.Scan(prefix, after, limit);
+    if (show == Show.VALUES || !sending.router().allowsCollections()) {
+      return sending
+          .submit(values)
+          .thenApplyAsync(done -> answer(KeyPage.of(page(done), true), show, done), executor);
+    }
+    return sending
+        .submit(new Operation.Names(prefix, after, limit))
+        .thenComposeAsync(
+            named -> {
+              Result.Page names = page(named);
+              if (show == Show.NAMES
+                  || names.entries().stream().noneMatch(name -> name.value().isEmpty())) {
+                return CompletableFuture.completedFuture(
+                    answer(KeyPage.of(names, false), show, named));
+              }
+              return sending
+                  .submit(values)
+                  .thenApplyAsync(
+                      done -> answer(KeyPage.join(names, page(done), limit), show, done), executor);
+            },
+            executor);
   }
 
-  private static HttpResponse page(Outcome.Done done) {
+  private static Result.Page page(Outcome.Done done) {
     if (!(done.result() instanceof Result.Page page)) {
       throw Responses.unexpected(done.result());
     }
-    return Responses.json(200, json -> write(json, page))
+    return page;
+  }
+
+  private static HttpResponse answer(KeyPage page, Show show, Outcome.Done done) {
+    return Responses.json(200, json -> write(json, page, show))
         .addHeaders(Responses.assurance(done.assurance()));
   }
 
-  private static void write(JsonGenerator json, Result.Page page) throws IOException {
+  private static void write(JsonGenerator json, KeyPage page, Show show) throws IOException {
     json.writeStartObject();
     json.writeArrayFieldStart("entries");
-    for (Result.Entry entry : page.entries()) {
+    for (KeyPage.Row row : page.rows()) {
+      Result.Entry entry = row.entry();
       json.writeStartObject();
       Json.writeBytes(json, "key", entry.key().bytes());
-      Json.writeBytes(json, "value", entry.value());
+      if (show != Show.VALUES) {
+        AnyKeyRoutes.writeType(json, row.type());
+      }
+      if (row.hasValue() && show != Show.NAMES) {
+        Json.writeBytes(json, "value", entry.value());
+      }
       json.writeNumberField("revision", entry.revision().index());
       if (entry.ttl().isPresent()) {
         json.writeNumberField("ttlMillis", entry.ttl().get().toMillis());
@@ -100,8 +145,8 @@ final class ScanRoutes {
       json.writeEndObject();
     }
     json.writeEndArray();
-    if (page.more() && !page.entries().isEmpty()) {
-      writeNext(json, page.entries().getLast().key().bytes());
+    if (page.next().isPresent()) {
+      writeNext(json, page.next().get().bytes());
     }
     json.writeEndObject();
   }

@@ -34,6 +34,18 @@ final class InMemoryCollections {
     write(new Step.Alter(Key.utf8(key), type, new ElementEdit.Put(List.of(element), true)));
   }
 
+  /** The keys with their types, in no order. */
+  List<Result.Entry> names(Bytes prefix) {
+    List<Result.Entry> names = new ArrayList<>();
+    table.forEach((key, held) -> {
+      if (key.bytes().startsWith(prefix)) {
+        Bytes type = Bytes.utf8(held.type.text());
+        names.add(new Result.Entry(key, type, new Revision(revision), Optional.empty()));
+      }
+    });
+    return names;
+  }
+
   private Optional<Result> wrongType(Key key, CollectionType type) {
     return Optional.ofNullable(table.get(key))
         .filter(held -> held.type != type)

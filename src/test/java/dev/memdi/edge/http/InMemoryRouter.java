@@ -5,8 +5,10 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
+import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
@@ -16,6 +18,8 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
@@ -243,22 +247,44 @@ final class InMemoryRouter implements Router {
       case Operation.Get get -> of(get.key()).get(get.key());
       case Operation.GetVersions versions ->
           throw new IllegalArgumentException("there are leaders");
-      case Operation.Contains contains -> of(contains.key()).get(contains.key());
+      case Operation.Contains contains ->
+          names(contains.key().bytes()).stream()
+              .filter(name -> name.key().equals(contains.key()))
+              .<Result>map(name -> new Result.Found(name.value(), name.revision(), name.ttl()))
+              .findFirst()
+              .orElseGet(Result.Missing::new);
       case Operation.GetMany many ->
           new Result.Many(many.keys().stream().map(key -> of(key).get(key)).toList());
       case Operation.Elements elements -> collections.read(elements);
-      case Operation.Names _, Operation.ReadEach _, Operation.UnchangedSince _ ->
+      case Operation.ReadEach _, Operation.UnchangedSince _ ->
           throw new IllegalArgumentException("HTTP does not ask for this: " + read);
       case Operation.Count count -> new Result.Counted(entries(count.prefix()).size());
-      case Operation.Scan scan -> {
-        List<Result.Entry> after =
-            entries(scan.prefix()).stream()
-                .filter(e -> scan.after().isEmpty() || e.key().compareTo(scan.after().get()) > 0)
-                .toList();
-        yield new Result.Page(
-            after.subList(0, Math.min(scan.limit(), after.size())), after.size() > scan.limit());
-      }
+      case Operation.Scan scan -> page(entries(scan.prefix()), scan.after(), scan.limit());
+      case Operation.Names names -> page(names(names.prefix()), names.after(), names.limit());
     };
+  }
+
+  private static Result page(List<Result.Entry> all, Optional<Key> after, int limit) {
+    List<Result.Entry> rest =
+        all.stream().filter(e -> after.isEmpty() || e.key().compareTo(after.get()) > 0).toList();
+    return new Result.Page(rest.subList(0, Math.min(limit, rest.size())), rest.size() > limit);
+  }
+
+  private List<Result.Entry> names(Bytes prefix) {
+    List<Result.Entry> names = new ArrayList<>(collections.names(prefix));
+    for (Result.Entry entry : entries(prefix)) {
+      names.add(new Result.Entry(entry.key(), Bytes.EMPTY, entry.revision(), entry.ttl()));
+    }
+    names.sort((a, b) -> a.key().compareTo(b.key()));
+    return names;
+  }
+
+  private Result retime(Step.Retime step) {
+    if (!(of(step.key()).get(step.key()) instanceof Result.Found found)) {
+      return new Result.Failed(new Refusal.ConditionFailed(step.key(), Revision.NONE));
+    }
+    Expiry expiry = step.ttl().<Expiry>map(Expiry.After::new).orElse(Expiry.NEVER);
+    return write(new Operation.Set(step.key(), found.value(), expiry, Condition.ALWAYS));
   }
 
   private List<Result.Entry> entries(Bytes prefix) {
@@ -287,7 +313,10 @@ final class InMemoryRouter implements Router {
         }
         yield new Result.Many(of(keys.getFirst()).apply(batch.checks(), batch.changes()));
       }
-      case Operation.Steps steps -> collections.write(steps);
+      case Operation.Steps steps ->
+          steps.steps().getFirst() instanceof Step.Retime step
+              ? new Result.Many(List.of(retime(step)))
+              : collections.write(steps);
     };
   }
 }

@@ -35,6 +35,8 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry(
               "POST /kv/{key}/cas",
               new Example("/kv/a/cas", "{\"expected\":\"1\",\"new\":\"2\"}").withRead()),
+          Map.entry("GET /kv/{key}/type", new Example("/kv/a/type")),
+          Map.entry("POST /kv/{key}/expire", new Example("/kv/a/expire?ttl=1h")),
           Map.entry("GET /kv/{key}/members", new Example("/kv/s/members")),
           Map.entry(
               "POST /kv/{key}/members",

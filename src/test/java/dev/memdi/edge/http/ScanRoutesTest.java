@@ -3,6 +3,8 @@ package dev.memdi.edge.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,27 @@ class ScanRoutesTest extends HttpEdgeFixture {
             200,
             "{\"entries\":[{\"key\":\"u/1\",\"value\":\"one\",\"revision\":2},"
                 + "{\"key\":\"u/2\",\"value\":\"two\",\"revision\":1,\"ttlMillis\":5000}]}");
+  }
+
+  @Test
+  void hashesAndSetsAreListedOnlyIfAskedFor() {
+    put("/kv/b", "1").is(201);
+    router.collections.add("a", CollectionType.HASH, "f");
+    router.collections.add("c", CollectionType.SET, "m");
+
+    assertThat(get("/kv").is(200).json().findValuesAsText("key")).containsExactly("b");
+    JsonNode all = get("/kv?show=all").is(200).json();
+    assertThat(all.findValuesAsText("type")).containsExactly("hash", "string", "set");
+    assertThat(all.findValuesAsText("value")).containsExactly("1");
+    JsonNode names = get("/kv?show=names&after=a").is(200).json();
+    assertThat(names.findValuesAsText("type")).containsExactly("string", "set");
+    assertThat(names.findValues("value")).isEmpty();
+
+    router.collections.allowed = false; // a node of an earlier release could not read the request
+    JsonNode old = get("/kv?show=names").is(200).json();
+    assertThat(router.lastRequest().operation()).isInstanceOf(Operation.Scan.class);
+    assertThat(old.findValuesAsText("type")).containsExactly("string");
+    assertThat(old.findValues("value")).isEmpty();
   }
 
   @Test
