@@ -1,19 +1,15 @@
 // The form beside the list: one key, with its value and the time that it still lives.
 
 import { address } from './api.js';
+import { hideCollection, showCollection } from './collection.js';
 import { confirmed } from './dialog.js';
 import { byId, say } from './dom.js';
 import { encode, label } from './names.js';
 import { mayWrite } from './rights.js';
-import { deleteKey, readKey, writeKey } from './store.js';
+import { FORMS, deleteKey, newsOf, readKey, writeKey } from './store.js';
 import { bytes, remaining } from './units.js';
 
 export const NEW = '+'; // is no name of a key: there, a plus is %2B
-
-const FORMS = {
-  base64: 'These bytes are not text. They are shown as Base64, and saved as what it stands for.',
-  long: 'This value is too long to show here. You can download it.',
-};
 
 const form = byId('editor');
 const value = byId('value');
@@ -24,6 +20,7 @@ const drafts = new Map();
 
 let open; // {keyspace, key, back, isChanging}
 let stored = {}; // what the form began with
+let news = ''; // for the key that is opened next
 let newer; // what somebody else has written since
 
 // Answers may arrive in any order. One counts only if it is newer than what the form knows.
@@ -41,9 +38,9 @@ export async function openEditor({ keyspace, key }, back) {
     return;
   }
   keepDraft();
-  if (open?.isChanging) {
-    say(byId('news'), '');
-  }
+  hideCollection();
+  say(byId('news'), news);
+  news = '';
   open = key ? { keyspace, key, back } : undefined;
   form.hidden = !open;
   document.body.classList.toggle('editing', Boolean(open));
@@ -102,14 +99,23 @@ export async function checkKey() {
       return;
     }
     latest = own;
+    hideCollection();
+    form.hidden = false;
     if (found) {
       take(found);
     } else {
       showFacts(newer ?? stored);
     }
   } catch (problem) {
-    if (asked === open && own > latest) {
-      say(byId('facts'), `The key can't be read: ${problem.message}`);
+    if (asked !== open || own < latest) {
+      return;
+    }
+    if (problem.fields?.type === 'urn:memdi:wrong-type') {
+      latest = own;
+      form.hidden = true;
+      await showCollection(asked);
+    } else {
+      say(byId(form.hidden ? 'collection-facts' : 'facts'), `The key can't be read: ${problem.message}`);
     }
   }
 }
@@ -207,7 +213,7 @@ form.addEventListener('submit', (event) => {
       ttl: lives === 'never' ? undefined : encode(lives),
     });
     if (key === NEW) {
-      return () => leaveFor(`${back}/${name}`);
+      return () => leaveFor(`${back}/${name}`, 'Saved.');
     }
     return () => {
       stored = { ...sent, revision, ttlMillis: lives === 'never' ? undefined : Infinity };
@@ -235,7 +241,8 @@ byId('delete').addEventListener('click', async () => {
 });
 
 /** Goes to another place, and keeps no draft. */
-function leaveFor(place) {
+function leaveFor(place, message = '') {
+  news = message;
   stored = { text: value.value };
   ttl.value = storedTtl();
   location.hash = place;
@@ -256,21 +263,17 @@ async function change({ beginning, success, conflict }, action) {
   showButtons();
   say(byId('news'), beginning);
   let update;
-  let news = success;
+  let outcome = success;
   try {
     update = await action(asked);
   } catch (problem) {
-    const isUnsure = problem.status === 0 || problem.fields?.outcome === 'unknown';
-    news = isUnsure ? `It may have been done, or not: ${problem.message}` : problem.message;
-    if (problem.status === 412) {
-      news = conflict;
-    }
+    outcome = problem.status === 412 ? conflict : newsOf(problem);
   }
   asked.isChanging = false;
   const draft = drafts.get(draftOf(asked));
   if (asked === open) {
     update?.();
-    say(byId('news'), news);
+    say(byId('news'), outcome);
     showButtons();
     await checkKey();
   } else if (update && draft?.value === sent.value && draft.ttl === sent.ttl) {

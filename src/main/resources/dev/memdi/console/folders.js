@@ -19,7 +19,7 @@ export async function readPage(keyspace, folder, after) {
   let next = after;
   let limit = ROWS;
   for (let i = 0; i < REQUESTS && rows.size < ROWS; i++) {
-    const query = { keyspace, prefix: folder, after: next, limit };
+    const query = { keyspace, prefix: folder, after: next, limit, show: 'all' };
     const page = await json('kv', { query });
     const before = rows.size;
     let last;

@@ -131,13 +131,19 @@ const showRows = list(byId('rows'), ({ name, folder }) => {
       if (folder) {
         say(value, 'folder');
         value.classList.add('binary');
+        return;
+      }
+      const { type, value: text, valueBase64, ttlMillis } = entry;
+      say(ttl, ttlMillis === undefined ? '' : remaining(ttlMillis));
+      if (type !== 'string') {
+        say(value, type);
+        value.classList.add('binary');
+        say(size, '');
       } else {
-        const { value: text, valueBase64, ttlMillis } = entry;
         say(value, text === undefined ? 'bytes that are not text' : text.slice(0, PREVIEW));
         value.classList.toggle('binary', text === undefined);
         const length = text === undefined ? bytesOf(valueBase64).length : new Blob([text]).size;
         say(size, bytes(length));
-        say(ttl, ttlMillis === undefined ? '' : remaining(ttlMillis));
       }
     },
   };
@@ -178,6 +184,7 @@ function showPath() {
   byId('new-key').hidden = !mayWrite(keyspace);
 }
 
+byId('collection').addEventListener('keychange', () => look());
 byId('next').addEventListener('click', () => turn(() => starts.push(next)));
 byId('previous').addEventListener('click', () => turn(() => starts.pop()));
 

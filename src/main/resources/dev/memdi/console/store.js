@@ -6,6 +6,11 @@ import { base64Of, bytesOf } from './names.js';
 
 const LONGEST = 1 << 20; // a longer value is not put into a text field
 
+export const FORMS = {
+  base64: 'These bytes are not text. They are shown as Base64, and saved as what it stands for.',
+  long: 'This value is too long to show here. You can download it.',
+};
+
 const path = (name) => `kv/${name}`;
 
 const isTag = (revision) => revision.startsWith('"');
@@ -94,6 +99,12 @@ async function change(keyspace, name, revision, request) {
   return ask(path(name), { ...request, headers });
 }
 
+/** Says why a change has failed, and whether it may have been done all the same. */
+export function newsOf(problem) {
+  const isUnsure = problem.status === 0 || problem.fields?.outcome === 'unknown';
+  return isUnsure ? `It may have been done, or not: ${problem.message}` : problem.message;
+}
+
 /**
  * A text field turns all line ends into \n. So `form` says what to write: `lines` has \r\n, and
  * what no text field can hold is shown as `base64`.
@@ -114,7 +125,7 @@ export function textOf(bytes) {
   return { text: base64Of(bytes), form: 'base64' };
 }
 
-function contentOf(text, form) {
+export function contentOf(text, form) {
   if (form === 'base64') {
     try {
       return bytesOf(text);

@@ -7,6 +7,7 @@ import dev.memdi.Texts;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.testing.SharedClusters;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -242,6 +243,65 @@ class ConsoleKeysTest {
     browser.click("#dialog-yes");
     browser.text("#empty", text -> text.contains("made:"));
     assertThat(store.get("made:by hand")).isEmpty();
+  }
+
+  @Test
+  void hashIsListedChangedAndDeleted() {
+    var hashes = store.hashes();
+    hashes.set("profile:1", "name", "Ada");
+    hashes.set("profile:1", "city", "London");
+    browser.openTab(keys("profile%3A"));
+    browser.text("#rows .preview", "hash"::equals);
+    browser.click("#rows a");
+    browser.text("#collection-facts", "hash · 2 fields · never expires"::equals);
+
+    browser.click("[aria-label='Edit name']");
+    browser.awaitValue("#element-value", "Ada");
+    browser.type("#element-value", "mine");
+    hashes.set("profile:1", "name", "theirs");
+    browser.click("#element-save");
+    browser.text("#collection-news", text -> text.startsWith("Somebody else"));
+    assertThat(hashes.get("profile:1", "name")).contains("theirs");
+    browser.click("#element-save");
+    browser.text("[data-element=name] .preview", "mine"::equals);
+    assertThat(hashes.get("profile:1", "name")).contains("mine");
+
+    browser.click("[aria-label='Remove city']");
+    browser.click("#dialog-yes");
+    browser.text("#collection-facts", text -> text.contains("1 field "));
+    browser.type("#collection-ttl", "7d");
+    browser.click("#collection-expire");
+    browser.text("#collection-facts", text -> text.contains("expires in"));
+    browser.click("#collection-delete");
+    browser.click("#dialog-yes");
+    browser.text("#empty", text -> text.contains("profile:"));
+    assertThat(hashes.get("profile:1", "name")).isEmpty();
+  }
+
+  @Test
+  void largeSetIsReadInPagesAndGetsAMember() {
+    var sets = cluster.node(0).keyspace("lists").texts().sets();
+    sets.addAll("tags", IntStream.range(100, 160).mapToObj(Integer::toString).toList());
+    browser.openTab(cluster.console(0, "#keys/lists//tags"));
+    browser.text("#elements tr:last-child th", "149"::equals);
+    browser.click("#element-next");
+    browser.text("#elements th", "150"::equals);
+    browser.type("#element-name", "<b>größe</b>");
+    browser.click("#element-save");
+    browser.text("#elements tr:last-child th", "<b>größe</b>"::equals);
+    assertThat(sets.contains("tags", "<b>größe</b>")).isTrue();
+  }
+
+  @Test
+  void messageDoesNotStayForTheNextKey() {
+    store.set("taken:a", "1");
+    browser.openTab(keys("taken%3A/+"));
+    browser.type("#name", "taken:a");
+    browser.click("#save");
+    browser.text("#news", "There is a key of this name already."::equals);
+    browser.click("#rows a");
+    browser.awaitValue("#value", "1");
+    assertThat(browser.all("#news")).extracting(WebElement::getText).containsExactly("");
   }
 
   /** A text field can't hold all bytes, and changes line ends. */

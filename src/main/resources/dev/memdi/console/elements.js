@@ -1,0 +1,107 @@
+// Reads and changes hashes and sets. An element is a field of a hash, or a member of a set.
+
+import { Problem, ask, json } from './api.js';
+import { base64Of, bytesOf, nameOf } from './names.js';
+
+const ROWS = 50;
+const ROUTES = { hash: 'fields', set: 'members' };
+
+const utf8 = (text) => new TextEncoder().encode(text);
+const route = ({ key }, type) => `kv/${key}/${ROUTES[type]}`;
+
+/** `name` is percent-encoded, like that of a key. */
+const elementOf = (nameBytes, value) => ({
+  name: nameOf({ keyBase64: base64Of(nameBytes) }),
+  nameBytes,
+  value,
+});
+
+export const namedElement = (text) => elementOf(utf8(text));
+
+/** Resolves with `{type, ttlMillis, count, elements, next}`; undefined if the key has no elements. */
+export async function readElements(place, after) {
+  const { keyspace, key } = place;
+  const { type, ttlMillis } = await json(`kv/${key}/type`, { query: { keyspace } }).catch((problem) => {
+    if (problem.fields.type !== 'urn:memdi:not-found') {
+      throw problem;
+    }
+    return {};
+  });
+  if (!ROUTES[type]) {
+    return undefined;
+  }
+  const [page, { count }] = await Promise.all([
+    json(route(place, type), { query: { keyspace, after, limit: ROWS } }),
+    json(route(place, type), { query: { keyspace, count: true } }),
+  ]);
+  const fields = (given = {}, read) =>
+    Object.entries(given).map(([name, value]) => elementOf(read(name), read(value)));
+  const members = (given = [], read) => given.map((name) => elementOf(read(name)));
+  const elements = [
+    ...fields(page.fields, utf8),
+    ...fields(page.fieldsBase64, bytesOf),
+    ...members(page.members, utf8),
+    ...members(page.membersBase64, bytesOf),
+  ].sort((one, other) => compare(one.nameBytes, other.nameBytes));
+  return { type, ttlMillis, count, elements, next: page.next };
+}
+
+function compare(one, other) {
+  const at = one.findIndex((byte, index) => byte !== other[index]);
+  return at < 0 ? one.length - other.length : one[at] - (other[at] ?? -1);
+}
+
+const change = (place, type, body) =>
+  ask(route(place, type), {
+    method: 'POST',
+    query: { keyspace: place.keyspace },
+    body: JSON.stringify(body),
+  });
+
+export const addMember = (place, { nameBytes }) =>
+  change(place, 'set', { addBase64: [base64Of(nameBytes)] });
+
+export const removeElement = (place, type, { nameBytes }) =>
+  change(place, type, { removeBase64: [base64Of(nameBytes)] });
+
+/**
+ * Fails with 412 unless the field still has `field.value`, which is undefined for a new one. Fields
+ * have no revisions, so this may miss a change at the same moment.
+ */
+export async function writeField(place, field, value) {
+  if (!/^\.{0,2}$/.test(field.name)) { // these names fit into no address
+    const now = await readField(place, field.name);
+    if (now && field.value ? compare(now, field.value) !== 0 : now !== field.value) {
+      throw new Problem(412, { now });
+    }
+  }
+  await change(place, 'hash', { setBase64: { [base64Of(field.nameBytes)]: base64Of(value) } });
+}
+
+async function readField(place, name) {
+  try {
+    const query = { keyspace: place.keyspace };
+    const response = await ask(`${route(place, 'hash')}/${name}`, { query });
+    return new Uint8Array(await response.arrayBuffer());
+  } catch (problem) {
+    if (problem.fields?.type === 'urn:memdi:not-found') {
+      return undefined;
+    }
+    throw problem;
+  }
+}
+
+export const expire = ({ keyspace, key }, ttl) =>
+  ask(`kv/${key}/expire`, { method: 'POST', query: { keyspace, ttl } });
+
+export async function deleteAll({ keyspace, key }) {
+  const remove = (headers) => ask(`kv/${key}`, { method: 'DELETE', query: { keyspace }, headers });
+  try {
+    await remove({});
+  } catch (problem) {
+    if (problem.fields.type !== 'urn:memdi:context-missing') {
+      throw problem;
+    }
+    await remove({ 'If-Match': '*' }); // such a keyspace takes a condition in place of a context
+  }
+}
