@@ -27,6 +27,7 @@ import dev.memdi.cli.ShardsCommand;
 import dev.memdi.cli.StatusCommand;
 import dev.memdi.cli.StopCommand;
 import dev.memdi.cli.TopCommand;
+import dev.memdi.cli.UndecodedText;
 import dev.memdi.cli.UnknownCommand;
 import dev.memdi.cli.UserCommand;
 import dev.memdi.cli.VersionCommand;
@@ -120,14 +121,15 @@ public final class Main implements Runnable {
   }
 
   /**
-   * Returns the command for these arguments. If they start nodes, it has no other subcommands,
-   * because reading the options of all of them takes a second.
+   * Returns the command for these arguments. If they start nodes or use keys, it has no other
+   * subcommands, because reading the options of all of them takes a second.
    */
-  static CommandLine commandLine(NodeCommand.Start start, String[] args) {
+  public static CommandLine commandLine(NodeCommand.Start start, String[] args) {
     return switch (args.length > 0 ? args[0] : "") {
       case "node" -> only(new NodeCommand(start, Main::check));
       case "local" -> only(new LocalCommand(Main.class));
-      default -> commandLine(start);
+      case "cli" -> only(CliCommand.create(System.getenv(), args.length > 1 ? args[1] : ""));
+      default -> all(start, args.length > 0 ? args[0] : "");
     };
   }
 
@@ -136,12 +138,17 @@ public final class Main implements Runnable {
   }
 
   public static CommandLine commandLine(NodeCommand.Start start) {
+    return all(start, "");
+  }
+
+  /** If the first word also names a command of {@code memdi cli}, that one has no others. */
+  private static CommandLine all(NodeCommand.Start start, String word) {
     return prepared(
         new CommandLine(new Main())
             .addSubcommand(new NodeCommand(start, Main::check))
             .addSubcommand(new RegistryCommand(RegistryServer::start))
             .addSubcommand(new LocalCommand(Main.class))
-            .addSubcommand(CliCommand.create(System.getenv()))
+            .addSubcommand(CliCommand.create(System.getenv(), word))
             .addSubcommand(new StatusCommand())
             .addSubcommand(new TopCommand())
             .addSubcommand(new NodesCommand())
@@ -171,6 +178,7 @@ public final class Main implements Runnable {
         .setExecutionStrategy(Main::execute)
         .setParameterExceptionHandler(Main::explain)
         .setExecutionExceptionHandler(Main::explain)
+        .setExpandAtFiles(false) // @name is a text, not a file
         .setUsageHelpWidth(80)
         .registerConverter(Path.class, Main::path);
     keepWordsWhole(memdi);
@@ -182,6 +190,7 @@ public final class Main implements Runnable {
   }
 
   private static int execute(ParseResult parsed) {
+    UndecodedText.refuseIn(parsed);
     NodesOption.requireUse(parsed);
     return new RunLast().execute(parsed);
   }

@@ -93,7 +93,7 @@ class DocumentedCommandsTest {
                   .results()
                   .map(word -> word.group().replace("'", ""))
                   .toArray(String[]::new);
-          assertThat(Main.commandLine(_ -> {}).parseArgs(arguments).errors())
+          assertThat(Main.commandLine(_ -> {}, arguments).parseArgs(arguments).errors())
               .as(page + ": " + command)
               .isEmpty();
         }

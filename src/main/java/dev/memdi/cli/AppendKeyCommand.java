@@ -7,7 +7,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code memdi cli append}: appends to a value. */
 @Command(name = "append", description = "Appends to the value of a key, and prints the new one.")
-final class AppendKeyCommand extends KeyWriteCommand {
+final class AppendKeyCommand extends KeyWriteCommand.OfOneKey {
   @Parameters(index = "1", paramLabel = "TEXT", description = "What to append.")
   private String text = "";
 

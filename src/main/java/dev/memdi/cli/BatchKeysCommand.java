@@ -1,9 +1,7 @@
 package dev.memdi.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.memdi.config.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -38,7 +36,12 @@ final class BatchKeysCommand extends KeyCommand {
 
   @Override
   void run(NodeClient node) throws IOException {
-    byte[] json = file.toString().equals("-") ? System.in.readAllBytes() : Files.readAllBytes(file);
-    out().println(node.send("POST", target("/batch", Map.of()), new String(json, UTF_8)).strip());
+    String json;
+    try {
+      json = TextFile.decode(content(file));
+    } catch (TextFile.NotUtf8Exception e) {
+      throw wrong((file.toString().equals("-") ? "standard input" : file) + ": " + e.getMessage());
+    }
+    out().println(node.send("POST", target("/batch", Map.of()), json).strip());
   }
 }

@@ -1,23 +1,27 @@
 package dev.memdi.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code memdi cli}: reads and changes keys from a terminal or a script. */
@@ -35,48 +39,140 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class CliCommand implements Callable<Integer> {
   private final Map<String, String> environment;
+  private final StandardStreams streams;
 
   @Spec private CommandSpec spec;
 
-  private CliCommand(Map<String, String> environment) {
-    this.environment = environment;
+  @Mixin private NodesOption at = new NodesOption();
+
+  @Parameters(hidden = true)
+  private List<String> unknown = new ArrayList<>();
+
+  private CliCommand(Map<String, String> environment, StandardStreams streams) {
+    this.environment = new TreeMap<>(environment);
+    this.streams = streams;
+  }
+
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      converter = NotEmpty.class,
+      description = "The keyspace, for all commands (default: MEMDI_KEYSPACE, or default).")
+  void keyspace(String name) {
+    environment.put(KeyCommand.KEYSPACE, name);
   }
 
   /** The command with all its subcommands. */
   public static CommandLine create(Map<String, String> environment) {
-    return new CommandLine(new CliCommand(environment))
-        .addSubcommand(new GetKeyCommand(environment))
-        .addSubcommand(new SetKeyCommand(environment))
-        .addSubcommand(new DeleteKeyCommand(environment))
-        .addSubcommand(new IncrementKeyCommand(environment))
-        .addSubcommand(new AppendKeyCommand(environment))
-        .addSubcommand(new SwapKeyCommand(environment))
-        .addSubcommand(new KeyTtlCommand(environment))
-        .addSubcommand(new ScanKeysCommand(environment))
-        .addSubcommand(new CountKeysCommand(environment))
-        .addSubcommand(new WatchKeysCommand(environment))
-        .addSubcommand(new BatchKeysCommand(environment))
-        .addSubcommand(new StatusCommand(environment))
-        .addSubcommand(new NodesCommand(environment))
-        .addSubcommand(new ShardsCommand(environment))
-        .addSubcommand(new TopCommand(environment))
-        .addSubcommand(new LeadCommand(environment))
-        .addSubcommand(new StopCommand(environment))
-        .addSubcommand(new MovesCommand(environment))
-        .addSubcommand(new MoveCommand(environment))
-        .addSubcommand(new DrainCommand(environment))
-        .addSubcommand(new RemoveCommand(environment))
-        .addSubcommand(new OperationsCommand(environment))
-        .addSubcommand(new SettingsCommand(environment))
-        .addSubcommand(new KeyspaceCommand());
+    return create(environment, "");
+  }
+
+  /** The command with only the subcommand of this name, or else with all. */
+  public static CommandLine create(Map<String, String> environment, String name) {
+    return create(environment, StandardStreams.ofProcess(), List.of(), name);
+  }
+
+  /**
+   * @param more further subcommands
+   * @param name of the subcommand that will run, if it is known: reading the options of the others
+   *     takes longer than a request
+   */
+  static CommandLine create(
+      Map<String, String> environment, StandardStreams streams, List<Object> more, String name) {
+    List<Object> all =
+        Stream.of(keyCommands(environment), clusterCommands(environment), more)
+            .flatMap(List::stream)
+            .toList();
+    List<Object> named =
+        all.stream()
+            .filter(each -> each.getClass().getAnnotation(Command.class).name().equals(name))
+            .toList();
+    CommandLine cli = new CommandLine(new CliCommand(environment, streams));
+    (named.isEmpty() ? all : named).forEach(cli::addSubcommand);
+    cli.addSubcommand(new HelpCommand()).setSubcommandsCaseInsensitive(true);
+    cli.getCommandSpec().parser().stopAtPositional(true); // nothing runs after an unknown command
+    cli.setAllowSubcommandsAsOptionParameters(true); // a keyspace may be named keys
+    // otherwise @name is replaced by a file, and the value -hello asks for help
+    return cli.setExpandAtFiles(false).setPosixClusteredShortOptionsAllowed(false);
+  }
+
+  private static List<Object> keyCommands(Map<String, String> environment) {
+    return List.of(
+        new GetKeyCommand(environment),
+        new SetKeyCommand(environment),
+        new DeleteKeyCommand(environment),
+        new IncrementKeyCommand(environment),
+        new AppendKeyCommand(environment),
+        new SwapKeyCommand(environment),
+        new KeyFactCommands.Exists(environment),
+        new KeyFactCommands.Type(environment),
+        new KeyFactCommands.Ttl(environment),
+        new KeyFactCommands.Expire(environment),
+        new KeyFactCommands.Persist(environment),
+        new CollectionCommands.GetField(environment),
+        new CollectionCommands.ListFields(environment),
+        new CollectionCommands.SetFields(environment),
+        new CollectionCommands.DeleteFields(environment),
+        new CollectionCommands.ListMembers(environment),
+        new CollectionCommands.AddMembers(environment),
+        new CollectionCommands.RemoveMembers(environment),
+        new ScanKeysCommand(environment),
+        new MatchKeysCommand(environment),
+        new CountKeysCommand(environment),
+        new WatchKeysCommand(environment),
+        new BatchKeysCommand(environment));
+  }
+
+  private static List<Object> clusterCommands(Map<String, String> environment) {
+    return List.of(
+        new PingCommand(environment),
+        new StatusCommand(environment),
+        new NodesCommand(environment),
+        new ShardsCommand(environment),
+        new TopCommand(environment),
+        new LeadCommand(environment),
+        new StopCommand(environment),
+        new MovesCommand(environment),
+        new MoveCommand(environment),
+        new DrainCommand(environment),
+        new RemoveCommand(environment),
+        new OperationsCommand(environment),
+        new SettingsCommand(environment),
+        new KeyspaceCommand());
+  }
+
+  /** Finds the {@code memdi cli} that a command belongs to, at any depth. */
+  static Optional<CliCommand> above(CommandSpec command) {
+    return command.userObject() instanceof CliCommand cli
+        ? Optional.of(cli)
+        : Optional.ofNullable(command.parent()).flatMap(CliCommand::above);
+  }
+
+  /** The variables of the process, with the options that stand before the command. */
+  Map<String, String> environment() {
+    return environment;
+  }
+
+  StandardStreams streams() {
+    return streams;
   }
 
   @Override
   public Integer call() throws IOException {
+    if (!unknown.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "there is no command '%s'".formatted(TerminalText.masked(unknown.getFirst())));
+    }
+    if (streams.in().isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "the line has no command");
+    }
+    var _ = at.nodes(environment); // refuses a wrong address before the first command
+    at.given().ifPresent(urls -> environment.put(NodesOption.VARIABLE, urls));
     PrintWriter out = spec.commandLine().getOut();
-    Repl repl = new Repl(new TreeMap<>(environment), out, spec.commandLine().getErr());
+    Repl repl = new Repl(environment, streams, out, spec.commandLine().getErr());
     if (Optional.ofNullable(System.console()).filter(Console::isTerminal).isEmpty()) {
-      return repl.run(new BufferedReader(new InputStreamReader(System.in, UTF_8)));
+      return repl.run(streams.in().get());
     }
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
       repl.run(terminal, Path.of(System.getProperty("user.home"), ".memdi", "history"));

@@ -1,6 +1,6 @@
 package dev.memdi.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,6 +12,7 @@ import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -61,6 +62,7 @@ abstract class ClusterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    Map<String, String> environment = environment();
     NodesOption.Nodes nodes = at.nodes(environment);
     try {
       run(nodes.client(environment));
@@ -71,6 +73,15 @@ abstract class ClusterCommand implements Callable<Integer> {
       err().println("memdi: " + explain(e, nodes));
       return exitCode(e);
     }
+  }
+
+  /** The variables of the process, or those of the {@code memdi cli} that runs this command. */
+  final Map<String, String> environment() {
+    return cli().map(CliCommand::environment).orElse(environment);
+  }
+
+  final Optional<CliCommand> cli() {
+    return CliCommand.above(spec);
   }
 
   /** How the command ends after an error. */
@@ -176,15 +187,21 @@ abstract class ClusterCommand implements Callable<Integer> {
 
   /** A name as a part of a path or as the value of a parameter. */
   static String escape(String name) {
-    return URLEncoder.encode(name, UTF_8).replace("+", "%20");
+    String bytes = new String(TerminalText.encode(name), ISO_8859_1); // one letter for each byte
+    return URLEncoder.encode(bytes, ISO_8859_1).replace("+", "%20");
   }
 
+  /** What a node answers is not trusted, so nothing that is printed here controls a terminal. */
   final PrintWriter out() {
+    return TerminalText.guarded(unguardedOut());
+  }
+
+  final PrintWriter unguardedOut() {
     return spec.commandLine().getOut();
   }
 
   final PrintWriter err() {
-    return spec.commandLine().getErr();
+    return TerminalText.guarded(spec.commandLine().getErr());
   }
 
   final ParameterException wrong(String message) {

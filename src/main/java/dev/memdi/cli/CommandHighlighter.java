@@ -1,6 +1,7 @@
 package dev.memdi.cli;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,12 +32,13 @@ final class CommandHighlighter implements Highlighter {
   public AttributedString highlight(LineReader reader, String line) {
     reader.setTailTip(hint(line));
     int end = line.indexOf(' ');
-    if (!colours || (end < 0 && arguments.keySet().stream().anyMatch(c -> c.startsWith(line)))) {
+    String command = end < 0 ? line : line.substring(0, end);
+    String name = command.toLowerCase(Locale.ROOT);
+    if (!colours || (end < 0 && arguments.keySet().stream().anyMatch(c -> c.startsWith(name)))) {
       return new AttributedString(line);
     }
-    String command = end < 0 ? line : line.substring(0, end);
     return new AttributedStringBuilder()
-        .styled(arguments.containsKey(command) ? KNOWN : UNKNOWN, command)
+        .styled(arguments.containsKey(name) ? KNOWN : UNKNOWN, command)
         .append(line.substring(command.length()))
         .toAttributedString();
   }
@@ -47,7 +49,7 @@ final class CommandHighlighter implements Highlighter {
    */
   String hint(String line) {
     List<String> typed = List.of(line.stripLeading().split(" +", -1));
-    List<String> wanted = arguments.get(typed.getFirst());
+    List<String> wanted = arguments.get(typed.getFirst().toLowerCase(Locale.ROOT));
     if (wanted == null || typed.size() > wanted.size() + 1 || line.contains(" -")) {
       return "";
     }

@@ -21,5 +21,6 @@ final class CountKeysCommand extends KeyCommand {
     if (!printed(answer)) {
       out().println(parse(answer).path("count").asText());
     }
+    explainPrefix(prefix, parse(answer).path("count").asLong());
   }
 }

@@ -7,11 +7,12 @@ import picocli.CommandLine.Parameters;
 
 /** {@code memdi cli incr}: adds to a number. */
 @Command(name = "incr", description = "Adds to the number in a key, and prints the new one.")
-final class IncrementKeyCommand extends KeyWriteCommand {
+final class IncrementKeyCommand extends KeyWriteCommand.OfOneKey {
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "BY",
+      converter = NotEmpty.class,
       description = "What to add (default: 1). For a negative number, put -- before the key.")
   private String by = "1";
 

@@ -24,11 +24,16 @@ final class KeyCompleter implements Completer {
 
   @Override
   public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {
-    if (line.wordIndex() == 0) {
+    if (line.wordIndex() == 0 || line.words().getFirst().equalsIgnoreCase("help")) {
       commands.forEach((name, description) ->
           candidates.add(new Candidate(name, name, null, description, null, null, true)));
-    } else if (line.wordIndex() == 1) {
-      keys.apply(line.word()).forEach(key -> candidates.add(new Candidate(key)));
+    } else if (line.wordIndex() == 1 || line.words().getFirst().matches("(?i)del|exists")) {
+      keys.apply(line.word()).forEach(key -> candidates.add(candidate(key)));
     }
+  }
+
+  /** The reader lists the second text. It inserts the first one by {@link CommandWords#escape}. */
+  private static Candidate candidate(String key) {
+    return new Candidate(key, TerminalText.line(key), null, null, null, null, true);
   }
 }

@@ -66,14 +66,28 @@ final class NodeClient {
     private static final long serialVersionUID = 1L;
     private final int status;
     private final boolean unknown;
+    private final String type;
 
     /**
      * @param unknown whether the request may have been done all the same
      */
     RefusedException(int status, boolean unknown, String message) {
+      this(status, unknown, message, "");
+    }
+
+    /**
+     * @param type of the problem, as in {@code urn:memdi:not-found}
+     */
+    RefusedException(int status, boolean unknown, String message, String type) {
       super(message);
+      this.type = type;
       this.status = status;
       this.unknown = unknown;
+    }
+
+    /** Whether the problem has this type, as in {@code not-found}. */
+    boolean is(String name) {
+      return type.equals("urn:memdi:" + name);
     }
 
     boolean mayBeDone() {
@@ -102,28 +116,31 @@ final class NodeClient {
 
   /** Sends a request with a text, and returns the answer. */
   String send(String method, String target, String body) throws IOException {
-    return answer(open(method, target, body.getBytes(UTF_8)));
+    return answer(open(method, target, Map.of(), TerminalText.encode(body)));
   }
 
   /** Sends a change of a key with these headers, and returns the key's revision, if it has one. */
   String key(String method, String target, Map<String, String> headers, byte[] body)
       throws IOException {
-    HttpURLConnection connection =
-        connect(
-            method,
-            target,
-            headers,
-            body.length == 0 && !method.equals("PUT")
-                ? OptionalInt.empty()
-                : OptionalInt.of(body.length));
-    if (connection.getDoOutput()) {
-      try (OutputStream out = connection.getOutputStream()) {
-        out.write(body);
-      }
-    }
+    HttpURLConnection connection = open(method, target, headers, body);
     answer(connection);
     String tag = connection.getHeaderField("ETag");
     return tag == null ? "" : tag.replace("\"", "");
+  }
+
+  /** The bytes of a value, or the JSON with several values of a key. */
+  @SuppressWarnings("ArrayRecordComponent") // it is never compared
+  record Read(byte[] body, boolean isSeveral, Optional<String> context) {}
+
+  /** Reads a route whose answer is a value. */
+  Read read(String target) throws IOException {
+    HttpURLConnection connection = open("GET", target);
+    boolean isSeveral = status(connection) == HttpURLConnection.HTTP_MULT_CHOICE;
+    if (!isSeveral) {
+      check(connection);
+    }
+    return new Read(
+        body(connection), isSeveral, Optional.ofNullable(connection.getHeaderField(CONTEXT)));
   }
 
   /**
@@ -175,12 +192,18 @@ final class NodeClient {
 
   /** Begins a request without a body. */
   private HttpURLConnection open(String method, String target) throws IOException {
-    return connect(method, target, Map.of(), OptionalInt.empty());
+    return method.equals("GET") || method.equals("HEAD")
+        ? connect(method, target, Map.of(), OptionalInt.empty())
+        : open(method, target, Map.of(), new byte[0]);
   }
 
-  /** Sends a request with a body. */
-  private HttpURLConnection open(String method, String target, byte[] body) throws IOException {
-    HttpURLConnection connection = connect(method, target, Map.of(), OptionalInt.of(body.length));
+  /**
+   * Sends a request that may change something. Its body is streamed, even an empty one: otherwise
+   * the JDK sends the request again if the connection ends before the answer.
+   */
+  private HttpURLConnection open(
+      String method, String target, Map<String, String> headers, byte[] body) throws IOException {
+    HttpURLConnection connection = connect(method, target, headers, OptionalInt.of(body.length));
     try (OutputStream out = connection.getOutputStream()) {
       out.write(body);
     }
@@ -228,8 +251,17 @@ final class NodeClient {
 
   private String answer(HttpURLConnection connection) throws IOException {
     check(connection);
-    try (InputStream body = connection.getInputStream()) {
-      return new String(body.readAllBytes(), UTF_8);
+    return new String(body(connection), UTF_8);
+  }
+
+  /** The JDK does not report that a connection has ended before the announced length. */
+  private static byte[] body(HttpURLConnection connection) throws IOException {
+    try (InputStream in = connection.getInputStream()) {
+      byte[] body = in.readAllBytes();
+      if (body.length < connection.getContentLengthLong()) {
+        throw new IOException("the answer was cut short");
+      }
+      return body;
     }
   }
 
@@ -240,8 +272,10 @@ final class NodeClient {
     }
     try (InputStream body = connection.getErrorStream()) {
       String text = body == null ? "" : new String(body.readAllBytes(), UTF_8).strip();
+      // a proxy that has lost the node's answer returns 502 or 504, without an outcome
+      boolean unknown = field(text, "outcome").map("unknown"::equals).orElse(status >= 500);
       throw new RefusedException(
-          status, field(text, "outcome").equals(Optional.of("unknown")), reason(status, text));
+          status, unknown, reason(status, text), field(text, "type").orElse(""));
     }
   }
 

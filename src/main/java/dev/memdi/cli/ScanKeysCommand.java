@@ -12,9 +12,6 @@ import picocli.CommandLine.Parameters;
     name = "scan",
     description = "Lists the keys that begin with a text, or all keys, in their order.")
 final class ScanKeysCommand extends KeyCommand {
-  /** As many as a node returns at once by default. */
-  private static final int PAGE = 100;
-
   @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
   private String prefix = "";
 
@@ -22,7 +19,7 @@ final class ScanKeysCommand extends KeyCommand {
       names = "--limit",
       paramLabel = "N",
       description = "How many keys to list (default: ${DEFAULT-VALUE}).")
-  private int limit = PAGE;
+  private int limit = 100;
 
   ScanKeysCommand(Map<String, String> environment) {
     super(environment);
@@ -31,34 +28,28 @@ final class ScanKeysCommand extends KeyCommand {
   @Override
   void run(NodeClient node) throws IOException {
     TextTable table = new TextTable("KEY", "VALUE", "REVISION", "TTL");
-    String after = "";
-    int left = limit;
-    do {
-      String answer = page(node, Math.min(left, PAGE), after);
-      JsonNode page = parse(answer);
-      if (!printed(answer)) {
+    Pages pages = new Pages(node, target("/kv", Map.of("prefix", prefix)), limit).showing("all");
+    long found = 0;
+    while (pages.hasNext()) {
+      JsonNode page = pages.next();
+      found += page.path("entries").size();
+      if (!printed(page.toString())) {
         page.path("entries").forEach(entry -> add(table, entry));
       }
-      left -= page.path("entries").size();
-      after = page.path("next").asText();
-    } while (left > 0 && !after.isEmpty());
+    }
     if (!wantsJson()) {
       table.print(out());
-      if (!after.isEmpty()) {
+      if (pages.isCut()) {
         out().println("There are more keys: raise --limit, or give a longer prefix.");
       }
     }
-  }
-
-  private String page(NodeClient node, int size, String after) throws IOException {
-    String target = target("/kv", Map.of("prefix", prefix, "limit", Integer.toString(size)));
-    return node.send("GET", after.isEmpty() ? target : target + "&after=" + after); // is encoded
+    explainPrefix(prefix, found);
   }
 
   private static void add(TextTable table, JsonNode entry) {
     table.add(
-        KeyText.key(entry),
-        KeyText.shortened(KeyText.value(entry)),
+        TerminalText.line(KeyText.key(entry)),
+        KeyText.preview(entry),
         entry.path("revision").asText(),
         KeyText.ttl(entry));
   }

@@ -1,6 +1,7 @@
 package dev.memdi.cli;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -8,9 +9,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code memdi cli cas}: compares and sets. */
 @Command(name = "cas", description = "Sets a key if it has the expected value.")
-final class SwapKeyCommand extends KeyWriteCommand {
-  private static final JsonMapper JSON = new JsonMapper();
-
+final class SwapKeyCommand extends KeyWriteCommand.OfOneKey {
   @Parameters(index = "1", paramLabel = "EXPECTED", description = "The value that it must have.")
   private String expected = "";
 
@@ -23,7 +22,9 @@ final class SwapKeyCommand extends KeyWriteCommand {
 
   @Override
   void run(NodeClient node) throws IOException {
-    String values = JSON.writeValueAsString(Map.of("expected", expected, "new", replacement));
-    printValue(node.send("POST", route("/cas", Map.of()), values));
+    ObjectNode values = JsonNodeFactory.instance.objectNode();
+    KeyText.put(values, "expected", expected);
+    KeyText.put(values, "new", replacement);
+    printValue(node.send("POST", route("/cas", Map.of()), values.toString()));
   }
 }

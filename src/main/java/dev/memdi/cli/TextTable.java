@@ -26,7 +26,7 @@ final class TextTable {
 
   /** Control characters could change the terminal. */
   private static String text(Object cell) {
-    String text = cell.toString().replaceAll("\\p{Cntrl}", "?");
+    String text = TerminalText.masked(cell.toString());
     return text.isEmpty() ? NOTHING : text;
   }
 

@@ -55,7 +55,7 @@ public final class TopCommand extends ClusterCommand {
       }
       String health = parse(ask(node, "/cluster/health")).path("summary").asText();
       JsonNode placement = parse(ask(node, PlacementAnswer.ROUTE));
-      out().print(repeats ? CLEAR : "");
+      unguardedOut().print(repeats ? CLEAR : "");
       out().println(health);
       out().println();
       table(parse(answer), placement).print(out());

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.util.HashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,7 +43,7 @@ final class WatchKeysCommand extends KeyCommand {
   @Override
   void run(NodeClient node) throws IOException, InterruptedException {
     token = fromStart ? "start" : "";
-    while (count > 0) {
+    while (count > 0 && isRead()) {
       try {
         follow(node);
       } catch (NodeClient.RefusedException e) {
@@ -61,17 +62,22 @@ final class WatchKeysCommand extends KeyCommand {
         new BufferedReader(
             new InputStreamReader(
                 node.events(target("/watch", Map.of("prefix", prefix, "from", token))), UTF_8))) {
-      String event = "";
-      String line = events.readLine();
-      while (line != null && count > 0) {
-        if (line.startsWith("id: ")) {
-          token = line.substring("id: ".length());
-        } else if (line.startsWith("event: ")) {
-          event = line.substring("event: ".length());
-        } else if (line.startsWith("data: ")) {
-          print(event, line.substring("data: ".length()));
+      Map<String, String> fields = new HashMap<>();
+      while (count > 0 && isRead()) {
+        String line = events.readLine();
+        if (line == null) {
+          return;
         }
-        line = events.readLine();
+        int colon = line.indexOf(": ");
+        if (colon > 0) {
+          fields.put(line.substring(0, colon), line.substring(colon + 2));
+        } else if (line.isEmpty()) { // only now the event is whole, so its token skips nothing
+          if (fields.containsKey("data")) {
+            print(fields.getOrDefault("event", ""), fields.get("data"));
+          }
+          token = fields.getOrDefault("id", token);
+          fields.clear();
+        }
       }
     }
   }
@@ -81,7 +87,7 @@ final class WatchKeysCommand extends KeyCommand {
       count--;
     } else if (event.equals("change")) {
       for (JsonNode change : parse(data).path("changes")) {
-        String key = KeyText.key(change);
+        String key = TerminalText.line(KeyText.key(change));
         out().println(change.path("deleted").asBoolean() ? "del " + key : shown(key, change));
         count--;
       }
@@ -92,6 +98,6 @@ final class WatchKeysCommand extends KeyCommand {
   }
 
   private static String shown(String key, JsonNode change) {
-    return "set " + key + " " + KeyText.value(change);
+    return "set " + key + " " + TerminalText.line(KeyText.value(change));
   }
 }

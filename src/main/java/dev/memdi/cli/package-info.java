@@ -9,6 +9,8 @@
  *                                     │  └─ ReadinessProbe polls /health/ready of each
  *                                     └─ stops all nodes when it is stopped; a child stops by
  *                                        itself when its parent has died (ParentWatch)
+ *   memdi cli     CliCommand, or Repl ─ CommandWords ─► a KeyCommand ─► NodeClient ─► a node
+ *                 TerminalText escapes what is printed
  *   memdi log     LogCommand ─► node.LogInspection, which reads a node's data directory
  *   memdi backup  BackupCommand ◄─ NodeClient ◄─ a node, shard by shard;  ─► backup.BackupWriter ─► file
  *   memdi restore RestoreCommand ◄─ backup.BackupReader ◄─ file;  ─► NodeClient ─► a node, burst by burst

@@ -11,7 +11,7 @@ class TextTableTest {
   void columnsAreAsWideAsTheirWidestCell() {
     TextTable table = new TextTable("NODE", "USED", "ZONE");
     table.add("a", 12, "");
-    table.add("node-10", 3, "east\u001b[31m\n");
+    table.add("node-10", 3, "east\u001b[31m\n\u009b\u202e");
     StringWriter printed = new StringWriter();
     table.print(new PrintWriter(printed, true));
 
@@ -20,7 +20,7 @@ class TextTableTest {
             """
             NODE     USED  ZONE
             a        12    -
-            node-10  3     east?[31m?
+            node-10  3     east?[31m???
             """);
   }
 }
