@@ -47,6 +47,7 @@ final class MaintenancePlan {
   private long chosenFor = RaftCore.NEVER;
   private long unevenSince = RaftCore.NEVER;
   private final RebalancePause pause = new RebalancePause();
+  private final RemovalCheck removals = new RemovalCheck();
 
   MaintenancePlan(
       Supplier<ClusterSettings> settings, Durability durability, int shard, NodeId self) {
@@ -142,12 +143,14 @@ final class MaintenancePlan {
               seats.draining(),
               settings.get().replicas());
     }
-    return next.map(action ->
-        switch (action) {
-          case MembershipPlan.Action.ChangeMembers change -> new Input.Change(change.change());
-          case MembershipPlan.Action.HandOver transferLeadership ->
-              new Input.Transfer(transferLeadership.target());
-        });
+    return removals
+        .confirmed(next, core, now)
+        .map(action ->
+            switch (action) {
+              case MembershipPlan.Action.ChangeMembers change -> new Input.Change(change.change());
+              case MembershipPlan.Action.HandOver transferLeadership ->
+                  new Input.Transfer(transferLeadership.target());
+            });
   }
 
   /**
