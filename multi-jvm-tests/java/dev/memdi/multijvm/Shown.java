@@ -18,7 +18,7 @@ final class Shown {
           "(?m)(…$)"
               + "|(?<=pid |\\[1] )(\\d+) *"
               + "|(?<=\\(integer\\) )(3600)$"
-              + "|(?<=\"revision\":|revision )\\d+"
+              + "|(?<=\"revision\":|\"revisionText\":\"|revision )\\d+"
               + "|(?<=\"message\":\")[^\"]+"
               + "|(?<=\"leader\":\\{\"node\":\")[^\"]+"
               + "|(?<=Millis: )\\d+"

@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -105,6 +106,7 @@ class LeaderlessHttpTest {
     assertThat(both.body())
         .startsWith("{\"versions\":[{\"value\":\"2 l\",\"revision\":")
         .contains("{\"value\":\"1 l\"", "\"context\":\"" + context(both) + "\"");
+    assertThat(revisionText(both)).hasSize(19);
 
     assertThat(send("PUT", key, "3 l", "Memdi-Context", context(both)).statusCode()).isEqualTo(200);
     HttpResponse<String> joined = send("GET", key, "");
@@ -117,6 +119,37 @@ class LeaderlessHttpTest {
         .contains("urn:memdi:invalid", "context");
     assertThat(send("PUT", "/kv/milk", "x", "Memdi-Context", context(both)).body())
         .contains("keyspace default has leaders: use If-Match");
+  }
+
+  @Test
+  void javaScriptCanUseTheRevisionOfEachAnswerInCondition() throws Exception {
+    String in = "?keyspace=carts";
+    String batch =
+        "{\"conditions\":[{\"key\":\"js\",\"revision\":\"%s\"}],"
+            + "\"operations\":[{\"op\":\"set\",\"key\":\"js\",\"value\":\"1\"}]}";
+    List<Callable<HttpResponse<String>>> requests =
+        List.of(
+            () -> send("POST", "/kv/js/incr" + in, ""),
+            () -> send("POST", "/kv/js/append" + in, "1"),
+            () -> send("POST", "/mset" + in, "{\"sets\":[{\"key\":\"js\",\"value\":\"1\"}]}"),
+            () -> send("POST", "/mget" + in, "{\"keys\":[\"js\"]}"),
+            () -> send("GET", "/kv" + in + "&prefix=js", ""),
+            () -> send("PUT", "/kv/js" + in, "1", "If-None-Match", "*"));
+    for (Callable<HttpResponse<String>> request : requests) {
+      String first = revisionText(request.call());
+      String second = revisionText(send("POST", "/batch" + in, batch.formatted(first)));
+      assertThat(send("PUT", "/kv/js" + in, "1", "If-Match", '"' + second + '"').statusCode())
+          .isEqualTo(200);
+      assertThat(send("POST", "/batch" + in, batch.formatted(first)).statusCode()).isEqualTo(412);
+    }
+    assertThat(send("POST", "/batch" + in, batch.formatted("7e18")).statusCode()).isEqualTo(400);
+  }
+
+  /** The string beside the number, with the same digits. */
+  private static String revisionText(HttpResponse<String> answer) {
+    String both = "(?s).*\"revision\":(\\d+),\"revisionText\":\"\\1\".*";
+    assertThat(answer.body()).matches(both);
+    return answer.body().replaceAll(both, "$1");
   }
 
   @Test
@@ -182,7 +215,8 @@ class LeaderlessHttpTest {
       Iterator<String> lines = first.iterator();
       String token = next(lines, "id: ");
       send("PUT", "/kv/watched?keyspace=carts", "1");
-      assertThat(next(lines, "data: ")).contains("\"key\":\"watched\",\"value\":\"1\"");
+      assertThat(next(lines, "data: "))
+          .contains("\"revisionText\":", "\"key\":\"watched\",\"value\":\"1\"");
       send("PUT", "/kv/watched?keyspace=carts", "2");
       try (Stream<String> resumed = watch("&from=" + token)) {
         Iterator<String> again = resumed.iterator();

@@ -59,7 +59,7 @@ export async function readKey(keyspace, name, known) {
 function lastOf({ versions, context }) {
   const [{ value, valueBase64 }] = versions;
   const bytes = value === undefined ? bytesOf(valueBase64) : new TextEncoder().encode(value);
-  const revision = versions.map((version) => version.revision).join(', ');
+  const revision = versions.map((version) => version.revisionText ?? version.revision).join(', ');
   return { revision, length: bytes.length, context, values: versions.length, ...textOf(bytes) };
 }
 

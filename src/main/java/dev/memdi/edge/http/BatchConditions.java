@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /**
  * Reads a condition of a batch from JSON: {@code "exists": true} or {@code false}, {@code
- * "revision": 42}, or {@code "holds": "value"} ({@code "holdsBase64"}); exactly one of them.
+ * "revision": 42} or {@code "42"}, or {@code "holds": "value"} ({@code "holdsBase64"}); exactly one
+ * of them.
  */
 final class BatchConditions {
   private BatchConditions() {}
@@ -26,7 +27,7 @@ final class BatchConditions {
     if (exists) {
       return fields.flag("exists") ? Condition.PRESENT : Condition.ABSENT;
     }
-    long index = fields.integer("revision");
+    long index = fields.integerOrDigits("revision");
     if (index < 0) {
       throw fields.wrong("revision", "is negative");
     }

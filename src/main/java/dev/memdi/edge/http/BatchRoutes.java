@@ -183,11 +183,11 @@ final class BatchRoutes {
       }
       case Result.Missing _ -> json.writeBooleanField("found", false);
       case Result.Written written -> {
-        json.writeNumberField("revision", written.revision().index());
+        Json.writeRevision(json, written.revision().index());
         json.writeBooleanField("created", written.created());
       }
       case Result.Deleted deleted -> {
-        json.writeNumberField("revision", deleted.revision().index());
+        Json.writeRevision(json, deleted.revision().index());
         json.writeBooleanField("existed", deleted.existed());
       }
       case Result.Updated updated -> value(json, updated.value(), updated.revision().index());
@@ -202,6 +202,6 @@ final class BatchRoutes {
 
   private static void value(JsonGenerator json, Bytes value, long revision) throws IOException {
     Json.writeBytes(json, "value", value);
-    json.writeNumberField("revision", revision);
+    Json.writeRevision(json, revision);
   }
 }

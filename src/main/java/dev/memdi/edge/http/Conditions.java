@@ -102,7 +102,7 @@ record Conditions(Optional<EntityTags> match, Optional<EntityTags> noneMatch) {
     }
     return match.stream()
         .flatMap(tags -> tags.strong().stream())
-        .filter(tag -> tag.matches("[1-9]\\d{0,17}"))
+        .filter(tag -> tag.matches("[1-9]\\d{0,18}") && Long.parseUnsignedLong(tag) > 0)
         .map(tag -> new Revision(Long.parseLong(tag)))
         .filter(this::allow)
         .findFirst()

@@ -32,7 +32,7 @@ final class EventStream {
         Json.write(json -> {
           json.writeStartObject();
           json.writeNumberField("shard", shard);
-          json.writeNumberField("revision", revision);
+          Json.writeRevision(json, revision);
           json.writeArrayFieldStart("changes");
           for (Changes.Event event : events) {
             json.writeStartObject();

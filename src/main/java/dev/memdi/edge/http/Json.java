@@ -76,6 +76,17 @@ final class Json {
     }
   }
 
+  /**
+   * Writes the field {@code revision}. JavaScript rounds numbers from 2^53 on, so such a revision
+   * is also written as a string, in {@code revisionText}.
+   */
+  static void writeRevision(JsonGenerator json, long revision) throws IOException {
+    json.writeNumberField("revision", revision);
+    if (revision >= 1L << 53) {
+      json.writeStringField("revisionText", Long.toString(revision));
+    }
+  }
+
   /** Writes a list of text and, if some of the bytes are not text, a base64 list of those. */
   static void writeStrings(JsonGenerator json, String name, List<Bytes> strings)
       throws IOException {

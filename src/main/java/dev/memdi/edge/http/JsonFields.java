@@ -100,6 +100,18 @@ final class JsonFields {
     return node.longValue();
   }
 
+  /** Reads an integer that may be given as a string, since JavaScript rounds large numbers. */
+  long integerOrDigits(String name) {
+    if (!has(name) || !object.get(name).isTextual()) {
+      return integer(name);
+    }
+    try {
+      return Long.parseLong(text(name));
+    } catch (NumberFormatException e) {
+      throw wrong(name, "is not a signed 64-bit integer");
+    }
+  }
+
   boolean flag(String name) {
     if (!has(name)) {
       throw missing(name);

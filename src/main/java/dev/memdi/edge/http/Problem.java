@@ -180,7 +180,7 @@ record Problem(
           json.writeStringField("detail", detail);
           json.writeStringField("outcome", outcome());
           if (revision.isPresent()) {
-            json.writeNumberField("revision", revision.getAsLong());
+            Json.writeRevision(json, revision.getAsLong());
           }
           json.writeEndObject();
         });

@@ -138,7 +138,7 @@ final class ScanRoutes {
       if (row.hasValue() && show != Show.NAMES) {
         Json.writeBytes(json, "value", entry.value());
       }
-      json.writeNumberField("revision", entry.revision().index());
+      Json.writeRevision(json, entry.revision().index());
       if (entry.ttl().isPresent()) {
         json.writeNumberField("ttlMillis", entry.ttl().get().toMillis());
       }

@@ -134,7 +134,7 @@ final class StatusJson {
         json.writeStartObject();
         number(json, loss.shard());
         Json.writeBytes(json, "key", loss.key().bytes());
-        json.writeNumberField("revision", loss.revision().index());
+        Json.writeRevision(json, loss.revision().index());
         json.writeStringField("state", loss.lost() ? "lost" : "undecided");
         json.writeStringField("removedAt", Instant.ofEpochMilli(loss.removedAtMillis()).toString());
         json.writeStringField("why", loss.why());

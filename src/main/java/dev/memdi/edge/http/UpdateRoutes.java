@@ -117,7 +117,7 @@ final class UpdateRoutes {
             json -> {
               json.writeStartObject();
               Json.writeBytes(json, "value", value);
-              json.writeNumberField("revision", revision.index());
+              Json.writeRevision(json, revision.index());
               json.writeEndObject();
             })
         .addHeader(Conditions.tag(revision))

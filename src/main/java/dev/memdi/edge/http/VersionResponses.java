@@ -77,7 +77,7 @@ final class VersionResponses {
           for (Result.Found version : all.versions()) {
             json.writeStartObject();
             Json.writeBytes(json, "value", version.value());
-            json.writeNumberField("revision", version.revision().index());
+            Json.writeRevision(json, version.revision().index());
             json.writeEndObject();
           }
           json.writeEndArray();
