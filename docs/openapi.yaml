@@ -94,6 +94,7 @@ paths:
                         value: {type: string}
                         valueBase64: {type: string, format: byte}
                         revision: {type: integer, format: int64}
+                        revisionText: {$ref: '#/components/schemas/RevisionText'}
                   context: {type: string}
         '304':
           description: The client already has this revision
@@ -808,6 +809,28 @@ paths:
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
         '507': {$ref: '#/components/responses/full'}
+
+  /revisions:
+    post:
+      operationId: raiseRevisions
+      tags: [many]
+      summary: Raise the revisions of a keyspace
+      description: >
+        For memdi restore. All later revisions of the keyspace are higher than `above`, and than the
+        node's time in microseconds. It needs the right to write all keys of the keyspace. It is refused
+        for a leaderless keyspace, and while the cluster has a node of release 0.1.0.
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+        - name: above
+          in: query
+          description: The highest revision that was used before
+          schema: {type: integer, format: int64, minimum: 0, maximum: 8000000000000000, default: 0}
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '204':
+          description: Every shard has committed it
+        '400': {$ref: '#/components/responses/invalid'}
+        '503': {$ref: '#/components/responses/unavailable'}
 
   /watch:
     get:
@@ -1980,6 +2003,11 @@ components:
           type: integer
           format: int64
           description: 'Only for condition-failed: the revision of the key, or 0 if it does not exist'
+        revisionText: {$ref: '#/components/schemas/RevisionText'}
+    RevisionText:
+      type: string
+      pattern: '^\d+$'
+      description: The revision as a string; only present from 2^53 on, where JavaScript rounds the number
     Updated:
       type: object
       required: [revision]
@@ -1987,6 +2015,7 @@ components:
         value: {type: string}
         valueBase64: {type: string, contentEncoding: base64}
         revision: {type: integer, format: int64}
+        revisionText: {$ref: '#/components/schemas/RevisionText'}
     CompareAndSet:
       type: object
       additionalProperties: false
@@ -2012,6 +2041,7 @@ components:
               value: {type: string}
               valueBase64: {type: string, contentEncoding: base64}
               revision: {type: integer, format: int64}
+              revisionText: {$ref: '#/components/schemas/RevisionText'}
               ttlMillis: {type: integer, format: int64}
         next: {$ref: '#/components/schemas/Next'}
     Members:
@@ -2132,7 +2162,11 @@ components:
         key: {type: string}
         keyBase64: {type: string, contentEncoding: base64}
         exists: {type: boolean}
-        revision: {type: integer, format: int64, minimum: 0}
+        revision:
+          type: [integer, string]
+          minimum: 0
+          pattern: '^\d+$'
+          description: A number, or its digits as a string
         holds: {type: string}
         holdsBase64: {type: string, contentEncoding: base64}
     Operation:
@@ -2163,6 +2197,7 @@ components:
               value: {type: string, description: 'Only for a get, an incr and an append'}
               valueBase64: {type: string, contentEncoding: base64}
               revision: {type: integer, format: int64}
+              revisionText: {$ref: '#/components/schemas/RevisionText'}
               ttlMillis: {type: integer, format: int64}
               created: {type: boolean, description: Only for a set}
               existed: {type: boolean, description: Only for a delete}
@@ -2172,6 +2207,7 @@ components:
       properties:
         shard: {type: integer}
         revision: {type: integer, format: int64}
+        revisionText: {$ref: '#/components/schemas/RevisionText'}
         changes:
           type: array
           items:
@@ -2617,7 +2653,8 @@ components:
         revision:
           type: integer
           format: int64
-          description: The revision of the write in the log that it was removed from; another write has this revision now
+          description: The revision of the write in the log that it was removed from
+        revisionText: {$ref: '#/components/schemas/RevisionText'}
         state:
           type: string
           enum: [lost, undecided]

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * The bug of mmapd: a leader is lost, the others go on without it, and when it is started again, it
  * takes over with the log that it had, and what was acknowledged meanwhile is gone. Here the log
- * that it comes back with is longer than that of the others besides, with entries at the end that
- * nobody acknowledged.
+ * that it comes back with has more entries than that of the others besides, with entries at the end
+ * that nobody acknowledged.
  */
 @Tag("long")
 class StaleLeaderIT {
@@ -100,7 +100,7 @@ class StaleLeaderIT {
       write(test, successor, "beside-before", "2");
       Await.until(
           "the other's copy", () -> Await.unless(applied(witness) >= applied(successor), "less"));
-      assertThat(applied(successor)).as("what the others wrote").isLessThan(stale.last());
+      assertThat(applied(successor)).as("they skip its indices").isGreaterThan(stale.last());
 
       Node.killAtOnce(others);
       WIRING.heal();

@@ -56,6 +56,9 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that keeps unused data until an operator drops it. */
     public static final int UNUSED_DATA = 3;
 
+    /** The lowest level of a node that can read a log which skips indices. */
+    public static final int SKIPS = 3;
+
     /** That of this version. */
     public static final int LATEST = FINDINGS;
 

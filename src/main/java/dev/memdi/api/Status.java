@@ -99,7 +99,7 @@ public final class Status {
    * A write that a replica removed from its log, since the log of a later leader did not have it.
    * If its client asked for {@code ack=leader}, it may have been told that the write succeeded.
    *
-   * @param revision the revision that the write had, or would have had; another write has it now
+   * @param revision the revision that the write had, or would have had
    * @param incarnation the incarnation of the edge that sent the write
    * @param sequence the number that the edge gave it
    * @param removedAtMillis when it was removed, in milliseconds since 1970 by the wall clock of the

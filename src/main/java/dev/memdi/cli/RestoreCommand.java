@@ -189,6 +189,7 @@ public final class RestoreCommand implements Callable<Integer> {
       for (Part.Keyspace keyspace : missing) {
         KeyspaceList.create(node, keyspace, new Retry(PATIENCE));
       }
+      RestoredRevisions.raise(node, summary, new Retry(PATIENCE), err);
       run.all();
     } catch (IOException e) {
       err.printf(

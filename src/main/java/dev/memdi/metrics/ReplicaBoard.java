@@ -34,7 +34,7 @@ final class ReplicaBoard implements StoreListener {
    * A core with figures from its log. They were read on the owner's thread, since only that may
    * access the arrays that logs share.
    */
-  private record Seen(RaftCore core, long lastIndex, long logBytes) {}
+  private record Seen(RaftCore core, long lastIndex, long logBytes, RaftStatus.Skip skip) {}
 
   private static final long LONG_LOG_BYTES = 1 << 20; // less is applied within milliseconds
 
@@ -71,15 +71,16 @@ final class ReplicaBoard implements StoreListener {
 
   void stepped(RaftCore before, StepResult step, Clock clock) {
     RaftCore core = step.next();
-    if (seen == null) {
+    Seen last = seen;
+    if (last == null) {
       replaysUntil = before.log().bytes() > LONG_LOG_BYTES ? before.log().lastIndex() : 0;
       appliedIndex = replaysUntil > 0 ? 0 : appliedIndex; // it may be that of an earlier store
     }
-    Seen last = seen;
     if (last == null || !last.core.configuration().equals(core.configuration())) {
       heldBy(core.configuration());
     }
-    seen = new Seen(core, core.log().lastIndex(), core.log().bytes());
+    RaftStatus.Skip skip = (last == null ? RaftStatus.Skip.NONE : last.skip).after(before, step);
+    seen = new Seen(core, core.log().lastIndex(), core.log().bytes(), skip);
     copies.stepped(core, clock);
     if (core.leader().isPresent()) {
       faults.logFailure(null);
@@ -290,6 +291,6 @@ final class ReplicaBoard implements StoreListener {
                 appliedIndex,
                 last.lastIndex,
                 keys,
-                RaftStatus.peers(last.core, last.lastIndex)));
+                RaftStatus.peers(last.core, last.lastIndex, last.skip)));
   }
 }

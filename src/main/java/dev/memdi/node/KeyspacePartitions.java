@@ -92,8 +92,9 @@ final class KeyspacePartitions {
               keyspace.siblings(),
               isFounder);
       decisions.add(plan.decisions());
-      PartitionHistory history =
-          new PartitionHistory(parts.self().id().incarnation(), share::historyBytes, parts.clock());
+      // A keyspace that is created again has another number, so earlier tokens get a gap.
+      long life = parts.self().id().incarnation() + keyspace.number();
+      PartitionHistory history = new PartitionHistory(life, share::historyBytes, parts.clock());
       PublishedKeys published = new PublishedKeys();
       reads.add(new LocalReads(published, parts.clock(), keyspace.siblings().shown()));
       PartitionsReport.Part part = report.part(i);

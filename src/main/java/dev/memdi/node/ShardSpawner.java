@@ -13,6 +13,7 @@ import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.MovePace;
 import dev.memdi.raft.ReplicaEnvironment;
 import dev.memdi.raft.ReplicaRefs;
+import dev.memdi.raft.RevisionClock;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.ShardBootstrap;
@@ -49,6 +50,7 @@ final class ShardSpawner {
   private final MessageSender sender;
   private final CacheBudget caches;
   private final MovePace pace;
+  private final RevisionClock revisions;
 
   ShardSpawner(ActorContext<NodeGuardian.Command> context, NodeParts parts, MessageSender sender) {
     this.context = context;
@@ -59,6 +61,7 @@ final class ShardSpawner {
             parts.settings().limits(),
             parts.settings().raft(),
             parts.settings().store().historyBytes());
+    this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(
             parts.clock(),
@@ -163,6 +166,8 @@ final class ShardSpawner {
         use,
         caches,
         pace,
+        // The catalog has an ID for each life, and its revisions number the operations.
+        keyspace.name().equals(Keyspace.SYSTEM) ? Optional.empty() : Optional.of(revisions),
         log(parts.settings(), keyspace));
   }
 

@@ -45,6 +45,7 @@ final class Applier {
               writes.takeRequesters(entry.first(), commands.bursts().size()));
       case Payload.NoOp noOp ->
           new CommittedEntry(entry.first(), entry.stamp(), List.of(), List.of());
+      case Payload.Skip skip -> CommittedEntry.skip(entry.first(), entry.last(), entry.stamp());
       case Payload.Reconfigure change ->
           new CommittedEntry(entry.first(), entry.stamp(), List.of(), List.of());
     };

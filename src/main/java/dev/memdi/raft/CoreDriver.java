@@ -57,6 +57,7 @@ final class CoreDriver {
   /** Called when the replica has ended: its log and its history take no memory any more. */
   void ended() {
     environment.caches().stopped(shard);
+    environment.revisions().ifPresent(clock -> clock.replicaEnded(core.log().lastIndex()));
   }
 
   void step(Input input) {

@@ -92,6 +92,7 @@ public final class LogText {
   private static String special(Entry entry) {
     return switch (entry.payload()) {
       case Payload.NoOp _ -> ", %d begins the term".formatted(entry.first());
+      case Payload.Skip _ -> ", %d to %d are skipped".formatted(entry.first(), entry.last());
       case Payload.Reconfigure(Configuration configuration) ->
           ", %d sets the members to %s".formatted(entry.first(), members(configuration));
       case Payload.Commands _ -> "";

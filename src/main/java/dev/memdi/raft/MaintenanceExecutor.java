@@ -14,19 +14,23 @@ import java.util.Optional;
 /** Executes the {@link MaintenancePlan} at each heartbeat and at each change of the cluster. */
 final class MaintenanceExecutor {
   private final MaintenancePlan maintenance;
+  private final IndexSkips skips;
   private final ShardBootstrap.Founders founders;
   private final Clock clock;
   private final EffectExecutor effects;
   private final CoreDriver driver;
   private long unknownSince = RaftCore.NEVER; // to leaders, without a sign of one since then
+  private Optional<Replicator.BecomeLeader> postponed = Optional.empty();
 
   MaintenanceExecutor(
       MaintenancePlan maintenance,
+      IndexSkips skips,
       ShardBootstrap.Founders founders,
       Clock clock,
       EffectExecutor effects,
       CoreDriver driver) {
     this.maintenance = maintenance;
+    this.skips = skips;
     this.founders = founders;
     this.clock = clock;
     this.effects = effects;
@@ -59,7 +63,29 @@ final class MaintenanceExecutor {
       effects.busy(); // there may be a change to make
     }
     maintenance.currentAddresses(core()).forEach(effects.addresses()::learn);
+    skips.viewChanged(changed.view());
+    postponed.ifPresent(this::becomeLeader);
     manage();
+  }
+
+  /**
+   * The winner of a shard's first term waits until it sees the other founders. If one of them never
+   * appears, the next term goes on without it.
+   */
+  void becomeLeader(Replicator.BecomeLeader won) {
+    boolean waits = won.term() == 1 && skips.awaitsFounders(core().log());
+    postponed = waits ? Optional.of(won) : Optional.empty();
+    if (!waits) {
+      long floor = skips.floor(core().log());
+      driver.step(new Input.BecomeLeader(won.term(), won.supporters(), won.forgetful(), floor));
+    }
+  }
+
+  void skipTo(long index) {
+    if (core().isLeader() && skips.allows(core().log())) {
+      effects.busy();
+      driver.step(new Input.SkipTo(index));
+    }
   }
 
   /** Decides about a vote. A candidate that was replaced learns that it has to start again. */
@@ -104,6 +130,9 @@ final class MaintenanceExecutor {
   }
 
   private void manage() {
+    if (core().isLeader() && skips.needsCompaction(core().log())) {
+      driver.step(new Input.Compact(effects.passedToStore()));
+    }
     maintenance.giveUp(core()).ifPresent(driver::step);
     maintenance.change(core(), clock.nanos()).ifPresent(driver::step);
     maintenance.transfer(core(), clock.nanos()).ifPresent(driver::step);

@@ -8,6 +8,7 @@ public sealed interface RemoteMessage
         Replicator.OpenCopy,
         Replicator.ReadLocal,
         Replicator.TransferLeadership,
+        Replicator.SkipTo,
         ShardReplica.BootstrapMessage,
         ShardReplica.Invite,
         ShardReplica.Dismiss,

@@ -34,6 +34,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * @param use what the keyspace holds, compared with its quota
  * @param caches the memory that their logs and histories may take
  * @param pace bounds what the node sends for moves
+ * @param revisions empty if the log of the shard never skips indices
  * @param log stores the logs of replicas, if they outlive the process
  */
 public record ReplicaEnvironment(
@@ -52,6 +53,7 @@ public record ReplicaEnvironment(
     KeyspaceUse use,
     CacheBudget caches,
     MovePace pace,
+    Optional<RevisionClock> revisions,
     Optional<DurableLog.Plugins> log) {
   /** Chunks of a snapshot that are sent to one follower ahead of its answers. */
   private static final int IMAGE_WINDOW = 4;

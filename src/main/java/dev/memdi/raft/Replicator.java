@@ -76,6 +76,9 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
    */
   public record TransferLeadership(Optional<NodeId> target) implements Command, RemoteMessage {}
 
+  /** The leader skips the indices up to this one, for a restore. Other replicas ignore it. */
+  public record SkipTo(long index) implements Command, RemoteMessage {}
+
   /** The node is stopping: transfer leadership and accept none. */
   public record StepAside() implements Command {}
 
@@ -209,7 +212,12 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             () -> context.getSelf().tell(new Flush()));
     this.maintenanceExecutor =
         new MaintenanceExecutor(
-            maintenance, initialState.founders(), environment.clock(), effects, driver);
+            maintenance,
+            new IndexSkips(environment.revisions(), environment::cluster),
+            initialState.founders(),
+            environment.clock(),
+            effects,
+            driver);
     actors.reads().open(actors.publishedTable());
     initialState.snapshot().ifPresent(effects::install);
   }
@@ -254,8 +262,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
           driver.step(new Input.BeginTerm(m.term(), m.transfer()));
         }
       }
-      case BecomeLeader m ->
-          driver.step(new Input.BecomeLeader(m.term(), m.supporters(), m.forgetful()));
+      case BecomeLeader m -> maintenanceExecutor.becomeLeader(m);
+      case SkipTo m -> maintenanceExecutor.skipTo(m.index());
       case TermSeen m -> driver.step(new Input.TermSeen(m.term()));
       case TimeTold m -> driver.step(new Input.TimeTold(m.shardTime()));
       case Captured m -> driver.captured(m.snapshot());

@@ -60,6 +60,11 @@ public final class ClusterLimits {
     return level >= ClusterView.Node.COLLECTIONS;
   }
 
+  /** Whether all nodes can read a log that skips indices. */
+  boolean allowsSkips() {
+    return level >= ClusterView.Node.SKIPS;
+  }
+
   /** Whether all nodes can have leaderless keyspaces that are created at run time. */
   public boolean createsLeaderless() {
     return level >= ClusterView.Node.CREATES_LEADERLESS;

@@ -13,6 +13,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Revision;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -154,6 +155,17 @@ public final class CreatedRouter implements Router {
       whenDone.accept(new Copies(0, List.of()));
     } else {
       router.copies(key, voters, needed, timeout, whenDone);
+    }
+  }
+
+  @Override
+  public void raise(
+      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+    Router router = present.router();
+    if (router == null) {
+      whenDone.accept(Optional.of(refusal()));
+    } else {
+      router.raise(shard, floor, timeout, whenDone);
     }
   }
 

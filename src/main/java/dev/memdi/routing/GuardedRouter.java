@@ -18,6 +18,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.routing.KeyRights.Denial;
 import dev.memdi.routing.ShardRouter.Part;
@@ -274,6 +275,24 @@ public final class GuardedRouter implements Router {
       router.copies(key, voters, needed, timeout, whenDone);
     } else {
       whenDone.accept(new Copies(0, List.of()));
+    }
+  }
+
+  /** It concerns every key of the shard, so the caller must be allowed to write them all. */
+  @Override
+  public void raise(
+      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+    boolean allowed = rights().write().isAll();
+    audit.record(
+        caller,
+        "raise-revisions",
+        keyspace().name() + "/" + shard,
+        allowed ? AuditLog.Outcome.DONE : AuditLog.Outcome.DENIED);
+    if (allowed) {
+      router.raise(shard, floor, timeout, whenDone);
+    } else {
+      whenDone.accept(
+          Optional.of(caller.user().denied(Verb.WRITE, "all keys of " + keyspace().name())));
     }
   }
 

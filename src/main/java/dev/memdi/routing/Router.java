@@ -11,7 +11,9 @@ import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Revision;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -120,6 +122,16 @@ public interface Router {
   default void copies(
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
     whenDone.accept(new Copies(voters.size(), List.of()));
+  }
+
+  /**
+   * Makes all later revisions of {@code shard} higher than {@code floor}, for a restore. Calls
+   * {@code whenDone} when that is committed, or with the reason why it is not. Only for keyspaces
+   * with leaders.
+   */
+  default void raise(
+      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+    whenDone.accept(Optional.empty());
   }
 
   /**

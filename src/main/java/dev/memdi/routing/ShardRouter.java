@@ -16,6 +16,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
 import dev.memdi.raft.DirectReads;
 import java.time.Duration;
 import java.util.List;
@@ -130,6 +131,21 @@ public final class ShardRouter implements Router {
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
     CopiesPoll.Question question = new CopiesPoll.Question(key, voters, needed, timeout, whenDone);
     sessions.get(shardOf(key)).tell(new ShardSession.AskCopies(question));
+  }
+
+  @Override
+  public void raise(
+      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+    if (limits.allowsSkips()) {
+      sessions
+          .get(shard)
+          .tell(new ShardSession.Raise(new RevisionRaise.Order(floor, timeout, whenDone)));
+    } else {
+      whenDone.accept(
+          Optional.of(
+              new Refusal.Invalid(
+                  "revisions can't be raised while a node of an earlier version is in the cluster")));
+    }
   }
 
   @Override

@@ -50,6 +50,9 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   /** See {@link Router#copies}. */
   record AskCopies(CopiesPoll.Question question) implements Command {}
 
+  /** See {@link Router#raise}. */
+  record Raise(RevisionRaise.Order order) implements Command {}
+
   public record LeaderChanged(LeaderChange change) implements Command {}
 
   public record ViewChanged(ClusterView view) implements Command {}
@@ -164,6 +167,13 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
                       search.possibleLeaders().stream()
                           .filter(peer -> question.voters().contains(peer.id().name()))
                           .toList()));
+      case Raise(RevisionRaise.Order order) ->
+          getContext()
+              .spawnAnonymous(
+                  RevisionRaise.create(
+                      order,
+                      new ReplicaRefs(getContext().getSystem(), shard),
+                      search.possibleLeaders()));
       case Answered answered -> pending.answered(answered.answers(), clock.nanos());
       case Rejected rejected -> rejected(rejected.rejected());
       case LeaderChanged changed -> leaderChanged(changed.change());
@@ -200,6 +210,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
           case OpenCopy copy -> copy.whenDone().accept(new ShardCopy.Opening.Refused(refusal));
           case AskCopies(CopiesPoll.Question question) ->
               question.whenDone().accept(new Copies(question.voters().size(), List.of()));
+          case Raise(RevisionRaise.Order order) -> order.whenDone().accept(Optional.of(refusal));
           case Ended ended -> {
             return Behaviors.stopped();
           }

@@ -8,15 +8,17 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * A committed log entry. Each command of its bursts takes one index, starting with {@code
- * firstIndex}. An entry without bursts, such as a term's first or a configuration, takes one index.
- * {@code stampMillis} is the shard time that the leader gave it. {@code requesters} has the
- * requester of each burst; it is empty where nobody waits for any of them, as on a follower.
+ * firstIndex}. An entry without bursts, such as a term's first or a configuration, takes one index,
+ * and {@code skipped} more. {@code stampMillis} is the shard time that the leader gave it. {@code
+ * requesters} has the requester of each burst; it is empty where nobody waits for any of them, as
+ * on a follower.
  */
 public record CommittedEntry(
     long firstIndex,
     long stampMillis,
     List<Burst> bursts,
-    List<Optional<ActorRef<Answers>>> requesters) {
+    List<Optional<ActorRef<Answers>>> requesters,
+    long skipped) {
   public CommittedEntry {
     bursts = List.copyOf(bursts);
     requesters = List.copyOf(requesters);
@@ -27,6 +29,21 @@ public record CommittedEntry(
       throw new IllegalArgumentException(
           "%d requesters for %d bursts".formatted(requesters.size(), bursts.size()));
     }
+  }
+
+  /** An entry that skips no indices. */
+  public CommittedEntry(
+      long firstIndex,
+      long stampMillis,
+      List<Burst> bursts,
+      List<Optional<ActorRef<Answers>>> requesters) {
+    this(firstIndex, stampMillis, bursts, requesters, 0);
+  }
+
+  /** An entry without changes that takes all these indices. */
+  public static CommittedEntry skip(long firstIndex, long lastIndex, long stampMillis) {
+    return new CommittedEntry(
+        firstIndex, stampMillis, List.of(), List.of(), lastIndex - firstIndex);
   }
 
   /** An entry without requesters on this node. */
@@ -44,6 +61,6 @@ public record CommittedEntry(
     for (Burst burst : bursts) {
       count += burst.count();
     }
-    return firstIndex + Math.max(count, 1) - 1;
+    return firstIndex + Math.max(count, 1) - 1 + skipped;
   }
 }

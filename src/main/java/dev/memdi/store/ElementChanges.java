@@ -41,9 +41,16 @@ final class ElementChanges {
     return created < 1 << COUNT_BITS;
   }
 
-  /** The number of a new collection, which no other one of this shard ever has. */
+  /**
+   * The number of a new collection, which no other one of this shard has. The highest bits of a
+   * large revision do not fit, so an older collection may have the first number that is tried.
+   */
   long create() {
-    return index << COUNT_BITS | created++;
+    long number;
+    do {
+      number = (index << COUNT_BITS) + created++;
+    } while (!of(number).isEmpty());
+    return number;
   }
 
   ElementReader of(long collection) {

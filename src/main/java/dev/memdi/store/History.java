@@ -10,8 +10,10 @@ import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,12 +21,18 @@ import org.jspecify.annotations.Nullable;
  * the replicated state: each replica has the changes that it applied itself. All changes of a
  * revision are dropped together. A change refers to the table's own cell, so a value that is still
  * in the table takes almost no extra memory.
+ *
+ * <p>No watch of this shard gets a position among the indices that its log skipped. Such a position
+ * is from an earlier life of the shard, or from lost entries. So it gets a gap.
  */
 final class History {
   /** Memory for a change besides its key and value. */
   private static final int OVERHEAD = 64;
 
   private static final int CAUSE = 8;
+
+  /** The history reaches back over at most this many skips, which is about one for each term. */
+  static final int MOST_SKIPS = 256;
 
   private long capacity;
   private final StoreRules rules;
@@ -34,6 +42,7 @@ final class History {
   private int count;
   private long bytes;
   private long first;
+  private final TreeMap<Long, Long> skips = new TreeMap<>(); // the first and the last position
 
   /**
    * Creates a history of at most {@code capacity} bytes that is complete from the revision {@code
@@ -62,6 +71,15 @@ final class History {
     bytes += weight(count - 1);
   }
 
+  /** The log has skipped these positions, both inclusive. */
+  void skipped(long from, long to) {
+    skips.put(from, to);
+    if (skips.size() > MOST_SKIPS) {
+      first = Math.max(first, skips.pollFirstEntry().getValue() + 1);
+      trim();
+    }
+  }
+
   /** Changes the capacity. */
   void limit(long newCapacity) {
     capacity = newCapacity;
@@ -73,7 +91,7 @@ final class History {
    * split.
    */
   void trim() {
-    while (bytes > capacity && count > 0) {
+    while (count > 0 && (bytes > capacity || at(0).revision() < first)) {
       long dropped = at(0).revision();
       while (count > 0 && at(0).revision() == dropped) {
         bytes -= weight(0);
@@ -82,7 +100,7 @@ final class History {
         head = (head + 1) & (ring.length - 1);
         count--;
       }
-      first = dropped + 1;
+      first = Math.max(first, dropped + 1);
     }
   }
 
@@ -94,6 +112,7 @@ final class History {
     count = 0;
     bytes = 0;
     first = newFirst;
+    skips.clear();
   }
 
   /**
@@ -101,8 +120,8 @@ final class History {
    * prefix. Returns at most {@code maxBytes} of them, unless the first revision alone is larger.
    */
   Changes read(int shard, Bytes prefix, long from, long applied, long maxBytes) {
-    boolean gap = from < first;
-    long start = Math.max(from, first);
+    long start = firstKnown(from);
+    boolean gap = start != from;
     List<Changes.Event> events = new ArrayList<>();
     long size = 0;
     long last = -1;
@@ -144,6 +163,13 @@ final class History {
       }
     }
     return null;
+  }
+
+  /** The first position from {@code from} on that is neither dropped nor skipped. */
+  private long firstKnown(long from) {
+    long kept = Math.max(from, first);
+    Map.Entry<Long, Long> skip = skips.floorEntry(kept);
+    return skip == null ? kept : Math.max(kept, skip.getValue() + 1);
   }
 
   /** The position of the first change with at least this revision. */

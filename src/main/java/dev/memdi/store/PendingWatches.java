@@ -45,11 +45,6 @@ final class PendingWatches {
 
   /** Answers at once if there are changes; otherwise the watch waits. */
   void ask(StateMachine state, Bytes prefix, long from, ActorRef<Changes> replyTo, long nowNanos) {
-    if (from == 0) {
-      long present = state.appliedIndex() + 1;
-      replyTo.tell(new Changes(shard, present, present, false, List.of()));
-      return;
-    }
     Parked watch = new Parked(prefix, from, replyTo, nowNanos);
     if (tell(watch, state)) {
       return;
@@ -94,6 +89,9 @@ final class PendingWatches {
   }
 
   private boolean tell(Parked watch, StateMachine state) {
+    if (watch.from == 0) {
+      return tellPresent(watch, state);
+    }
     Changes changes = state.changes(watch.prefix, watch.next, bounds.pieceBytes());
     if (changes.gap()) {
       tell(watch, changes);
@@ -105,6 +103,15 @@ final class PendingWatches {
     }
     tell(watch, new Changes(shard, watch.from, changes.next(), false, changes.events()));
     return true;
+  }
+
+  /** Before the first entry there is no present: position 1 is that of every life of the shard. */
+  private boolean tellPresent(Parked watch, StateMachine state) {
+    long present = state.appliedIndex() + 1;
+    if (present > 1) {
+      watch.replyTo.tell(new Changes(shard, present, present, false, List.of()));
+    }
+    return present > 1;
   }
 
   private void tellNothing(Parked watch) {

@@ -101,6 +101,12 @@ public final class StateMachine {
     return true;
   }
 
+  /** The entry that was applied last also takes the indices up to this one. */
+  void skipTo(long lastIndex) {
+    history.skipped(appliedIndex + 1, lastIndex);
+    appliedIndex = lastIndex;
+  }
+
   private void apply(LoggedCommand command, long index, int burst, Witness witness) {
     switch (command) {
       case LoggedCommand.Client client -> {

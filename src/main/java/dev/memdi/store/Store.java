@@ -221,7 +221,10 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private void applyEntry(CommittedEntry entry) {
     witness.begin(entry.requesters());
-    state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), witness);
+    if (state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), witness)
+        && entry.skipped() > 0) {
+      state.skipTo(entry.lastIndex());
+    }
   }
 
   /** Every command waits for the end of a replay, unless a test has broken that rule. */

@@ -265,6 +265,18 @@ class StatusBoardTest {
   }
 
   @Test
+  void lagLeavesOutSkippedIndices() {
+    step(new Input.BeginTerm(0, false));
+    step(new Input.BecomeLeader(1, List.of(SELF), List.of(), 1L << 50));
+    step(new Input.Persisted(core.log().lastIndex(), 1, 1));
+    step(new Input.Change(new MembershipChange.AddLearner(OTHER_PEER)));
+    assertThat(board.replica(1).orElseThrow().peers().getLast().lag()).contains(2L);
+
+    step(new Input.SkipTo(1L << 51));
+    assertThat(board.replica(1).orElseThrow().peers().getLast().lag()).contains(3L);
+  }
+
+  @Test
   void aLeaderKnowsHowFarItsMembersAre() {
     lead();
     step(new Input.Change(new MembershipChange.AddLearner(OTHER_PEER)));

@@ -160,6 +160,7 @@ class ElectionCoordinatorTest {
         KeyspaceUse.unlimited(),
         new CacheBudget(settings.limits(), settings.raft(), 0),
         new MovePace(clock, () -> Long.MAX_VALUE),
+        /* revisions= */ Optional.empty(),
         Optional.empty());
   }
 }

@@ -32,7 +32,7 @@ final class Stage {
 
   static final ReplicaListener NOBODY_LISTENS = (shard, before, input, step) -> {};
 
-  private static final Settings SETTINGS = Settings.from(ConfigFactory.empty());
+  static final Settings SETTINGS = Settings.from(ConfigFactory.empty());
 
   private Stage() {}
 
@@ -115,6 +115,7 @@ final class Stage {
         KeyspaceUse.unlimited(),
         new CacheBudget(SETTINGS.limits(), raft, SETTINGS.store().historyBytes()),
         new MovePace(clock, () -> Long.MAX_VALUE),
+        /* revisions= */ Optional.empty(),
         log);
   }
 

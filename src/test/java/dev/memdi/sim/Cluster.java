@@ -107,9 +107,15 @@ final class Cluster {
 
   /** With {@code hasCatalog}, the nodes also share a catalog. */
   Cluster(World world, Scenario scenario, Watchers watchers, boolean hasCatalog) {
+    this(world, scenario, watchers, hasCatalog, ConfigFactory.empty());
+  }
+
+  /** The settings in {@code others} replace those of the scenario. */
+  Cluster(World world, Scenario scenario, Watchers watchers, boolean hasCatalog, Config others) {
     this.world = world;
     this.scenario = scenario;
-    this.settings = SimConfig.read(scenario.config(world.random()), Settings::from);
+    this.settings =
+        SimConfig.read(others.withFallback(scenario.config(world.random())), Settings::from);
     this.watchers = watchers;
     this.hasCatalog = hasCatalog;
     for (int i = 1; i <= scenario.nodes(); i++) {
@@ -275,7 +281,9 @@ final class Cluster {
               Optional.empty(),
               reachable,
               false,
-              Optional.of(Long.MAX_VALUE)));
+              Optional.of(Long.MAX_VALUE),
+              false,
+              ClusterView.Node.LATEST));
     });
     return new ClusterView(nodes);
   }
@@ -323,7 +331,7 @@ final class Cluster {
 
   /** How far a shard has come for certain. */
   long committed(int shard) {
-    return watchers.highestCommitted(shard);
+    return watchers.committedCount(shard);
   }
 
   /** The index of the last change of a shard's members, as its leader sees it. */

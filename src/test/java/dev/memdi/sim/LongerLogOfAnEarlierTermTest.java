@@ -17,18 +17,27 @@ import org.junit.jupiter.params.provider.MethodSource;
  * that one is cut off, and of the other two the one knows more entries, and the other later ones.
  */
 class LongerLogOfAnEarlierTermTest {
-  private static final Scenario SCENARIO = Scenario.threeNodes().withoutClients();
+  private static final Scenario SCENARIO =
+      Scenario.threeNodes().withoutClients().with(Bug.of("skips no indices", new CountsOn()));
   private static final int WRITES = 50;
 
   private static final Bug COMPARES_LENGTHS =
       Bug.of(
           "compares the length of logs, not their last terms",
-          new SafetyRules() {
+          new CountsOn() {
             @Override
             public boolean isUpToDate(VoteRequest voteRequest, long lastTerm, long lastIndex) {
               return voteRequest.lastIndex() >= lastIndex;
             }
           });
+
+  /** As beside a node of release 0.1.0. If terms skip indices, the later log is the longer one. */
+  private static class CountsOn implements SafetyRules {
+    @Override
+    public long termSkipsTo(long floor, long lastIndex, long silentMillis, boolean lossy) {
+      return lastIndex + 1;
+    }
+  }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.Misfortune#seeds")

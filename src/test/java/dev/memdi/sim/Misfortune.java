@@ -60,7 +60,7 @@ final class Misfortune {
         misfortune.awaitWhole();
       }
       workload.stop();
-      return watchers.highestCommitted(0);
+      return watchers.committedCount(0);
     }
   }
 

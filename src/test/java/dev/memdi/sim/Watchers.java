@@ -24,6 +24,7 @@ import dev.memdi.sim.invariant.NoVoteAfterAmnesia;
 import dev.memdi.sim.invariant.OneBirthPerShard;
 import dev.memdi.sim.invariant.OneLeaderPerTerm;
 import dev.memdi.sim.invariant.OneVotePerTerm;
+import dev.memdi.sim.invariant.RevisionsOnlyGrow;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreListener;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class Watchers implements Invariant.Replicas {
   private final CommittedNeverLost committed = new CommittedNeverLost();
   private final NoEarlierCatalog catalogs = new NoEarlierCatalog();
   private final LedgersTellTheTruth ledgers;
-  private final List<Invariant> invariants;
+  private List<Invariant> invariants;
   private final TreeMap<Place, Held> replicas = new TreeMap<>();
   private final Coverage coverage;
 
@@ -71,9 +72,15 @@ final class Watchers implements Invariant.Replicas {
             new NoIdentityTwice(),
             new CommittedIsHeld(),
             new CommitOnlyGrows(),
+            new RevisionsOnlyGrow(),
             new MembersAgree(),
             catalogs,
             ledgers);
+  }
+
+  /** For a run that loses committed entries on purpose, which the other invariants forbid. */
+  void checkOnly(Invariant invariant) {
+    invariants = List.of(invariant);
   }
 
   /** For one life of a node. */
@@ -187,7 +194,7 @@ final class Watchers implements Invariant.Replicas {
     }
   }
 
-  long highestCommitted(int shard) {
-    return committed.highest(shard);
+  long committedCount(int shard) {
+    return committed.count(shard);
   }
 }

@@ -113,6 +113,12 @@ final class TestShard {
     return outcomes;
   }
 
+  /** Applies an entry that takes the indices up to that one. */
+  void skipTo(long index) {
+    entry();
+    state.skipTo(index);
+  }
+
   void expire(long until) {
     entry(BurstEncoder.expire(until));
   }

@@ -230,6 +230,7 @@ public final class HttpEdge {
     routes.addAll(RegistryRoutes.routes());
     routes.addAll(CopyRoute.routes());
     routes.addAll(CollectionsRoute.routes());
+    routes.addAll(RevisionsRoute.routes());
     routes.addAll(new ProbeRoutes(administration, meters).routes());
     routes.addAll(AccessRoute.routes());
     routes.addAll(ConsoleRoutes.routes());

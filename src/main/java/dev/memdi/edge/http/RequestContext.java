@@ -251,6 +251,11 @@ final class RequestContext {
       return router;
     }
 
+    /** How long an administrative answer may take. */
+    Duration patience() {
+      return patience;
+    }
+
     /** Submits {@code operation}; completes with a {@link Rejection} unless it was done. */
     CompletionStage<Outcome.Done> submit(Operation operation) {
       CompletableFuture<Outcome.Done> done = new CompletableFuture<>();

@@ -110,7 +110,14 @@ final class Elections {
             Optional.empty(),
             false);
     d.effect(new Effect.BecameLeader(d.term, d.clock.offsetMillis(), lossy));
-    LeaderReplication.append(d, Payload.NO_OP);
+    LeaderReplication.append(d, firstOfTerm(d, claim.floor(), lossy));
+  }
+
+  private static Payload firstOfTerm(StepBuilder d, long floor, boolean lossy) {
+    long lastIndex = d.log.lastIndex();
+    long silentMillis = lastIndex == 0 ? 0 : d.shardTime() - d.log.lastStamp();
+    long last = floor == 0 ? 0 : d.rules.termSkipsTo(floor, lastIndex, silentMillis, lossy);
+    return last > lastIndex + 1 ? new Payload.Skip(last - lastIndex) : Payload.NO_OP;
   }
 
   static void termSeen(StepBuilder d, long term) {

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * One unit of the log: the indices {@code first} to {@code last()}, all of one term. An entry is
  * sent, stored and truncated as a whole. So a replica that has one of its indices under its term
  * has all of them, and the Log Matching Property (Raft paper §5.3) holds for entries as it does for
- * indices.
+ * indices. A {@link Payload.Skip} takes many indices without a command for any of them.
  *
  * @param stamp the shard time in milliseconds when the leader accepted the entry; never decreases
  *     within a log

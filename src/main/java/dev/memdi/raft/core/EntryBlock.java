@@ -58,6 +58,7 @@ final class EntryBlock {
             bursts.addAll(commands.bursts());
         case Payload.Commands commands -> whole[i] = commands;
         case Payload.NoOp noOp -> whole[i] = noOp;
+        case Payload.Skip skip -> whole[i] = skip;
         case Payload.Reconfigure change -> whole[i] = change;
       }
       burstsBefore[i + 1] = bursts.size();

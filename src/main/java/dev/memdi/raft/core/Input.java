@@ -28,6 +28,9 @@ public sealed interface Input {
     }
   }
 
+  /** The leader skips the indices up to this one, unless its log has reached it. */
+  record SkipTo(long index) implements Input {}
+
   /** A timer: a leader sends heartbeats, and every replica checks its timeouts. */
   record Heartbeat() implements Input {}
 
@@ -51,11 +54,17 @@ public sealed interface Input {
    *
    * @param supporters the voters that have everything they acknowledged
    * @param forgetful the voters with a suspect log
+   * @param floor see {@link RevisionRules#termSkipsTo}; 0 if the term must not skip indices
    */
-  record BecomeLeader(long term, List<NodeId> supporters, List<NodeId> forgetful) implements Input {
+  record BecomeLeader(long term, List<NodeId> supporters, List<NodeId> forgetful, long floor)
+      implements Input {
     public BecomeLeader {
       supporters = List.copyOf(supporters);
       forgetful = List.copyOf(forgetful);
+    }
+
+    public BecomeLeader(long term, List<NodeId> supporters, List<NodeId> forgetful) {
+      this(term, supporters, forgetful, 0);
     }
 
     public BecomeLeader(long term, List<NodeId> supporters) {

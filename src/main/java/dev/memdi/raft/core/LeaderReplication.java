@@ -43,6 +43,12 @@ final class LeaderReplication {
     append(d, new Payload.Commands(gathered));
   }
 
+  static void skipTo(StepBuilder d, long index) {
+    if (d.leads() && d.leader().transfer().isEmpty() && index > d.log.lastIndex()) {
+      append(d, new Payload.Skip(index - d.log.lastIndex()));
+    }
+  }
+
   /** Appends one entry and sends what the followers' windows allow. */
   static void append(StepBuilder d, Payload payload) {
     appendEntry(d, payload);

@@ -8,7 +8,7 @@ public sealed interface Payload {
   Payload NO_OP = new NoOp();
 
   /** The number of indices that it takes. */
-  int count();
+  long count();
 
   /** Its size in a log or a message, in bytes. */
   int bytes();
@@ -19,13 +19,30 @@ public sealed interface Payload {
    */
   record NoOp() implements Payload {
     @Override
-    public int count() {
+    public long count() {
       return 1;
     }
 
     @Override
     public int bytes() {
       return 1;
+    }
+  }
+
+  /**
+   * Takes {@code count} indices and changes nothing, so that later writes get higher revisions. As
+   * the first entry of a term, it stands for a {@link NoOp}.
+   */
+  record Skip(long count) implements Payload {
+    public Skip {
+      if (count < 1) {
+        throw new IllegalArgumentException("an entry takes at least one index: " + count);
+      }
+    }
+
+    @Override
+    public int bytes() {
+      return 1 + Long.BYTES;
     }
   }
 
@@ -36,7 +53,7 @@ public sealed interface Payload {
     }
 
     @Override
-    public int count() {
+    public long count() {
       int count = 0;
       for (Burst burst : bursts) {
         count += burst.count();
@@ -56,7 +73,7 @@ public sealed interface Payload {
 
   record Reconfigure(Configuration configuration) implements Payload {
     @Override
-    public int count() {
+    public long count() {
       return 1;
     }
 

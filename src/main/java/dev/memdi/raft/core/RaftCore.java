@@ -219,6 +219,7 @@ public record RaftCore(
     switch (input) {
       case Input.Received received -> receive(builder, received.from(), received.message());
       case Input.Propose propose -> LeaderReplication.propose(builder, propose.bursts());
+      case Input.SkipTo skip -> LeaderReplication.skipTo(builder, skip.index());
       case Input.Read read -> LinearizableReads.read(builder, read);
       case Input.Heartbeat beat -> beat(builder);
       case Input.Persisted persisted -> {

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
  * The decisions that safety depends on, with one method each. Production uses only {@link #RAFT}.
  * The simulator breaks the rules one at a time to prove that its checks notice.
  */
-public interface SafetyRules extends MembershipRules, HeartbeatRules {
+public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRules {
   SafetyRules RAFT = new SafetyRules() {};
 
   /**
@@ -83,12 +83,14 @@ public interface SafetyRules extends MembershipRules, HeartbeatRules {
   /**
    * Whether a change must be fsynced before the step's effects, even where entries are acknowledged
    * earlier. That applies to everything but plain entries: terms and votes are never forgotten, and
-   * neither is a membership change.
+   * neither is a membership change or a skip.
    */
   default boolean mustForce(DurableChange change) {
     return !(change instanceof DurableChange.EntriesAppended appended)
         || appended.entries().stream()
-            .anyMatch(entry -> entry.payload() instanceof Payload.Reconfigure);
+            .map(Entry::payload)
+            .anyMatch(payload ->
+                payload instanceof Payload.Reconfigure || payload instanceof Payload.Skip);
   }
 
   /** Only entries of the current term are committed by counting replicas (§5.4.2, figure 8). */

@@ -1,6 +1,7 @@
 package dev.memdi.raft.wire;
 
 import dev.memdi.api.Burst;
+import dev.memdi.api.Revision;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.FrameReader;
@@ -16,6 +17,7 @@ public final class EntryCodec {
   private static final int NO_OP = 1;
   private static final int COMMANDS = 2;
   private static final int RECONFIGURE = 3;
+  private static final int SKIP = 4;
 
   private EntryCodec() {}
 
@@ -26,6 +28,10 @@ public final class EntryCodec {
     head.putSigned(entry.stamp());
     switch (entry.payload()) {
       case Payload.NoOp _ -> head.putByte(NO_OP);
+      case Payload.Skip(long count) -> {
+        head.putByte(SKIP);
+        head.putVarint(count);
+      }
       case Payload.Commands(List<Burst> bursts) -> {
         head.putByte(COMMANDS);
         head.putVarint(bursts.size());
@@ -49,6 +55,7 @@ public final class EntryCodec {
     int tag = in.head().takeByte();
     return switch (tag) {
       case NO_OP -> Payload.NO_OP;
+      case SKIP -> new Payload.Skip(takeFloor(in.head()));
       case COMMANDS -> {
         int count = in.head().takeCount("bursts");
         List<Burst> bursts = new ArrayList<>(count);
@@ -92,6 +99,15 @@ public final class EntryCodec {
           "a burst of %d writes in %d bytes".formatted(count, bytes.length()));
     }
     return new Burst(count, bytes);
+  }
+
+  /** A number of indices to skip, or the index to skip to. */
+  static long takeFloor(ByteReader in) {
+    long floor = in.takeUpTo(Revision.HIGHEST_FLOOR.index(), "a skip");
+    if (floor == 0) {
+      throw new MalformedBytesException("a skip of no indices");
+    }
+    return floor;
   }
 
   static long takeTerm(ByteReader in) {

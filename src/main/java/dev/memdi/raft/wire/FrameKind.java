@@ -15,6 +15,7 @@ enum FrameKind {
   COPY_OPENED("n1"),
   COPY_PIECE("m1"),
   HAND_OVER("h1"),
+  SKIP_TO("j1"),
   BOOTSTRAP("b1"),
   INVITE("i1"),
   DISMISS("d1"),

@@ -105,6 +105,7 @@ public final class WireSerializer extends SerializerWithStringManifest
       case CopyReader.Opened _ -> FrameKind.COPY_OPENED;
       case CopyReader.Piece _ -> FrameKind.COPY_PIECE;
       case Replicator.TransferLeadership _ -> FrameKind.HAND_OVER;
+      case Replicator.SkipTo _ -> FrameKind.SKIP_TO;
       case ShardReplica.BootstrapMessage _ -> FrameKind.BOOTSTRAP;
       case ShardReplica.Invite _ -> FrameKind.INVITE;
       case ShardReplica.Dismiss _ -> FrameKind.DISMISS;
@@ -142,6 +143,7 @@ public final class WireSerializer extends SerializerWithStringManifest
       case CopyReader.Opened m -> copies.writeOpened(m, head);
       case CopyReader.Piece m -> CopyCodec.writePiece(m, head);
       case Replicator.TransferLeadership m -> ReplicaCodec.writeHandOver(m, head);
+      case Replicator.SkipTo m -> head.putVarint(m.index());
       case ShardReplica.BootstrapMessage m -> BootstrapCodec.writeBootstrap(m, head);
       case ShardReplica.Invite m -> BootstrapCodec.writeInvite(m, head);
       case ShardReplica.Dismiss m -> BootstrapCodec.writeDismiss(m, head);
@@ -171,6 +173,7 @@ public final class WireSerializer extends SerializerWithStringManifest
       case COPY_OPENED -> copies.readOpened(head);
       case COPY_PIECE -> CopyCodec.readPiece(head);
       case HAND_OVER -> ReplicaCodec.readHandOver(head);
+      case SKIP_TO -> new Replicator.SkipTo(EntryCodec.takeFloor(head));
       case BOOTSTRAP -> BootstrapCodec.readBootstrap(head);
       case INVITE -> BootstrapCodec.readInvite(head);
       case DISMISS -> BootstrapCodec.readDismiss(head);

@@ -53,6 +53,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
               "POST /batch",
               new Example("/batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"a\"}]}")),
           Map.entry("POST /collections", new Example("/collections", "")),
+          Map.entry("POST /revisions", new Example("/revisions?above=7", "")),
           Map.entry("POST /mget", new Example("/mget", "{\"keys\":[\"a\"]}")),
           Map.entry(
               "POST /mset", new Example("/mset", "{\"sets\":[{\"key\":\"a\",\"value\":\"2\"}]}")),

@@ -69,6 +69,7 @@ final class Printout {
       case Input.Received received ->
           "hears " + name(received.from()) + ": " + message(received.message());
       case Input.Propose propose -> "is asked to write " + bursts(propose.bursts());
+      case Input.SkipTo skip -> "is asked to skip to " + skip.index();
       case Input.Read read -> "is asked to read, token " + read.token();
       case Input.Heartbeat beat -> "beats";
       case Input.Persisted persisted ->
@@ -129,6 +130,7 @@ final class Printout {
         + entry.term()
         + switch (entry.payload()) {
           case Payload.NoOp noOp -> " no-op";
+          case Payload.Skip skip -> " skip";
           case Payload.Commands commands -> " " + bursts(commands.bursts());
           case Payload.Reconfigure change -> " members " + members(change.configuration());
         };

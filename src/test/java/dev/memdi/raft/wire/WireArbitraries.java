@@ -70,6 +70,7 @@ final class WireArbitraries {
     Arbitrary<Payload> payload =
         Arbitraries.oneOf(
             Arbitraries.just(Payload.NO_OP),
+            Arbitraries.longs().between(1, 1L << 52).map(Payload.Skip::new),
             bursts().list().ofMaxSize(3).map(Payload.Commands::new),
             configurations().map(Payload.Reconfigure::new));
     return Combinators.combine(counts(), counts(), numbers(), payload).as(Entry::new);
@@ -123,6 +124,7 @@ final class WireArbitraries {
             Arbitraries.of(new RejectedBurst.Reason.Busy(), new RejectedBurst.Reason.OverRate()));
     return Arbitraries.oneOf(
         nodes().optional().map(Replicator.TransferLeadership::new),
+        Arbitraries.longs().between(1, 1L << 52).map(Replicator.SkipTo::new),
         Combinators.combine(peers(), nodes(), numbers(), voteRequest, flags())
             .as(ElectionCoordinator.Ask::new),
         Combinators.combine(

@@ -99,6 +99,8 @@ final class WireSamples {
   private void replication() {
     fromPeer(
         "append", new Message.Append(5, 100, 4, entries(), 99, -123_456_789L, 1_700_000_000_002L));
+    Entry skip = new Entry(5, 101, 1_700_000_000_000L, new Payload.Skip(1_700_000_000_000_000L));
+    fromPeer("append-skip", new Message.Append(5, 100, 4, List.of(skip), 99, 1, 2));
     fromPeer("beat", new Message.Append(5, 106, 5, List.of(), 106, 1, 2));
     fromPeer("appended", new Message.Appended(5, 106, 123_456_789L));
     fromPeer("rejected", new Message.Rejected(5, 100, 90, 3, 123_456_789L));
@@ -118,6 +120,7 @@ final class WireSamples {
 
   private void leadership() {
     samples.put("hand-over", new Replicator.TransferLeadership(Optional.of(B)));
+    samples.put("skip-to", new Replicator.SkipTo(1_700_000_000_000_000L));
     samples.put("hand-over-to-anyone", new Replicator.TransferLeadership(Optional.empty()));
     samples.put(
         "ask",

@@ -3,6 +3,7 @@ package dev.memdi.sim.invariant;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Entry;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Payload;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ public final class CommittedNeverLost implements Invariant {
   private record Committed(Entry entry, long inTerm) {}
 
   private final Map<Integer, TreeMap<Long, Committed>> committed = new HashMap<>();
+  private final Map<Integer, Long> counts = new HashMap<>();
 
   @Override
   public void stepped(int shard, RaftCore before, Input input, StepResult step, Replicas replicas) {
@@ -29,6 +31,12 @@ public final class CommittedNeverLost implements Invariant {
       long from = Math.max(before.commit(), core.log().baseIndex());
       for (Entry entry : core.log().between(from, core.commit())) {
         Committed other = known.putIfAbsent(entry.last(), new Committed(entry, core.term()));
+        if (other == null) {
+          counts.merge(
+              shard,
+              entry.payload() instanceof Payload.Skip ? 1 : entry.payload().count(),
+              Long::sum);
+        }
         Invariant.require(
             other == null
                 || (other.entry().term() == entry.term() && other.entry().first() == entry.first()),
@@ -65,9 +73,8 @@ public final class CommittedNeverLost implements Invariant {
         .findFirst();
   }
 
-  /** The highest index that was ever committed in a shard. */
-  public long highest(int shard) {
-    TreeMap<Long, Committed> known = committed.get(shard);
-    return known == null || known.isEmpty() ? 0 : known.lastKey();
+  /** How many indices were ever committed in a shard, without those that were skipped. */
+  public long count(int shard) {
+    return counts.getOrDefault(shard, 0L);
   }
 }
