@@ -100,6 +100,11 @@ class JdbcJournalTest {
         join(node.keyValues(0).with(Ack.DISK).set(key(i), Bytes.utf8("v" + i)));
       }
 
+      for (String note : List.of("%.layout", "%.catalog")) {
+        Await.success(
+            note + " is written",
+            () -> assertThat(database.ask(rows("event_journal", note))).isNotEqualTo("0"));
+      }
       node.kill(0);
       node.restart(0);
 
@@ -107,9 +112,6 @@ class JdbcJournalTest {
         assertThat(join(node.keyValues(0).get(key(i))).orElseThrow().value())
             .isEqualTo(Bytes.utf8("v" + i));
       }
-      Await.success(
-          "the layout is noted",
-          () -> assertThat(database.ask(rows("event_journal", "%.layout"))).isNotEqualTo("0"));
     }
 
     Config resharded =
