@@ -59,6 +59,9 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that can read a log which skips indices. */
     public static final int SKIPS = 3;
 
+    /** The lowest level of a node that reads encrypted decisions of leaderless keyspaces. */
+    public static final int ENCRYPTED_DECISIONS = 3;
+
     /** That of this version. */
     public static final int LATEST = FINDINGS;
 

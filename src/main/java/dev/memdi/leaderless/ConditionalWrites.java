@@ -1,5 +1,6 @@
 package dev.memdi.leaderless;
 
+import dev.memdi.api.Ack;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
@@ -8,6 +9,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.leaderless.core.Decisions;
 import dev.memdi.leaderless.core.DotSet;
 import dev.memdi.leaderless.core.OtherReplicas;
 import dev.memdi.leaderless.core.PartitionState;
@@ -34,7 +36,8 @@ import java.util.function.Consumer;
  *                                               └──► take it in, send it to all
  * </pre>
  *
- * <p>Whoever comes next takes in what a replica had decided before it died.
+ * <p>Whoever comes next takes in what a replica had decided before it died, unless the data of the
+ * partition are gone since: see {@link DecisionSecrets}.
  */
 final class ConditionalWrites {
   private static final int MOST_AT_ONCE = 100;
@@ -51,11 +54,14 @@ final class ConditionalWrites {
   private final DecidedWrites effects;
   private final WriteAnswers answers;
   private final DecisionLog log;
+  private final DecisionSecrets secrets;
+  private final boolean waitsForQuorum;
   private final ProposedWrites proposals;
   private final AwaitedWrites awaited;
   private final Deque<ConditionalRequest> queue = new ArrayDeque<>();
   private final List<ConditionalRequest> round = new ArrayList<>();
   private Optional<DecisionLog.Known> known = Optional.empty();
+  private boolean awaitsSecret; // the round goes on when a quorum has it
   private boolean deciding; // the referee may have accepted the writes of the round
 
   /**
@@ -63,22 +69,25 @@ final class ConditionalWrites {
    */
   ConditionalWrites(
       PartitionParts parts,
-      PartitionState state,
-      OtherReplicas others,
+      PartitionDisk disk,
+      PartitionNodes nodes,
       QuorumReads reads,
       Executor thread,
-      KeyExpiry expiry,
+      KeyOperations operations,
       DecidedWrites effects,
       WriteAnswers answers) {
     this.parts = parts;
     this.clock = parts.clock();
-    this.state = state;
-    this.others = others;
+    this.state = disk.state();
+    this.others = disk.others();
     this.reads = reads;
-    this.expiry = expiry;
+    this.expiry = operations.expiry();
     this.effects = effects;
     this.answers = answers;
     this.log = new DecisionLog(parts.referee(), thread, parts.plan());
+    this.secrets = new DecisionSecrets(parts, state, others, nodes, operations.writes());
+    this.waitsForQuorum =
+        parts.rules().waitsForQuorum(disk.isPresent() && !parts.referee().isOnDisk());
     this.proposals = new ProposedWrites(state.writer());
     this.awaited = new AwaitedWrites(state);
   }
@@ -123,13 +132,34 @@ final class ConditionalWrites {
     } else {
       log.read(
           timeout(),
-          found -> {
-            known = Optional.of(found);
-            found.decisions().writes().forEach(put -> effects.take(put, false));
-            readKeys(found);
-          },
+          found -> found.ifPresentOrElse(this::open, () -> take(DecisionLog.Known.NOTHING)),
           this::fail);
     }
+  }
+
+  /** Decisions are outdated if not even a quorum shows that they belong to the present data. */
+  private void open(DecisionLog.Stored found) {
+    if (!take(found, DotSet.NONE)) {
+      readQuorum(
+          secrets.needs(found.value()),
+          () -> {
+            if (!take(found, reads.clocks())) {
+              take(found.outdated());
+            }
+          });
+    }
+  }
+
+  private boolean take(DecisionLog.Stored found, DotSet ofQuorum) {
+    Optional<Decisions> opened = secrets.open(found.value(), ofQuorum);
+    opened.ifPresent(decisions -> take(new DecisionLog.Known(found.revision(), decisions)));
+    return opened.isPresent();
+  }
+
+  private void take(DecisionLog.Known found) {
+    known = Optional.of(found);
+    found.decisions().writes().forEach(put -> effects.take(put, false));
+    readKeys(found);
   }
 
   private Duration timeout() {
@@ -147,12 +177,16 @@ final class ConditionalWrites {
 
   /** Afterwards this replica has every write that a quorum had acknowledged. */
   private void readKeys(DecisionLog.Known present) {
+    readQuorum(places(), () -> catchUp(present));
+  }
+
+  private void readQuorum(List<Key> places, Runnable whenRead) {
     reads.begin(
         Consistency.QUORUM,
-        places(),
+        places,
         clock.nanos(),
         deadline(),
-        failure -> failure.ifPresentOrElse(this::notRead, () -> catchUp(present)));
+        failure -> failure.ifPresentOrElse(this::notRead, whenRead));
   }
 
   private void catchUp(DecisionLog.Known present) {
@@ -205,8 +239,10 @@ final class ConditionalWrites {
     Put proposal = proposals.take();
     if (proposal.items().isEmpty()) {
       confirm(present);
-    } else {
+    } else if (secrets.prepare()) {
       decide(present, proposal, rehearsal.stamp());
+    } else {
+      awaitsSecret = true;
     }
   }
 
@@ -229,9 +265,11 @@ final class ConditionalWrites {
   private void decide(DecisionLog.Known present, Put proposal, long stamp) {
     deciding = true;
     known = Optional.empty();
+    Decisions next = present.decisions().and(proposal, stamp, this::isHeld, parts.rules());
     log.replace(
         present,
-        present.decisions().and(proposal, stamp, this::isHeld, parts.rules()),
+        next,
+        secrets.close(next),
         timeout(),
         after -> {
           known = after;
@@ -258,10 +296,11 @@ final class ConditionalWrites {
       if (!(played.outcome() instanceof Outcome.Done(Result result, _))) {
         request.answer(played.outcome());
       } else if (request.end()) {
+        Ack ack = request.request().ack();
         answers.done(
             result,
             played.changes() ? writes : DotSet.NONE,
-            request.request().ack(),
+            waitsForQuorum && ack == Ack.ONE ? Ack.QUORUM : ack,
             request.deadline(),
             request.whenDone());
       }
@@ -293,6 +332,10 @@ final class ConditionalWrites {
     queue.forEach(request -> request.expire(now, false));
     round.forEach(request -> request.expire(now, deciding));
     awaited.review(now);
+    if (awaitsSecret && (secrets.prepare() || isRoundOver())) {
+      awaitsSecret = false;
+      attempt();
+    }
     queue.removeIf(ConditionalRequest::isOver);
     next();
   }

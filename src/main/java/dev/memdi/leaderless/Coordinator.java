@@ -13,7 +13,6 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.leaderless.core.DotSet;
 import dev.memdi.leaderless.core.OtherReplicas;
-import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,25 +50,24 @@ final class Coordinator {
   Coordinator(
       PartitionParts parts,
       PartitionNodes nodes,
-      OtherReplicas others,
+      PartitionDisk disk,
       KeyOperations operations,
-      PartitionState state,
       Executor thread,
       Consumer<Put> merge) {
     this.self = parts.self().name();
     this.nodes = nodes;
-    this.others = others;
+    this.others = disk.others();
     this.operations = operations;
     this.clock = parts.clock();
     this.answerBytes = parts.answerBytes();
     this.partition = parts.plan().partition();
     this.merge = merge;
     this.forwarded = new ForwardedRequests(parts.self().incarnation(), parts.rules());
-    this.reads = new QuorumReads(parts, nodes, others, state);
+    this.reads = new QuorumReads(parts, nodes, others, disk.state());
     this.checks = new RequestChecks(nodes, others, operations, reads);
     this.conditional =
         new ConditionalWrites(
-            parts, state, others, reads, thread, operations.expiry(), this::decided, this::answer);
+            parts, disk, nodes, reads, thread, operations, this::decided, this::answer);
   }
 
   /** Whether nobody waits for an answer. */

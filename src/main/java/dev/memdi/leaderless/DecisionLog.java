@@ -1,5 +1,6 @@
 package dev.memdi.leaderless;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
@@ -11,6 +12,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.leaderless.core.Decisions;
 import dev.memdi.leaderless.wire.DecisionsCodec;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -18,7 +20,17 @@ import java.util.function.Consumer;
 /** The latest conditional writes of a partition, as its {@link Referee} has them. */
 final class DecisionLog {
   /** What the referee had at one time. It never deletes it, so no revision comes back. */
-  record Known(Revision revision, Decisions decisions) {}
+  record Known(Revision revision, Decisions decisions) {
+    static final Known NOTHING = new Known(Revision.NONE, Decisions.NONE);
+  }
+
+  /** The referee's value, before it is decrypted. */
+  record Stored(Revision revision, Bytes value) {
+    /** The same without any writes. Later stamps are still higher than all earlier ones. */
+    Known outdated() {
+      return new Known(revision, new Decisions(DecisionsCodec.lastStamp(value), List.of()));
+    }
+  }
 
   private final Referee referee;
   private final Executor thread;
@@ -37,16 +49,15 @@ final class DecisionLog {
     referee.submit(operation, timeout, outcome -> thread.execute(() -> whenDone.accept(outcome)));
   }
 
-  void read(Duration timeout, Consumer<Known> whenRead, Consumer<Outcome> whenFailed) {
+  void read(Duration timeout, Consumer<Optional<Stored>> whenRead, Consumer<Outcome> whenFailed) {
     ask(
         new Operation.Get(key),
         timeout,
         outcome -> {
           switch (outcome) {
             case Outcome.Done(Result.Found found, _) ->
-                whenRead.accept(new Known(found.revision(), DecisionsCodec.read(found.value())));
-            case Outcome.Done(Result.Missing _, _) ->
-                whenRead.accept(new Known(Revision.NONE, Decisions.NONE));
+                whenRead.accept(Optional.of(new Stored(found.revision(), found.value())));
+            case Outcome.Done(Result.Missing _, _) -> whenRead.accept(Optional.empty());
             default -> whenFailed.accept(outcome);
           }
         });
@@ -72,11 +83,13 @@ final class DecisionLog {
   /**
    * Replaces what the referee has.
    *
+   * @param value the encoded form of {@code after}
    * @param whenDone called without anything if somebody else was faster
    */
   void replace(
       Known known,
       Decisions after,
+      Bytes value,
       Duration timeout,
       Consumer<Optional<Known>> whenDone,
       Consumer<Outcome> whenFailed) {
@@ -85,7 +98,7 @@ final class DecisionLog {
             ? Condition.ABSENT
             : new Condition.AtRevision(known.revision());
     ask(
-        new Operation.Set(key, DecisionsCodec.write(after), Expiry.NEVER, unchanged),
+        new Operation.Set(key, value, Expiry.NEVER, unchanged),
         timeout,
         outcome -> {
           switch (outcome) {

@@ -96,6 +96,10 @@ final class KeyOperations {
         : contextRefusals.refuse(operation);
   }
 
+  LocalWrites writes() {
+    return writes;
+  }
+
   KeyExpiry expiry() {
     return expiry;
   }

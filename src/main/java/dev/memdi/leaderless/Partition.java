@@ -102,8 +102,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
     this.others = disk.others();
     Executor thread = code -> context.getSelf().tell(new Resume(code));
     this.ofOthers = new RequestsOfOthers(parts.rules());
-    this.coordinator =
-        new Coordinator(parts, nodes, others, operations, state, thread, this::merge);
+    this.coordinator = new Coordinator(parts, nodes, disk, operations, thread, this::merge);
     this.comparisons = new Comparisons(self.name(), nodes, state, others, KEYS_AT_ONCE);
     this.pages = new ReceivedPages(parts, nodes, disk);
     this.fanOut = new WriteFanOut(parts, nodes, others, state);

@@ -35,6 +35,7 @@ final class PartitionNodes {
   private final BriefMessages brief;
   private final Map<String, String> addresses = new TreeMap<>();
   private final Set<String> wellKnown = new TreeSet<>(); // nobody finds them unreachable
+  private final Set<String> notUpgraded = new TreeSet<>(); // also while they are away
   private final Map<String, Long> heardAt = new TreeMap<>();
   private Set<String> reachable = new TreeSet<>();
   private long probedAt = Long.MIN_VALUE;
@@ -67,6 +68,11 @@ final class PartitionNodes {
     for (ClusterView.Node node : view.nodes()) {
       String name = node.id().name();
       processes.computeIfAbsent(name, _ -> new ArrayList<>()).add(node.id().incarnation());
+      if (node.level() < ClusterView.Node.ENCRYPTED_DECISIONS) {
+        notUpgraded.add(name);
+      } else {
+        notUpgraded.remove(name);
+      }
       if (!name.equals(self)) {
         addresses.put(name, node.address()); // also while it leaves: it waits for answers
         if (view.reaches(node.id())) {
@@ -96,6 +102,11 @@ final class PartitionNodes {
   void tell(OtherReplicas replicas) {
     replicas.changed(lives);
     replicas.changed(others, reachable, copies());
+  }
+
+  /** Whether no node has an earlier release, as far as this one knows. */
+  boolean allReadEncryptedDecisions() {
+    return notUpgraded.isEmpty();
   }
 
   /** All nodes that are in the cluster now, whether they have a replica or not. */

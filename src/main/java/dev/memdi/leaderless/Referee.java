@@ -1,5 +1,6 @@
 package dev.memdi.leaderless;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -13,8 +14,22 @@ import java.util.function.Consumer;
 public interface Referee {
   /** For partitions whose clients use no conditions. */
   Referee NONE =
-      (operation, timeout, whenDone) ->
+      new Referee() {
+        @Override
+        public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
           whenDone.accept(new Outcome.Refused(new Refusal.Unavailable("there is no referee")));
+        }
+
+        @Override
+        public boolean isOnDisk() {
+          return false;
+        }
+
+        @Override
+        public Bytes random(int length) {
+          throw new IllegalStateException("there is no referee");
+        }
+      };
 
   /**
    * Executes an operation, linearizably and at most once.
@@ -22,4 +37,10 @@ public interface Referee {
    * @param whenDone runs on any thread
    */
   void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone);
+
+  /** Whether its decisions survive a restart of all nodes. */
+  boolean isOnDisk();
+
+  /** Returns unpredictable bytes, for the encryption of decisions. */
+  Bytes random(int length);
 }

@@ -126,7 +126,8 @@ final class VersionTable implements KeyTable {
     ByteWriter out = new ByteWriter(values + BYTES_BESIDE * (versions.size() + 1));
     StatesCodec.write(versions, out);
     long deadline = VisibleVersions.deadline(versions);
-    return StoredValue.of(key.bytes(), out, TableKeys.length(key) + values, deadline);
+    int size = TableKeys.isSecret(key) ? 0 : TableKeys.length(key) + values;
+    return StoredValue.of(key.bytes(), out, size, deadline);
   }
 
   private static boolean isSpent(List<Version> versions) {

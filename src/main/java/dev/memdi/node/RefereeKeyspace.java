@@ -1,6 +1,7 @@
 package dev.memdi.node;
 
 import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
@@ -13,6 +14,7 @@ import dev.memdi.config.RequestDefaults;
 import dev.memdi.leaderless.Referee;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +34,7 @@ final class RefereeKeyspace implements Referee {
   private final ActorSystem<?> system;
   private final Keyspaces configured;
   private final BooleanSupplier allowed;
+  private final SecureRandom random = new SecureRandom();
   private final AtomicBoolean creating = new AtomicBoolean();
   private volatile Optional<Administration> administration = Optional.empty();
   private volatile Supplier<Optional<Router>> router = Optional::empty;
@@ -78,6 +81,18 @@ final class RefereeKeyspace implements Referee {
                   () -> submit(operation, timeout.minus(PAUSE), whenDone),
                   system.executionContext());
     }
+  }
+
+  @Override
+  public boolean isOnDisk() {
+    return configured.referee().isOnDisk();
+  }
+
+  @Override
+  public Bytes random(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return Bytes.wrap(bytes);
   }
 
   /**

@@ -36,6 +36,22 @@ class RefereeSimulationTest {
     run(seed, LeaderlessRules.SOUND).orFail();
   }
 
+  /** Each node that stops comes back with this release. */
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("upgradeSeeds")
+  void conditionalWritesAreLinearizableInARollingUpgrade(long seed) {
+    try (RefereedCluster cluster =
+        new RefereedCluster(seed, LeaderlessRules.SOUND, RefereedCluster.Setup.EARLIER_RELEASE)) {
+      cluster.world().nodes().forEach(cluster::upgrade);
+      Linearizability.check(cluster.run()).orFail();
+      assertThat(cluster.done()).isGreaterThan(30);
+    }
+  }
+
+  static LongStream upgradeSeeds() {
+    return Seeds.fixed(1, 3);
+  }
+
   @Test
   void lockOfANodeThatStopsIsNotHandedOutAgain() {
     lockOfANodeThatStops(LeaderlessRules.SOUND).orFail();

@@ -1,6 +1,5 @@
 package dev.memdi.sim;
 
-import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
@@ -29,11 +28,13 @@ import dev.memdi.sim.engine.LinkProfile;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -48,9 +49,21 @@ final class RefereedCluster implements AutoCloseable {
       new PartitionPlan("locks", 0, 1, 3, LeaderlessKeyspace.EVERYWHERE, Siblings.HIDDEN);
 
   /** One life of a node. */
-  private record Life(NodeId id, ActorRef<Partition.Command> partition) {}
+  private record Life(NodeId id, int level, ActorRef<Partition.Command> partition) {}
+
+  /**
+   * How the nodes begin.
+   *
+   * @param isUpgraded false for the release that does not encrypt decisions
+   */
+  record Setup(LeaderlessDisks disks, boolean isRefereeOnDisk, boolean isUpgraded) {
+    static final Setup USUAL = new Setup(LeaderlessDisks.NONE, true, true);
+    static final Setup EARLIER_RELEASE = new Setup(LeaderlessDisks.NONE, true, false);
+  }
 
   private final World world;
+  private final LeaderlessDisks disks;
+  private final Set<String> upgraded = new TreeSet<>();
   private final LeaderlessRules rules;
   private final RandomGenerator random;
   private final SimReferee referee;
@@ -62,11 +75,16 @@ final class RefereedCluster implements AutoCloseable {
   private int done;
 
   RefereedCluster(long seed, LeaderlessRules rules) {
+    this(seed, rules, Setup.USUAL);
+  }
+
+  RefereedCluster(long seed, LeaderlessRules rules, Setup setup) {
     this.world = new World(seed);
+    this.disks = setup.disks();
     this.rules = rules;
     this.random = world.random().split();
     this.draws = new ConditionDraws(random);
-    this.referee = new SimReferee(world);
+    this.referee = new SimReferee(world, setup.isRefereeOnDisk());
     this.recorder = HistoryRecorder.plain(world::nanos);
     for (int i = 1; i <= 3; i++) {
       SimNode machine = world.addNode("n" + i);
@@ -74,11 +92,29 @@ final class RefereedCluster implements AutoCloseable {
         lives.remove(machine.name());
         states.remove(machine.name());
       });
+      if (setup.isUpgraded()) {
+        upgrade(machine);
+      }
       start(machine);
     }
   }
 
-  private void start(SimNode machine) {
+  /** The node has this release from its next start on. */
+  void upgrade(SimNode machine) {
+    upgraded.add(machine.name());
+  }
+
+  /** Kills all nodes at once, and starts these again. */
+  void restartAll(List<SimNode> again) {
+    world.nodes().forEach(SimNode::kill);
+    world.network().heal();
+    referee.restart();
+    again.forEach(this::start);
+    world.run(Duration.ofSeconds(5));
+  }
+
+  void start(SimNode machine) {
+    int level = level(machine);
     NodeId id = new NodeId(machine.name(), random.nextLong());
     machine.start(
         Behaviors.<Partition.Command>setup(context -> {
@@ -90,7 +126,7 @@ final class RefereedCluster implements AutoCloseable {
                       .tell(message);
           ActorRef<Partition.Command> partition =
               context.spawn(
-                  Partition.create(
+                  disks.partition(
                       new PartitionParts(
                           id,
                           PLAN,
@@ -110,11 +146,15 @@ final class RefereedCluster implements AutoCloseable {
                             }
                           })),
                   PLAN.actorName());
-          lives.put(machine.name(), new Life(id, partition));
+          lives.put(machine.name(), new Life(id, level, partition));
           spread();
           return Behaviors.receiveMessage(message -> Behaviors.same());
         }),
-        ConfigFactory.parseString("pekko.loglevel = OFF"));
+        LeaderlessDisks.PEKKO);
+  }
+
+  private int level(SimNode machine) {
+    return ClusterView.Node.ENCRYPTED_DECISIONS - (upgraded.contains(machine.name()) ? 0 : 1);
   }
 
   private void spread() {
@@ -128,8 +168,14 @@ final class RefereedCluster implements AutoCloseable {
                             : new NodeId(node.name(), 1),
                         node.address().host().get() + ":" + node.address().port().get(),
                         Optional.empty(),
+                        Optional.empty(),
                         true,
-                        false))
+                        false,
+                        Optional.empty(),
+                        false,
+                        lives.containsKey(node.name())
+                            ? lives.get(node.name()).level()
+                            : level(node)))
                 .toList());
     lives.values().forEach(life -> life.partition().tell(new Partition.ViewChanged(view)));
   }
@@ -185,6 +231,14 @@ final class RefereedCluster implements AutoCloseable {
   void submit(SimNode node, Operation operation, Ack ack, Consumer<Outcome> whenDone) {
     Request request = new Request(operation, ack, Consistency.ONE, Duration.ofSeconds(2));
     lives.get(node.name()).partition().tell(new Partition.Submit(request, whenDone));
+  }
+
+  /** Sends a request to this node, and lets time pass until it is answered. */
+  Outcome ask(SimNode node, Operation operation, Ack ack) {
+    List<Outcome> outcomes = new ArrayList<>();
+    submit(node, operation, ack, outcomes::add);
+    world.runUntil(() -> !outcomes.isEmpty(), Duration.ofSeconds(5));
+    return outcomes.getFirst();
   }
 
   private ActorRef<Partition.Command> anyPartition() {

@@ -132,6 +132,29 @@ public interface LeaderlessRules {
   }
 
   /**
+   * Decisions are encrypted as soon as all nodes can read that. Else they would outlive the data of
+   * their partition, and come back.
+   */
+  default boolean encryptsDecisions(boolean allCanRead) {
+    return allCanRead;
+  }
+
+  /** A quorum has a secret before it is used. Else its decisions would be taken for outdated. */
+  default boolean mayUseSecret(boolean heldByQuorum) {
+    return heldByQuorum;
+  }
+
+  /** The plain decisions of an earlier release count only if they belong to the present data. */
+  default boolean takesPlainDecisions(boolean ofPresentData) {
+    return ofPresentData;
+  }
+
+  /** If the data outlive the referee, a conditional write is answered only when a quorum has it. */
+  default boolean waitsForQuorum(boolean outlivesReferee) {
+    return outlivesReferee;
+  }
+
+  /**
    * Who hands out the members of a set has to have all writes that a quorum had: one of these may
    * have handed out the same member. So has who finds a deleted key with elements that are left.
    */

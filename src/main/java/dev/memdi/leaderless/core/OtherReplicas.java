@@ -16,6 +16,7 @@ public final class OtherReplicas {
   private final MissingWrites missing;
   private final Map<String, Heard> others = new TreeMap<>();
   private final Map<String, DotSet> left = new TreeMap<>(); // what nodes had that may come back
+  private final Set<Long> met = new TreeSet<>(); // the writers that any replica has reported
   private NodeLives lives = NodeLives.UNKNOWN;
   private List<String> nodes = List.of();
   private Set<String> reachable = new TreeSet<>();
@@ -36,6 +37,7 @@ public final class OtherReplicas {
     this.missing = new MissingWrites(state);
     this.complete = complete;
     this.stored = stored;
+    met.add(state.writer());
   }
 
   /** The cluster has other seats for the partition. To be called before {@link #changed}. */
@@ -189,10 +191,17 @@ public final class OtherReplicas {
   public void heard(String node, Heard heard) {
     metIncomplete |= !heard.complete() && (seated.has(node) || seated.epoch() == 0);
     if (!isLate(node, heard) && !heard.isOfSameReplica(others.put(node, heard))) {
+      met.add(heard.writer());
+      met.addAll(heard.others());
       count();
     }
     forgetWhatAllHave();
     review();
+  }
+
+  /** Whether the replica of that writer has existed together with this one, or with its peers. */
+  public boolean hasMet(long writer) {
+    return met.contains(writer);
   }
 
   private boolean isLate(String node, Heard heard) {

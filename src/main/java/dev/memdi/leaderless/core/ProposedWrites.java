@@ -28,6 +28,11 @@ public final class ProposedWrites {
     return ~incarnation;
   }
 
+  /** The writer of the replica that has made a proposal. */
+  public static long author(Put proposal) {
+    return writer(proposal.brings().first().writer());
+  }
+
   /**
    * Adds a write to the proposal.
    *

@@ -13,11 +13,13 @@ import java.util.Arrays;
  * <pre>
  *   key of a client   as it is; FF at its start becomes FF 00
  *   element           FF FF | length of the key, varint | key | type of the collection | name
+ *   secret            FF FF | 81 00 00 00 | its name, 8 bytes
  *   all elements      FF FF | length of the key, varint | key
  *   their deletion    FF FF | length of the key, varint | key | FF | the write that has deleted them
  * </pre>
  *
- * <p>The last two are in no table. They name what messages and open context are about.
+ * <p>The last two are in no table. They name what messages and open context are about. A secret
+ * looks like an element, but no client can name its key: the length has a needless second byte.
  */
 public final class TableKeys {
   private static final byte ESCAPE = (byte) 0xFF;
@@ -29,7 +31,20 @@ public final class TableKeys {
 
   private static final Bytes ESCAPED = Bytes.wrap(new byte[] {ESCAPE, 0});
 
+  private static final Bytes SECRETS =
+      ELEMENTS.concat(Bytes.wrap(new byte[] {(byte) 0x81, 0, 0, 0}));
+
   private TableKeys() {}
+
+  /** The place of a secret with which the partition encrypts the decisions in its referee. */
+  public static Key secret(long name) {
+    byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(name).array();
+    return new Key(SECRETS.concat(Bytes.wrap(bytes)));
+  }
+
+  public static boolean isSecret(Key place) {
+    return place.bytes().startsWith(SECRETS);
+  }
 
   /** The place of a client's key. */
   public static Key of(Key key) {
