@@ -51,7 +51,7 @@ final class DecisionSecrets {
   }
 
   private boolean encrypts() {
-    return rules.encryptsDecisions(nodes.allReadEncryptedDecisions());
+    return rules.encryptsDecisions(nodes.absent().areAllUpgraded());
   }
 
   /** The keys to read from a quorum if this replica can't {@link #open} a value by itself. */

@@ -8,6 +8,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.leaderless.core.DotSet;
 import dev.memdi.leaderless.core.Heard;
+import dev.memdi.leaderless.core.Members;
 import dev.memdi.leaderless.core.OtherReplicas;
 import dev.memdi.leaderless.core.PartitionSeats;
 import dev.memdi.leaderless.core.PartitionState;
@@ -36,6 +37,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
           Submit,
           OpenCopy,
           ViewChanged,
+          MembersChanged,
           SeatsChanged,
           Partition.Flush,
           Partition.Tick,
@@ -53,6 +55,8 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
   public record OpenCopy(Consumer<Optional<PartitionCopy>> whenDone) implements Command {}
 
   public record ViewChanged(ClusterView view) implements Command {}
+
+  public record MembersChanged(Members members) implements Command {}
 
   /** Only for partitions that are not on every node. */
   public record SeatsChanged(PartitionSeats seats, SeatGoal goal) implements Command {}
@@ -82,6 +86,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
   private final WriteFanOut fanOut;
   private ClusterView view = ClusterView.EMPTY;
   private boolean flushing;
+  private int reportedCount; // of replicas
 
   Partition(
       ActorContext<Command> context,
@@ -92,7 +97,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
     super(context);
     this.parts = parts;
     this.self = parts.self();
-    this.nodes = PartitionNodes.of(parts);
+    this.nodes = PartitionNodes.of(parts, disk.isPresent());
     this.clock = parts.clock();
     this.timers = new PartitionTimers(timers);
     this.disk = disk;
@@ -133,6 +138,10 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
       case ViewChanged(ClusterView changed) -> {
         view = changed;
         nodes.changed(view);
+        replicasChanged();
+      }
+      case MembersChanged(Members members) -> {
+        nodes.absent().changed(members);
         replicasChanged();
       }
       case SeatsChanged changed when seats.changed(changed) -> replicasChanged();
@@ -236,6 +245,10 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
     others.wrote();
     reports.heard(fanOut.send(written, coordinator.takeAwaited()));
     disk.write(written, reports.waitForDisk());
+    if (others.counted() < reportedCount) { // quorums shrink when all have heard of that
+      nodes.others().forEach(node -> reports.add(node, false));
+    }
+    reportedCount = others.counted();
     for (String node : reports.take()) {
       nodes.send(node, new PartitionMessage.Have(self.name(), others.own(), false));
     }
@@ -249,7 +262,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
   /** Without anything to do, nothing wakes this actor. */
   private void rest() {
     if (!timers.areTicking()
-        && (!coordinator.isIdle() || !nodes.areAtRest() || !seats.isAtRest())) {
+        && (!coordinator.isIdle() || !nodes.areAtRest() || !seats.isAtRest() || countsTooMany())) {
       timers.tick();
     }
     if (coordinator.reads()) {
@@ -276,6 +289,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
       nodesChanged();
     }
     nodes.probe(clock.nanos(), new PartitionMessage.Have(self.name(), others.own(), true));
+    askForReports();
     coordinator.review();
     comparisons.mend();
     seats.askForMoves();
@@ -286,6 +300,19 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
     nodesChanged();
     coordinator.review();
     nodes.all().forEach(node -> reports.add(node, false));
+    askForReports();
+  }
+
+  /** Whether nodes have left, and quorums still count them. */
+  private boolean countsTooMany() {
+    return !view.nodes().isEmpty() && others.copies() > nodes.copies();
+  }
+
+  private void askForReports() {
+    if (countsTooMany()) {
+      PartitionMessage question = new PartitionMessage.Have(self.name(), others.own(), true);
+      nodes.others().forEach(node -> nodes.send(node, question));
+    }
   }
 
   /** Forgets everything, as if the node had restarted. */
@@ -294,6 +321,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
     Partition next = new Partition(getContext(), timers.scheduler(), own, disk.anew(own), false);
     next.on(seats.present());
     next.on(new ViewChanged(view));
+    nodes.absent().members().map(MembersChanged::new).ifPresent(next::on);
     return next;
   }
 }

@@ -22,6 +22,7 @@ final class PartitionDisk {
   private final Optional<ActorRef<Object>> opener;
   private final Durability durability;
   private final StoredChange.Complete found;
+  private final int expect;
   private final StoredWrites stored;
   private final OtherReplicas others;
   private boolean awaited;
@@ -33,15 +34,17 @@ final class PartitionDisk {
       Optional<PartitionLog> log,
       Optional<ActorRef<Object>> opener,
       Durability durability,
-      StoredChange.Complete found) {
+      StoredChange.Complete found,
+      int expect) {
     this.state = state;
     this.log = log;
     this.opener = opener;
     this.durability = durability;
     this.found = found;
+    this.expect = expect;
     this.stored = new StoredWrites(durability);
     log.ifPresent(present -> stored.set(present.onDisk()));
-    this.others = new OtherReplicas(state, found.complete(), stored);
+    this.others = new OtherReplicas(state, found.complete(), found.copies(), stored);
   }
 
   /** For a partition in memory that begins without any keys. */
@@ -51,26 +54,30 @@ final class PartitionDisk {
         Optional.empty(),
         Optional.empty(),
         Durability.MEMORY,
-        parts.plan().found());
+        parts.plan().found(),
+        parts.plan().expect());
   }
 
   /**
    * @param state what the log says
    * @param opener the actor that opens the log again if it fails
    * @param found whether the log has all that other replicas count on
+   * @param expect see {@link PartitionPlan}
    */
   static PartitionDisk of(
       PartitionState state,
       PartitionLog log,
       ActorRef<Object> opener,
       boolean isSync,
-      StoredChange.Complete found) {
+      StoredChange.Complete found,
+      int expect) {
     return new PartitionDisk(
         state,
         Optional.of(log),
         Optional.of(opener),
         isSync ? Durability.SYNC : Durability.ASYNC,
-        found);
+        found,
+        expect);
   }
 
   /**
@@ -85,7 +92,8 @@ final class PartitionDisk {
         log.map(present -> present.anew(empty)),
         opener,
         durability,
-        StoredChange.Complete.NOT);
+        StoredChange.Complete.NOT,
+        expect);
   }
 
   /** Whether the log can begin anew. */
@@ -167,7 +175,8 @@ final class PartitionDisk {
   }
 
   private StoredChange.Complete complete() {
-    return others.isComplete() ? new StoredChange.Complete(true, epoch) : StoredChange.Complete.NOT;
+    int copies = others.counted() > expect ? others.counted() : 0;
+    return new StoredChange.Complete(others.isComplete(), others.isComplete() ? epoch : 0, copies);
   }
 
   /**

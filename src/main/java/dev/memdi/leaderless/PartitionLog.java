@@ -180,7 +180,7 @@ final class PartitionLog {
 
   /** With {@code async}, the log may lack something until the node stops in order. */
   private StoredChange.Complete says(StoredChange.Complete known) {
-    return !mayLack && (ending || storage.isSync()) ? known : StoredChange.Complete.NOT;
+    return !mayLack && (ending || storage.isSync()) ? known : known.not();
   }
 
   private void write(Batch batch, boolean saves) {

@@ -35,7 +35,7 @@ final class PartitionNodes {
   private final BriefMessages brief;
   private final Map<String, String> addresses = new TreeMap<>();
   private final Set<String> wellKnown = new TreeSet<>(); // nobody finds them unreachable
-  private final Set<String> notUpgraded = new TreeSet<>(); // also while they are away
+  private final AbsentNodes absent;
   private final Map<String, Long> heardAt = new TreeMap<>();
   private Set<String> reachable = new TreeSet<>();
   private long probedAt = Long.MIN_VALUE;
@@ -44,7 +44,13 @@ final class PartitionNodes {
   private NodeLives lives = new NodeLives(Map.of());
 
   PartitionNodes(
-      String self, PartitionPlan plan, PartitionPost post, MessageSlices slices, PastWrites past) {
+      String self,
+      PartitionPlan plan,
+      PartitionPost post,
+      MessageSlices slices,
+      PastWrites past,
+      AbsentNodes absent) {
+    this.absent = absent;
     this.slices = slices;
     this.past = past;
     this.brief = new BriefMessages(self, past);
@@ -53,26 +59,23 @@ final class PartitionNodes {
     this.post = post;
   }
 
-  static PartitionNodes of(PartitionParts parts) {
+  static PartitionNodes of(PartitionParts parts, boolean isOnDisk) {
     String self = parts.self().name();
     long largest = parts.rules().sentWhole(parts.answerBytes() + BESIDE_ANSWER);
     MessageSlices slices = new MessageSlices(self, parts.self().incarnation(), largest);
     PastWrites past = new PastWrites(parts.rules());
-    return new PartitionNodes(self, parts.plan(), parts.post(), slices, past);
+    AbsentNodes absent = new AbsentNodes(isOnDisk, parts.rules());
+    return new PartitionNodes(self, parts.plan(), parts.post(), slices, past, absent);
   }
 
   void changed(ClusterView view) {
+    absent.changed(view);
     addresses.clear();
     Map<String, List<Long>> processes = new TreeMap<>();
     wellKnown.clear();
     for (ClusterView.Node node : view.nodes()) {
       String name = node.id().name();
       processes.computeIfAbsent(name, _ -> new ArrayList<>()).add(node.id().incarnation());
-      if (node.level() < ClusterView.Node.ENCRYPTED_DECISIONS) {
-        notUpgraded.add(name);
-      } else {
-        notUpgraded.remove(name);
-      }
       if (!name.equals(self)) {
         addresses.put(name, node.address()); // also while it leaves: it waits for answers
         if (view.reaches(node.id())) {
@@ -84,6 +87,10 @@ final class PartitionNodes {
     past.changed(lives);
     heardAt.keySet().retainAll(addresses.keySet());
     findReplicas();
+  }
+
+  AbsentNodes absent() {
+    return absent;
   }
 
   void moved(PartitionSeats now) {
@@ -101,12 +108,7 @@ final class PartitionNodes {
   /** Tells which replicas there are. */
   void tell(OtherReplicas replicas) {
     replicas.changed(lives);
-    replicas.changed(others, reachable, copies());
-  }
-
-  /** Whether no node has an earlier release, as far as this one knows. */
-  boolean allReadEncryptedDecisions() {
-    return notUpgraded.isEmpty();
+    replicas.changed(others, reachable, copies(), absent.haveNoData());
   }
 
   /** All nodes that are in the cluster now, whether they have a replica or not. */
@@ -195,7 +197,12 @@ final class PartitionNodes {
   int copies() {
     return plan.hasSeats()
         ? Math.max(seats.nodes().size(), 1)
-        : Math.max(others.size() + 1, plan.expect());
+        : Math.max(others.size() + 1 + absent.withData(), plan.expect());
+  }
+
+  /** Whether there would be fewer replicas if an operator removed the absent nodes. */
+  boolean countsAbsent() {
+    return !plan.hasSeats() && copies() > Math.max(others.size() + 1, plan.expect());
   }
 
   /** Sends nothing to a node that can't be reached: what it misses is sent when it is back. */

@@ -39,6 +39,7 @@ public final class PartitionRecovery extends AbstractBehavior<Partition.Command>
   private final ActorRef<Object> opener;
   private final List<Waiting> waiting = new ArrayList<>();
   private Optional<Partition.Command> view = Optional.empty();
+  private Optional<Partition.Command> members = Optional.empty();
   private Optional<Partition.Command> seats = Optional.empty();
   private Optional<PartitionLogMessage.Opened> opened = Optional.empty();
   private PartitionState state;
@@ -86,6 +87,7 @@ public final class PartitionRecovery extends AbstractBehavior<Partition.Command>
       }
       case PartitionLogMessage.Lost lost -> beginAgain();
       case Partition.ViewChanged changed -> view = Optional.of(changed);
+      case Partition.MembersChanged changed -> members = Optional.of(changed);
       case Partition.SeatsChanged changed -> seats = Optional.of(changed);
       case Partition.Submit submit ->
           waiting.add(
@@ -140,6 +142,7 @@ public final class PartitionRecovery extends AbstractBehavior<Partition.Command>
         PartitionLogMessage.GoOn.class, new PartitionLogMessage.GoOn(), REVIEW);
     seats.ifPresent(getContext().getSelf()::tell);
     view.ifPresent(getContext().getSelf()::tell);
+    members.ifPresent(getContext().getSelf()::tell);
     waiting.forEach(each -> getContext().getSelf().tell(each.submit()));
     PartitionLog written =
         new PartitionLog(
@@ -150,7 +153,8 @@ public final class PartitionRecovery extends AbstractBehavior<Partition.Command>
             log);
     boolean isFirst = !log.found().state().hasBegun() && !log.isAnew();
     StoredChange.Complete found = isFirst ? parts.plan().found() : log.found().state().complete();
-    PartitionDisk disk = PartitionDisk.of(state, written, opener, storage.isSync(), found);
+    PartitionDisk disk =
+        PartitionDisk.of(state, written, opener, storage.isSync(), found, parts.plan().expect());
     return new Partition(getContext(), timers, parts, disk, true);
   }
 

@@ -57,9 +57,13 @@ final class RequestChecks {
     return reachable < needed
         ? Optional.of(
             new Refusal.Unavailable(
-                "%d of %d nodes can be reached, and the request needs %d%s"
-                    .formatted(reachable, others.copies(), needed, advice(request))))
+                "%d of %d nodes can be reached, and the request needs %d%s%s"
+                    .formatted(reachable, others.copies(), needed, advice(request), absent())))
         : operations.refuse(request.operation());
+  }
+
+  private String absent() {
+    return nodes.countsAbsent() ? "; nodes that are away count until they are removed" : "";
   }
 
   private static String advice(Request request) {

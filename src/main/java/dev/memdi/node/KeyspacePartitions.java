@@ -26,6 +26,7 @@ import dev.memdi.leaderless.PartitionStorage;
 import dev.memdi.leaderless.PublishedKeys;
 import dev.memdi.leaderless.Referee;
 import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.Members;
 import dev.memdi.leaderless.core.PartitionSeats;
 import dev.memdi.leaderless.core.ReadQuorum;
 import dev.memdi.raft.DirectReads;
@@ -190,6 +191,10 @@ final class KeyspacePartitions {
     report.viewChanged(view);
     partitions.forEach(partition -> partition.tell(new Partition.ViewChanged(view)));
     digestReads.tell(new DigestReads.ViewChanged(view));
+  }
+
+  void membersChanged(Members members) {
+    partitions.forEach(partition -> partition.tell(new Partition.MembersChanged(members)));
   }
 
   List<ActorRef<Partition.Command>> partitions() {

@@ -2,15 +2,20 @@ package dev.memdi.node;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.catalog.ClusterCatalog;
+import dev.memdi.catalog.NodeEntries;
 import dev.memdi.cluster.MessageSender;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionLogMessage;
 import dev.memdi.leaderless.PartitionPlan;
+import dev.memdi.leaderless.core.Members;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -28,6 +33,7 @@ final class LeaderlessPartitions {
   private final List<Router> configured;
   private Optional<Router> catalog = Optional.empty();
   private ClusterView view = ClusterView.EMPTY;
+  private Optional<Members> members = Optional.empty();
 
   /** Starts those in the configuration. */
   LeaderlessPartitions(
@@ -58,6 +64,7 @@ final class LeaderlessPartitions {
     if (!view.nodes().isEmpty()) {
       started.viewChanged(view);
     }
+    members.ifPresent(started::membersChanged);
     catalog.ifPresent(router -> started.agree(context, expect(), router));
     return started;
   }
@@ -95,6 +102,18 @@ final class LeaderlessPartitions {
   void viewChanged(ClusterView changed) {
     view = changed;
     keyspaces.forEach(keyspace -> keyspace.viewChanged(view));
+  }
+
+  /** The catalog also has the nodes that are stopped or dead. */
+  void catalogChanged(ClusterCatalog changed) {
+    Set<String> nodes = new TreeSet<>();
+    Set<String> removed = new TreeSet<>();
+    changed.nodes().forEach((name, node) -> (NodeEntries.isGone(node) ? removed : nodes).add(name));
+    Members now = new Members(nodes, removed);
+    if (!nodes.isEmpty() && !members.equals(Optional.of(now))) {
+      members = Optional.of(now);
+      keyspaces.forEach(keyspace -> keyspace.membersChanged(now));
+    }
   }
 
   /**

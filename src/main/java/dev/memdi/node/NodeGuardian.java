@@ -245,8 +245,12 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       case QuotasChanged(Map<String, Quota> quotas) ->
           use.forEach((name, used) -> used.limit(quotas.getOrDefault(name, Quota.NONE)));
       case ReplicaEnded ended -> created.ended(ended);
-      case CatalogEvent(CatalogReplica.Event event) ->
-          catalog.ifPresent(present -> present.on(event, getContext().getSelf(), self));
+      case CatalogEvent(CatalogReplica.Event event) -> {
+        catalog.ifPresent(present -> present.on(event, getContext().getSelf(), self));
+        if (event instanceof CatalogReplica.Followed followed) {
+          leaderless.catalogChanged(followed.catalog());
+        }
+      }
       case DescribeSessions describe ->
           describe
               .replyTo()

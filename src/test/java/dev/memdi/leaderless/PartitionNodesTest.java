@@ -31,7 +31,8 @@ class PartitionNodesTest {
             plan,
             (address, message) -> {},
             new MessageSlices("n1", 0, Long.MAX_VALUE),
-            new PastWrites(LeaderlessRules.SOUND));
+            new PastWrites(LeaderlessRules.SOUND),
+            new AbsentNodes(false, LeaderlessRules.SOUND));
     nodes.changed(view(true));
     nodes.heard("n2", 0);
     assertThat(nodes.best(List.of("n2", "n3"))).contains("n2");

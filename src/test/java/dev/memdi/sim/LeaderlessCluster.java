@@ -10,6 +10,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionPlan;
+import dev.memdi.leaderless.core.Members;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.sim.engine.FaultScript;
 import dev.memdi.sim.engine.Nemesis;
@@ -41,7 +42,12 @@ final class LeaderlessCluster implements AutoCloseable {
   private final Nemesis nemesis;
   private final SeatRegister seats;
   private final Set<String> members = new TreeSet<>();
+  private final Set<String> absent = new TreeSet<>(); // members that are in no view
+  private final Set<String> removed = new TreeSet<>();
   private final Map<String, SimReplica> lives = new TreeMap<>();
+  private final Map<String, Long> toldAt = new TreeMap<>(); // when the last view reaches a node
+  private boolean deadNodesLeave;
+  private boolean hasCatalog = true;
 
   LeaderlessCluster(LeaderlessRun run) {
     this.run = run;
@@ -63,6 +69,10 @@ final class LeaderlessCluster implements AutoCloseable {
       machine.onKill(() -> {
         lives.remove(machine.name());
         checks.states().remove(machine.name());
+        if (deadNodesLeave) {
+          absent.add(machine.name());
+          spread();
+        }
       });
       if (i <= EXPECT) {
         start(machine);
@@ -80,6 +90,7 @@ final class LeaderlessCluster implements AutoCloseable {
 
   void start(SimNode machine) {
     members.add(machine.name());
+    absent.remove(machine.name());
     NodeId id = new NodeId(machine.name(), random.nextLong());
     machine.start(
         Behaviors.<Partition.Command>setup(context -> {
@@ -103,7 +114,7 @@ final class LeaderlessCluster implements AutoCloseable {
   private ClusterView view(Set<String> names) {
     return new ClusterView(
         world.nodes().stream()
-            .filter(node -> names.contains(node.name()))
+            .filter(node -> names.contains(node.name()) && !absent.contains(node.name()))
             .map(node ->
                 new ClusterView.Node(
                     Optional.ofNullable(lives.get(node.name()))
@@ -118,7 +129,45 @@ final class LeaderlessCluster implements AutoCloseable {
 
   private void spread() {
     ClusterView view = view(members);
-    lives.values().forEach(life -> life.changed(view));
+    Members catalog = new Members(members, removed);
+    boolean tellsCatalog = hasCatalog && run.disks().isPresent();
+    lives.forEach((name, life) ->
+        tell(
+            name,
+            () -> {
+              life.changed(view);
+              if (tellsCatalog) {
+                life.partition().tell(new Partition.MembersChanged(catalog));
+              }
+            }));
+  }
+
+  /** If nodes leave, each node hears of changes at its own time, but in their order. */
+  private void tell(String node, Runnable news) {
+    if (deadNodesLeave) {
+      long at = world.nanos() + random.nextLong(Duration.ofMillis(700).toNanos());
+      long inOrder = toldAt.merge(node, at, (before, next) -> Math.max(before + 1, next));
+      world.schedule(Duration.ofNanos(inOrder - world.nanos()), news);
+    } else {
+      news.run();
+    }
+  }
+
+  /** From now on a killed node leaves the views of the others, as when its end is proved. */
+  void letDeadNodesLeave() {
+    deadNodesLeave = true;
+  }
+
+  /** Nodes hear nothing of the catalog any more, as if it had lost its majority. */
+  void loseCatalog() {
+    hasCatalog = false;
+  }
+
+  /** An operator removes a dead node. */
+  void remove(SimNode machine) {
+    members.remove(machine.name());
+    removed.add(machine.name());
+    spread();
   }
 
   /** Runs everything, and throws what is broken. */
@@ -174,10 +223,15 @@ final class LeaderlessCluster implements AutoCloseable {
 
   /** Sends a request to a node, and lets time go on until it is done. */
   Result ask(SimNode machine, Operation operation, Ack ack) {
+    return attempt(machine, operation, ack).orElseThrow(() -> new AssertionError("no answer"));
+  }
+
+  /** Sends a request to a node, and lets time go on. Empty if it is not done in time. */
+  Optional<Result> attempt(SimNode machine, Operation operation, Ack ack) {
     List<Result> results = new ArrayList<>();
     clients.submit(lives.get(machine.name())::submit, operation, ack, results::add);
-    assertThat(world.runUntil(() -> !results.isEmpty(), Duration.ofSeconds(10))).isTrue();
-    return results.getFirst();
+    world.runUntil(() -> !results.isEmpty(), Duration.ofSeconds(10));
+    return results.stream().findFirst();
   }
 
   /** The node forgets everything, and runs again. */

@@ -70,6 +70,21 @@ public interface LeaderlessRules {
     return complete;
   }
 
+  /** When nodes leave, quorums keep their size until {@link ReplicaCount} finds a smaller safe. */
+  default int countedReplicas(int before, int now) {
+    return Math.max(before, now);
+  }
+
+  /** A node that is away with its disk counts as a replica: it may have writes, or lack them. */
+  default int absentReplicas(int awayWithDisks) {
+    return awayWithDisks;
+  }
+
+  /** A restarted node counts as many replicas as before, until it has the catalog. */
+  default int replicasBeforeRestart(int inLog) {
+    return inLog;
+  }
+
   /** A quorum read returns what one replica has if enough others have the same. */
   default boolean countsAsSame(boolean sameDigest) {
     return sameDigest;

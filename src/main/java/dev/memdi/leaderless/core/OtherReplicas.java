@@ -14,6 +14,7 @@ import java.util.TreeSet;
 public final class OtherReplicas {
   private final PartitionState state;
   private final MissingWrites missing;
+  private final ReplicaCount counted;
   private final Map<String, Heard> others = new TreeMap<>();
   private final Map<String, DotSet> left = new TreeMap<>(); // what nodes had that may come back
   private final Set<Long> met = new TreeSet<>(); // the writers that any replica has reported
@@ -33,7 +34,15 @@ public final class OtherReplicas {
    * @param complete whether this replica has come back with all that others count on
    */
   public OtherReplicas(PartitionState state, boolean complete, StoredWrites stored) {
+    this(state, complete, 0, stored);
+  }
+
+  /**
+   * @param before how many replicas it counted before it restarted; 0 if that is unknown
+   */
+  public OtherReplicas(PartitionState state, boolean complete, int before, StoredWrites stored) {
     this.state = state;
+    this.counted = new ReplicaCount(state, state.rules().replicasBeforeRestart(before));
     this.missing = new MissingWrites(state);
     this.complete = complete;
     this.stored = stored;
@@ -46,15 +55,22 @@ public final class OtherReplicas {
     complete = now.isComplete();
   }
 
+  /** The nodes have changed, and none is away with data. */
+  public void changed(List<String> nodes, Set<String> reachable, int copies) {
+    changed(nodes, reachable, copies, true);
+  }
+
   /**
    * @param nodes the names of the other nodes
    * @param reachable those of them that answer
    * @param copies how many replicas there should be, with this one
+   * @param areAll whether it is certain that no further node is away with data
    */
-  public void changed(List<String> nodes, Set<String> reachable, int copies) {
+  public void changed(List<String> nodes, Set<String> reachable, int copies, boolean areAll) {
     this.nodes = List.copyOf(nodes);
     this.reachable = new TreeSet<>(reachable);
-    this.copies = copies;
+    counted.changed(copies, areAll);
+    this.copies = seated.areAgreed() ? copies : counted.get();
     noteWhoLeft();
     others.keySet().retainAll(nodes);
     count();
@@ -114,6 +130,10 @@ public final class OtherReplicas {
       complete = seated.isComplete();
       return;
     }
+    if (counted.review(nodes, complete)) {
+      copies = counted.get();
+      count();
+    }
     if (complete) {
       return;
     }
@@ -129,7 +149,7 @@ public final class OtherReplicas {
       }
     }
     boolean all = merged == nodes.size() && (merged > 0 || copies == 1);
-    complete = all || mergedComplete >= copies - majority(copies) + 1;
+    complete = all || mergedComplete >= mostCopies - majority(mostCopies) + 1;
   }
 
   private static int majority(int replicas) {
@@ -139,6 +159,11 @@ public final class OtherReplicas {
   /** How many replicas there are. When nodes join, some of them know it earlier than others. */
   public int copies() {
     return seated.areAgreed() ? copies : mostCopies;
+  }
+
+  /** The number for the log, so that it holds after a restart. */
+  public int counted() {
+    return seated.areAgreed() ? 0 : counted.get();
   }
 
   private void count() {
@@ -190,10 +215,13 @@ public final class OtherReplicas {
   /** A replica has told of itself. */
   public void heard(String node, Heard heard) {
     metIncomplete |= !heard.complete() && (seated.has(node) || seated.epoch() == 0);
-    if (!isLate(node, heard) && !heard.isOfSameReplica(others.put(node, heard))) {
-      met.add(heard.writer());
-      met.addAll(heard.others());
-      count();
+    if (!isLate(node, heard)) {
+      counted.heard(node, heard);
+      if (!heard.isOfSameReplica(others.put(node, heard))) {
+        met.add(heard.writer());
+        met.addAll(heard.others());
+        count();
+      }
     }
     forgetWhatAllHave();
     review();

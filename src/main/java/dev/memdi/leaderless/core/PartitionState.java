@@ -61,6 +61,10 @@ public final class PartitionState {
     return writer;
   }
 
+  LeaderlessRules rules() {
+    return rules;
+  }
+
   /** All writes that this replica has taken in. */
   public DotSet clock() {
     return clock;

@@ -16,12 +16,22 @@ public sealed interface StoredChange {
    *
    * @param complete see {@link OtherReplicas#isComplete}
    * @param epoch that of the seats that the replica knew; 0 if every node has a replica
+   * @param copies how many replicas it counted; 0 if these were no more than expected
    */
-  record Complete(boolean complete, long epoch) implements StoredChange {
+  record Complete(boolean complete, long epoch, int copies) implements StoredChange {
     public static final Complete NOT = new Complete(false, 0);
 
     /** That of a replica that was there when nobody had any keys. */
     public static final Complete FROM_THE_START = new Complete(true, 1);
+
+    public Complete(boolean complete, long epoch) {
+      this(complete, epoch, 0);
+    }
+
+    /** The same for a log that may lack something. */
+    public Complete not() {
+      return new Complete(false, 0, copies);
+    }
   }
 
   /** The approximate size. */

@@ -20,6 +20,7 @@ public final class PartitionLogSerializer extends ActorMessageSerializer<Partiti
   private static final String BEGUN = "b1";
   private static final String KEYS = "k1";
   private static final String COMPARED = "p1";
+  private static final String COMPLETE_OF_MANY = "c3"; // with the number of replicas
   private static final String COMPLETE = "c2";
   private static final String COMPLETE_EVERYWHERE = "c1"; // without an epoch
 
@@ -33,7 +34,7 @@ public final class PartitionLogSerializer extends ActorMessageSerializer<Partiti
       case StoredChange.Begun begun -> BEGUN;
       case StoredChange.Keys keys -> KEYS;
       case StoredChange.Compared compared -> COMPARED;
-      case StoredChange.Complete complete -> COMPLETE;
+      case StoredChange.Complete complete -> complete.copies() > 0 ? COMPLETE_OF_MANY : COMPLETE;
     };
   }
 
@@ -46,6 +47,9 @@ public final class PartitionLogSerializer extends ActorMessageSerializer<Partiti
       case StoredChange.Complete complete -> {
         out.putBoolean(complete.complete());
         out.putVarint(complete.epoch());
+        if (complete.copies() > 0) {
+          out.putVarint(complete.copies());
+        }
       }
     }
   }
@@ -62,6 +66,12 @@ public final class PartitionLogSerializer extends ActorMessageSerializer<Partiti
           new PartitionEvent.Encoded(
               in.takeRest(),
               all -> read(all, rest -> new StoredChange.Compared(StatesCodec.readPage(rest))));
+      case COMPLETE_OF_MANY ->
+          new PartitionEvent.Forced(
+              new StoredChange.Complete(
+                  in.takeBoolean(),
+                  in.takeVarint(),
+                  (int) in.takeUpTo(Integer.MAX_VALUE, "a number of replicas")));
       case COMPLETE ->
           new PartitionEvent.Forced(new StoredChange.Complete(in.takeBoolean(), in.takeVarint()));
       case COMPLETE_EVERYWHERE ->

@@ -39,6 +39,7 @@ class PartitionLogSerializerTest {
             new StoredChange.Keys(new Put(CLOCK, List.of(ITEM))),
             new StoredChange.Compared(
                 new Page(CLOCK, List.of(), Optional.of(KEY), Optional.empty(), List.of(ITEM))),
+            new StoredChange.Complete(false, 0, 5),
             new StoredChange.Complete(true, 7));
     for (StoredChange change : changes) {
       PartitionEvent event = new PartitionEvent.MayWait(change);
