@@ -12,11 +12,12 @@ import dev.memdi.leaderless.core.VisibleCollection;
 import dev.memdi.leaderless.core.VisibleVersions;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Frees the memory of versions that have expired. Nobody sees them, even before that. What they
- * have hidden is deleted.
+ * have hidden is deleted. A tombstone hides older values that may still arrive.
  */
 final class KeyExpiry {
   /** When the others delete what has expired, if its node has not. */
@@ -28,14 +29,20 @@ final class KeyExpiry {
   private final Clock clock;
   private final CollectionOperations collections;
   private final boolean showsSiblings;
+  private final Supplier<DotSet> stable;
 
+  /**
+   * @param stable the writes after which no older value can arrive
+   */
   KeyExpiry(
       PartitionState state,
       KeyTable table,
       LocalWrites writes,
       Clock clock,
       CollectionOperations collections,
-      boolean showsSiblings) {
+      boolean showsSiblings,
+      Supplier<DotSet> stable) {
+    this.stable = stable;
     this.state = state;
     this.table = table;
     this.writes = writes;
@@ -48,8 +55,19 @@ final class KeyExpiry {
   boolean expire(int limit) {
     long now = clock.epochMillis();
     List<Key> due = table.due(now, key -> !isLeftToAnotherNode(key, now), limit);
-    due.forEach(this::expire);
+    if (!due.isEmpty()) {
+      DotSet stableNow = stable.get();
+      due.forEach(key -> expire(key, () -> stableNow));
+    }
     return due.size() == limit;
+  }
+
+  /** Drops the tombstones that are not needed any more, and deletes what they have hidden. */
+  void dropTombstones() {
+    if (state.hasTombstones()) {
+      DotSet stableNow = stable.get();
+      state.takeTombstones(stableNow).forEach(key -> expire(key, () -> stableNow));
+    }
   }
 
   /**
@@ -76,17 +94,43 @@ final class KeyExpiry {
   }
 
   void expire(Key key) {
+    expire(key, stable);
+  }
+
+  private void expire(Key key, Supplier<DotSet> stableNow) {
     long now = clock.epochMillis();
     List<Version> before = table.get(key);
-    if (VisibleVersions.deadline(before) > now) {
+    if (VisibleVersions.deadline(before) > now && !hasTombstone(before)) {
       return;
     }
-    state.expire(key, now);
+    state.expire(key, now, dot -> !showsSiblings && !stableNow.get().has(dot));
     DotSet hidden = hidden(before, table.get(key), now);
     if (!hidden.isEmpty() || !shares(before, now).isEmpty()) {
       writes.delete(key, Replaced.of(hidden));
     }
+    deleteHiddenCollection(key, VisibleVersions.expiredValues(before, now), now);
     expireCollection(key, now);
+  }
+
+  private static boolean hasTombstone(List<Version> versions) {
+    for (Version version : versions) {
+      if (version.isTombstone()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Deletes a collection that was written at the same time as a later value, which has expired. */
+  private void deleteHiddenCollection(Key key, List<Version> expired, long now) {
+    List<Version> versions = table.get(key);
+    if (VisibleCollection.of(versions, now)
+        .filter(header -> !VisibleVersions.isAfter(header, expired))
+        .isPresent()) {
+      collections.deleteElements(
+          TableKeys.owner(key), element -> !VisibleVersions.isAfter(element, expired));
+      writes.deleteVersions(key, versions, Version::isHeader);
+    }
   }
 
   /**
@@ -100,17 +144,19 @@ final class KeyExpiry {
           expired.stream().mapToLong(Version::deadline).filter(at -> at <= now).max().orElse(now);
       collections.deleteElements(
           TableKeys.owner(key), element -> element.stamp() < Version.stampAt(end));
-      writes.deleteVersions(key, table.get(key), expired::contains);
+      writes.deleteVersions(
+          key, table.get(key), version -> expired.contains(version) || isHidden(version, expired));
     }
+  }
+
+  private static boolean isHidden(Version version, List<Version> headers) {
+    return !version.isHeader() && !version.isSpent() && !VisibleVersions.isAfter(version, headers);
   }
 
   /** Those that are left, and belong to what has expired. */
   private DotSet hidden(List<Version> versions, List<Version> left, long now) {
     Optional<Version> expired =
-        versions.stream()
-            .filter(version -> !version.isShare() && !version.isHeader())
-            .filter(version -> version.deadline() <= now)
-            .max(Version.BY_STAMP);
+        VisibleVersions.expiredValues(versions, now).stream().max(Version.BY_STAMP);
     DotSet hidden = DotSet.NONE;
     for (Version version : left) {
       boolean isHidden =

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Executes operations on one replica of a partition. */
 final class KeyOperations {
@@ -46,6 +47,7 @@ final class KeyOperations {
 
   /**
    * @param isFull whether the node has no memory for more data
+   * @param stable see {@link KeyExpiry}
    */
   KeyOperations(
       PartitionState state,
@@ -55,7 +57,8 @@ final class KeyOperations {
       BooleanSupplier isFull,
       Siblings siblings,
       ClientContexts contexts,
-      PartitionListener listener) {
+      PartitionListener listener,
+      Supplier<DotSet> stable) {
     this.state = state;
     this.table = table;
     this.reader = reader;
@@ -66,12 +69,13 @@ final class KeyOperations {
     this.contextRefusals = new ContextRefusals(siblings, contexts);
     this.writes = new LocalWrites(state, table, clock, listener);
     this.collections = new CollectionOperations(state, table, reader, writes);
-    this.expiry = new KeyExpiry(state, table, writes, clock, collections, siblings.shown());
+    this.expiry = new KeyExpiry(state, table, writes, clock, collections, siblings.shown(), stable);
   }
 
   /** Those of a partition. A page of a scan ends at {@code pageBytes}. */
   static KeyOperations of(
-      PartitionParts parts, PartitionState state, PastWrites past, long pageBytes) {
+      PartitionParts parts, PartitionDisk disk, PastWrites past, long pageBytes) {
+    PartitionState state = disk.state();
     Siblings siblings = parts.plan().siblings();
     ClientContexts contexts = new ClientContexts(parts.plan().keyspace(), state, past);
     return new KeyOperations(
@@ -82,7 +86,8 @@ final class KeyOperations {
         parts.isFull(),
         siblings,
         contexts,
-        parts.listener());
+        parts.listener(),
+        disk.others()::stable);
   }
 
   /** Why this can't be done here; empty if it can. */

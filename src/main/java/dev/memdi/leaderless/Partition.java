@@ -103,7 +103,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
     this.disk = disk;
     this.reports = new AwaitedReports(disk);
     this.state = disk.state();
-    this.operations = KeyOperations.of(parts, state, nodes.past(), PAGE_BYTES);
+    this.operations = KeyOperations.of(parts, disk, nodes.past(), PAGE_BYTES);
     this.others = disk.others();
     Executor thread = code -> context.getSelf().tell(new Resume(code));
     this.ofOthers = new RequestsOfOthers(parts.rules());
@@ -240,6 +240,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
   }
 
   private void flush() {
+    operations.expiry().dropTombstones();
     Map<Key, DotSet> written = operations.takeWritten();
     disk.await(coordinator.waitsForDisk() || seats.waitForDisk());
     others.wrote();

@@ -108,7 +108,8 @@ final class PartitionNodes {
   /** Tells which replicas there are. */
   void tell(OtherReplicas replicas) {
     replicas.changed(lives);
-    replicas.changed(others, reachable, copies(), absent.haveNoData());
+    boolean mayHoldWrites = plan.hasSeats() && !reachable.containsAll(all()); // without a seat
+    replicas.changed(others, reachable, copies(), absent.haveNoData() && !mayHoldWrites);
   }
 
   /** All nodes that are in the cluster now, whether they have a replica or not. */

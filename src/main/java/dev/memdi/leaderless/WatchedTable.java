@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 
 /** A table that notes what readers see change, whichever node has written it. */
 final class WatchedTable implements KeyTable {
-  private static final long ALWAYS = Long.MIN_VALUE;
+  /** A time at which only tombstones have expired. */
+  private static final long ALWAYS = 0;
 
   private final KeyTable table;
   private final PartitionHistory history;

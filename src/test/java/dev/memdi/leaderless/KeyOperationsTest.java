@@ -61,7 +61,8 @@ class KeyOperationsTest {
         () -> full,
         siblings,
         contexts,
-        new PartitionListener() {});
+        new PartitionListener() {},
+        state::clock);
   }
 
   private Result execute(Operation operation) {

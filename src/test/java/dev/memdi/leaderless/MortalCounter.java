@@ -68,7 +68,8 @@ final class MortalCounter {
               () -> false,
               Siblings.HIDDEN,
               contexts,
-              new PartitionListener() {});
+              new PartitionListener() {},
+              state::clock);
     }
 
     @Override

@@ -69,7 +69,8 @@ class PromisesTest {
               () -> false,
               siblings,
               contexts,
-              new PartitionListener() {});
+              new PartitionListener() {},
+              state::clock);
     }
 
     private Result execute(Operation operation) {

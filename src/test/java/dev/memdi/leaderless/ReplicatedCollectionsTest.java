@@ -74,7 +74,15 @@ class ReplicatedCollectionsTest {
       KeyReader reader = new KeyReader(table, this, 1_000, 10_000, false, contexts::of);
       operations =
           new KeyOperations(
-              state, table, reader, this, () -> false, Siblings.HIDDEN, contexts, this);
+              state,
+              table,
+              reader,
+              this,
+              () -> false,
+              Siblings.HIDDEN,
+              contexts,
+              this,
+              state::clock);
     }
 
     @Override

@@ -48,6 +48,7 @@ final class LeaderlessChecks {
   private final Map<String, Checked> checked = new HashMap<>(); // by node and key
   private final Map<String, List<Dot>> dots = new HashMap<>(); // by key and stamp
   private final Map<Dot, Long> stamps = new HashMap<>();
+  private final Set<Dot> lastBrief = new TreeSet<>(); // no write of that key has replaced them
   private final Set<String> catchingUp = new TreeSet<>();
   private DotSet acknowledged = DotSet.NONE; // by a quorum
   private int quorumReads;
@@ -114,6 +115,7 @@ final class LeaderlessChecks {
         states.put(node, state);
         if (checksEachStep) {
           check(() -> tableIsItsHistory(node, state));
+          check(() -> expiryUncoversNothing(node, state));
         }
       }
 
@@ -122,6 +124,10 @@ final class LeaderlessChecks {
         if (keys.contains(key)) {
           history.wrote(dot, key, deletes, seen);
           note(dot, key, stamp);
+        } else if (key.equals(LeaderlessClients.BRIEF) && !deletes) {
+          lastBrief.removeIf(seen::has);
+          lastBrief.add(dot);
+          stamps.put(dot, stamp);
         }
       }
 
@@ -178,6 +184,19 @@ final class LeaderlessChecks {
             .as("TableIsItsHistory: %s at %s, which has seen %s", key, node, now.seen())
             .isEqualTo(history.sum(key, now.seen()));
       }
+    }
+  }
+
+  /** With {@code merge = last}, no value shows beside a later one, even if that has expired. */
+  private void expiryUncoversNothing(String node, PartitionState state) {
+    if (lastBrief.isEmpty()) {
+      return;
+    }
+    Key key = LeaderlessClients.BRIEF;
+    for (Version shown : VisibleVersions.of(state.get(key).versions(), 0, false)) {
+      assertThat(lastBrief.stream().filter(state.seen(key)::has).map(stamps::get))
+          .as("ExpiryUncoversNothing: %s at %s", shown, node)
+          .allMatch(stamp -> stamp <= shown.stamp());
     }
   }
 

@@ -42,6 +42,9 @@ final class LeaderlessClients {
   /** Keys that expire, by the clock of each node. */
   static final List<Key> MORTALS = List.of(MORTAL, MORTAL_COUNTER);
 
+  /** A key that is only set, mostly with a TTL that ends before the next write. */
+  static final Key BRIEF = Key.utf8("brief");
+
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final RandomGenerator random;
@@ -92,6 +95,12 @@ final class LeaderlessClients {
               random.nextInt(4) == 0 ? retime(MORTAL_COUNTER) : onCounter(MORTAL_COUNTER),
               random.nextBoolean());
     }
+  }
+
+  void setBriefly(Consumer<Partition.Submit> node) {
+    Duration ttl = Duration.ofMillis(1 + random.nextInt(200));
+    Expiry expiry = random.nextInt(3) == 0 ? Expiry.NEVER : new Expiry.After(ttl);
+    submit(node, set(BRIEF, expiry, Condition.ALWAYS), Ack.ONE, _ -> {});
   }
 
   private Operation onValue(Key key) {

@@ -216,6 +216,21 @@ final class LeaderlessCluster implements AutoCloseable {
         });
   }
 
+  /** A further client sets a key with short TTLs, at any node. To be called before the run. */
+  void setBriefly() {
+    world.schedule(
+        Duration.ofMillis(random.nextInt(2_000)),
+        () -> {
+          List<SimReplica> nodes = List.copyOf(lives.values());
+          if (world.nanos() < run.trouble().toNanos()) {
+            if (!nodes.isEmpty()) {
+              clients.setBriefly(nodes.get(random.nextInt(nodes.size()))::submit);
+            }
+            setBriefly();
+          }
+        });
+  }
+
   /** Sends a request to a node. It answers while time goes on. */
   void submit(SimNode machine, Operation operation) {
     clients.submit(lives.get(machine.name())::submit, operation, run.disks().quorum(), _ -> {});
@@ -312,6 +327,7 @@ final class LeaderlessCluster implements AutoCloseable {
         .isEqualTo(before);
     for (PartitionState state : checks.states().values()) {
       assertThat(state.recentWrites()).as("ComesToRest: recent writes").isZero();
+      assertThat(state.hasTombstones()).as("ComesToRest: tombstones").isFalse();
     }
   }
 

@@ -65,6 +65,11 @@ public interface LeaderlessRules {
     return known && complete;
   }
 
+  /** An expired value leaves a tombstone as long as an older one may arrive. */
+  default boolean leavesTombstone(boolean olderMayArrive) {
+    return olderMayArrive;
+  }
+
   /** A replica that has forgotten writes counts in no read quorum until it has them again. */
   default boolean countsInReadQuorum(boolean complete) {
     return complete;

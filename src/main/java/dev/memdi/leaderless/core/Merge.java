@@ -65,6 +65,7 @@ public final class Merge {
   static Optional<Version> replaced(List<Version> before, List<Version> joined, long writer) {
     Version last = last(before);
     return last != null
+            && !last.isTombstone()
             && last.dot().writer() == writer
             && has(joined, last.dot())
             && !requireNonNull(last(joined)).value().equals(last.value())

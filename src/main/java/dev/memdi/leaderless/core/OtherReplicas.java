@@ -15,6 +15,7 @@ public final class OtherReplicas {
   private final PartitionState state;
   private final MissingWrites missing;
   private final ReplicaCount counted;
+  private final StableWrites stable = new StableWrites();
   private final Map<String, Heard> others = new TreeMap<>();
   private final Map<String, DotSet> left = new TreeMap<>(); // what nodes had that may come back
   private final Set<Long> met = new TreeSet<>(); // the writers that any replica has reported
@@ -26,6 +27,7 @@ public final class OtherReplicas {
   private List<Long> writers = List.of(); // of the others
   private boolean complete;
   private boolean metIncomplete;
+  private boolean areAll; // no further node is away with data
   private SeatedReplicas seated = SeatedReplicas.EVERYWHERE;
   private final StoredWrites stored;
   private Optional<ReadQuorum> readQuorum = Optional.empty(); // until something changes
@@ -69,6 +71,7 @@ public final class OtherReplicas {
   public void changed(List<String> nodes, Set<String> reachable, int copies, boolean areAll) {
     this.nodes = List.copyOf(nodes);
     this.reachable = new TreeSet<>(reachable);
+    this.areAll = areAll;
     counted.changed(copies, areAll);
     this.copies = seated.areAgreed() ? copies : counted.get();
     noteWhoLeft();
@@ -252,18 +255,40 @@ public final class OtherReplicas {
     if (nodes.isEmpty()) {
       return; // it has not heard yet which nodes there are
     }
-    DotSet common = stored.taken(state.clock());
-    DotSet known = DotSet.NONE;
-    for (String node : nodes) {
-      Heard other = others.get(node);
-      common = other == null ? DotSet.NONE : common.in(other.clock());
-      known = other == null ? known : known.and(other.clock());
-    }
+    DotSet common = common();
     DotSet needless = common;
     for (DotSet clock : left.values()) {
       needless = needless.in(clock);
     }
-    state.heldByAll(common, known, needless);
+    state.heldByAll(common, known(), needless);
+  }
+
+  /** The writes that every replica has. */
+  private DotSet common() {
+    DotSet common = stored.taken(state.clock());
+    for (String node : nodes) {
+      Heard other = others.get(node);
+      common = other == null ? DotSet.NONE : common.in(other.clock());
+    }
+    return common;
+  }
+
+  /** The writes that any other replica has. */
+  private DotSet known() {
+    DotSet known = DotSet.NONE;
+    for (String node : nodes) {
+      Heard other = others.get(node);
+      known = other == null ? known : known.and(other.clock());
+    }
+    return known;
+  }
+
+  /** See {@link StableWrites}. */
+  public DotSet stable() {
+    if (areAll) {
+      stable.advance(common(), known(), state.clock());
+    }
+    return stable.get();
   }
 
   /**

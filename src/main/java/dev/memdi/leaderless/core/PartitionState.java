@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * What one replica of a partition holds: its clock, and the versions of all keys. Not thread-safe.
@@ -31,6 +32,7 @@ public final class PartitionState {
   private final KeyTable table;
   private final RecentWrites recent;
   private final TakenShares taken;
+  private final Tombstones tombstones;
   private final KeyContexts contexts;
   private final CollectionDeletions deletions;
   private DotSet clock = DotSet.NONE;
@@ -48,6 +50,7 @@ public final class PartitionState {
     this.table = table;
     this.rules = rules;
     this.taken = new TakenShares(table, rules);
+    this.tombstones = new Tombstones(recentBytes);
     this.contexts = new KeyContexts(rules);
     this.deletions = new CollectionDeletions(this, table, contexts, recentBytes);
   }
@@ -153,11 +156,35 @@ public final class PartitionState {
   private void put(Key key, List<Version> versions) {
     table.put(key, versions);
     taken.note(key, versions);
+    tombstones.note(key, versions);
   }
 
-  /** Drops what has expired of a key. It counts as seen, so nobody brings it back. */
-  public void expire(Key key, long now) {
-    table.put(key, VisibleVersions.unexpired(table.get(key), now));
+  /**
+   * Drops what has expired of a key, but may leave a tombstone of its last value. What is dropped
+   * counts as seen, so nobody brings it back.
+   *
+   * @param mayHide whether an older value may still arrive, which that write would have hidden
+   */
+  public void expire(Key key, long now, Predicate<Dot> mayHide) {
+    List<Version> before = table.get(key);
+    List<Version> after = new ArrayList<>(VisibleVersions.unexpired(before, now));
+    before.stream()
+        .filter(Version::isValue)
+        .max(Version.BY_STAMP)
+        .filter(last -> last.deadline() <= now && rules.leavesTombstone(mayHide.test(last.dot())))
+        .filter(last -> last.isTombstone() || tombstones.haveRoom())
+        .ifPresent(last -> after.add(last.tombstone()));
+    table.put(key, after);
+    tombstones.note(key, after);
+  }
+
+  public boolean hasTombstones() {
+    return !tombstones.isEmpty();
+  }
+
+  /** Returns the keys with tombstones of these writes, once. */
+  public List<Key> takeTombstones(DotSet stable) {
+    return tombstones.take(stable);
   }
 
   /** Takes in the states of some keys. Returns own writes that {@link Merge#replaced} finds. */

@@ -160,6 +160,10 @@ final class RecentWrites {
     byWriter.values().removeIf(of -> of.blocks.isEmpty());
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   int size() {
     return size;
   }

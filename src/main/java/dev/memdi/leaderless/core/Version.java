@@ -56,6 +56,28 @@ public record Version(
     return millis << COUNT_BITS;
   }
 
+  /**
+   * What is left of an expired value. Its deadline is negative, so it has expired by every clock,
+   * and for earlier releases too.
+   */
+  Version tombstone() {
+    return new Version(dot, stamp, -expiresAt(), Bytes.EMPTY);
+  }
+
+  public boolean isTombstone() {
+    return deadline < 0;
+  }
+
+  /** The deadline, which for a tombstone is that of its value. */
+  long expiresAt() {
+    return Math.abs(deadline);
+  }
+
+  /** Whether it is neither a share nor a header. */
+  public boolean isValue() {
+    return !isShare() && !isHeader();
+  }
+
   public boolean isHeader() {
     return header.isPresent();
   }

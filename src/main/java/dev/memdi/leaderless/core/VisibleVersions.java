@@ -14,7 +14,7 @@ public final class VisibleVersions {
 
   /**
    * The last one first. If a collection was written at the same time as a value, just the later of
-   * them shows.
+   * them shows. If that has expired, nothing does.
    *
    * @param now in milliseconds of the wall clock
    * @param siblings whether all versions that were written at once show, and not just the last one
@@ -22,13 +22,35 @@ public final class VisibleVersions {
   public static List<Version> of(List<Version> versions, long now, boolean siblings) {
     List<Version> plain = VisibleCollection.without(versions);
     List<Version> shown = plain(plain, now, siblings);
-    return plain.size() == versions.size()
+    if (plain.size() == versions.size()) {
+      return shown;
+    }
+    Optional<Version> collection = VisibleCollection.of(versions, now);
+    if (collection.isPresent() && isAfter(collection.get(), shown)) {
+      return isAfter(collection.get(), expiredValues(plain, now))
+          ? List.of(collection.get())
+          : List.of();
+    }
+    return shown.isEmpty() || isAfter(shown.getFirst(), VisibleCollection.expired(versions, now))
         ? shown
-        : VisibleCollection.of(versions, now)
-            .filter(
-                header -> shown.isEmpty() || Version.BY_STAMP.compare(header, shown.getFirst()) > 0)
-            .map(List::of)
-            .orElse(shown);
+        : List.of();
+  }
+
+  /** Whether a version has a later stamp than all of these. */
+  public static boolean isAfter(Version version, List<Version> others) {
+    for (Version other : others) {
+      if (Version.BY_STAMP.compare(version, other) <= 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The values that have expired, with tombstones. */
+  public static List<Version> expiredValues(List<Version> versions, long now) {
+    return versions.isEmpty()
+        ? versions
+        : versions.stream().filter(each -> each.isValue() && each.deadline() <= now).toList();
   }
 
   private static List<Version> plain(List<Version> versions, long now, boolean siblings) {
@@ -124,7 +146,7 @@ public final class VisibleVersions {
       if (!version.isShare()
           && !version.isHeader()
           && version.deadline() <= now
-          && share.stamp() < Version.stampAt(version.deadline())) {
+          && share.stamp() < Version.stampAt(version.expiresAt())) {
         return true;
       }
     }
@@ -150,8 +172,8 @@ public final class VisibleVersions {
     long deadline =
         Math.min(timing(versions).deadline(), VisibleCollection.timing(versions).deadline());
     for (Version version : versions) {
-      boolean isValue = !version.isShare() && !version.isHeader();
-      deadline = isValue ? Math.min(deadline, version.deadline()) : deadline;
+      boolean expires = version.isValue() && !version.isTombstone();
+      deadline = expires ? Math.min(deadline, version.deadline()) : deadline;
     }
     return deadline;
   }
