@@ -275,6 +275,7 @@ final class ConditionalWrites {
           known = after;
           if (after.isPresent()) {
             proposals.use(proposal);
+            round.forEach(each -> ElementNeeds.edits(each.write()).forEach(parts.table()::explain));
             effects.take(proposal, true);
             finish(proposal.brings());
           } else {

@@ -36,6 +36,11 @@ final class ElementNeeds {
     };
   }
 
+  /** The steps that change elements. */
+  static Stream<Step.Alter> edits(Operation.Write write) {
+    return steps(write).filter(Step.Alter.class::isInstance).map(Step.Alter.class::cast);
+  }
+
   private static Stream<Step> parts(Step step) {
     return switch (step) {
       case Step.OnStrings(Step inner) -> parts(inner);

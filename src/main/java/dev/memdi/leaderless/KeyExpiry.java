@@ -110,6 +110,7 @@ final class KeyExpiry {
     }
     deleteHiddenCollection(key, VisibleVersions.expiredValues(before, now), now);
     expireCollection(key, now);
+    table.endChanges();
   }
 
   private static boolean hasTombstone(List<Version> versions) {

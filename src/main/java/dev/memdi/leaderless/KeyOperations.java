@@ -129,6 +129,7 @@ final class KeyOperations {
   Executed execute(Operation operation) {
     writes.beginOperation();
     Result result = result(operation);
+    table.endChanges();
     return new Executed(result, writes.ofOperation());
   }
 
@@ -154,6 +155,7 @@ final class KeyOperations {
     List<Result> results = new ArrayList<>();
     for (Step step : all.steps()) {
       results.add(Step.failNext(all.steps(), results).orElseGet(() -> step(step)));
+      table.endChanges();
     }
     return new Result.Many(results);
   }
@@ -190,6 +192,7 @@ final class KeyOperations {
       return new Result.Failed(Refusal.Busy.FULL);
     }
     expiry.expire(TableKeys.of(alter.key()));
+    table.explain(alter);
     return collections.edit(alter);
   }
 

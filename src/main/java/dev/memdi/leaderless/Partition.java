@@ -214,6 +214,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
           nodes.take(slice).ifPresent(getContext().getSelf()::tell);
       case PartitionMessage.SliceTaken taken -> nodes.taken(taken);
     }
+    parts.table().endChanges(); // of pages
     flushLater();
     seats.report();
     parts.listener().stepped(state);
@@ -223,6 +224,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
   private void merge(Put put) {
     disk.merges(put);
     parts.listener().replaced(state.merge(put));
+    parts.table().endChanges();
   }
 
   private void heard(String from, Heard heard) {

@@ -5,12 +5,14 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
 import dev.memdi.leaderless.core.KeyTable;
 import dev.memdi.leaderless.core.TableKeys;
 import dev.memdi.leaderless.core.Version;
 import dev.memdi.leaderless.core.VisibleVersions;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -18,26 +20,24 @@ import java.util.function.Supplier;
 /** A table that notes what readers see change, whichever node has written it. */
 final class WatchedTable implements KeyTable {
   /** A time at which only tombstones have expired. */
-  private static final long ALWAYS = 0;
+  static final long ALWAYS = 0;
 
   private final KeyTable table;
   private final PartitionHistory history;
   private final Clock clock;
   private final boolean showsSiblings;
+  private final CollectionEvents collections;
 
   WatchedTable(KeyTable table, PartitionHistory history, Clock clock, boolean showsSiblings) {
     this.table = table;
     this.history = history;
     this.clock = clock;
     this.showsSiblings = showsSiblings;
+    this.collections = new CollectionEvents(table, showsSiblings);
   }
 
   @Override
   public void put(Key key, List<Version> versions) {
-    if (TableKeys.isElement(key)) { // nobody is told of collections
-      table.put(key, versions);
-      return;
-    }
     if (!history.isKept()) {
       table.put(key, versions);
       if (history.isKept()) { // since a moment ago
@@ -45,14 +45,55 @@ final class WatchedTable implements KeyTable {
       }
       return;
     }
+    if (TableKeys.isElement(key)) {
+      if (!TableKeys.isSecret(key)) {
+        collections.changes(key, versions);
+      }
+      table.put(key, versions);
+      return;
+    }
     List<Version> before = table.get(key);
+    if (hasHeader(before) || hasHeader(versions)) {
+      collections.changes(TableKeys.owner(key));
+    }
     table.put(key, versions);
     change(key, before, versions).ifPresent(history::add);
   }
 
   @Override
   public void removeElements(Key collection, BiPredicate<Key, Supplier<List<Version>>> which) {
-    table.removeElements(collection, which);
+    if (history.isKept()) {
+      Set<Cause> causes = collections.changes(TableKeys.owner(collection));
+      table.removeElements(
+          collection,
+          (place, versions) -> {
+            boolean goes = which.test(place, versions);
+            if (goes && causes.isEmpty()) {
+              causes.addAll(List.of(Cause.HDEL, Cause.SREM)); // the type decides later
+            }
+            return goes;
+          });
+    } else {
+      table.removeElements(collection, which);
+    }
+  }
+
+  private static boolean hasHeader(List<Version> versions) {
+    return versions.stream().anyMatch(Version::isHeader);
+  }
+
+  @Override
+  public void explain(Step.Alter command) {
+    if (history.isKept()) {
+      collections.explain(command);
+    }
+  }
+
+  @Override
+  public void endChanges() {
+    if (!collections.isEmpty()) {
+      collections.take(clock.epochMillis()).forEach(history::add);
+    }
   }
 
   private Optional<Changes.Event> change(Key key, List<Version> before, List<Version> after) {

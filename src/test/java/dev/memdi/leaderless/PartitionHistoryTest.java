@@ -133,7 +133,6 @@ class PartitionHistoryTest {
     assertThat(answers.getLast().gap()).isTrue();
   }
 
-  /** Watches do not tell of collections. */
   @Test
   void changesOfElementsAreNoGap() {
     history.ask(question("", present()));

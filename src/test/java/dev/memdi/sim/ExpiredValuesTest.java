@@ -63,7 +63,7 @@ class ExpiredValuesTest {
 
   @Test
   void missingTombstoneIsNoticed() {
-    new PlantedBug("an expired value leaves nothing", "ExpiryUncoversNothing", 1)
+    new PlantedBug("an expired value leaves nothing", "ExpiryUncoversNothing", 13)
         .assertCaught(20, seed -> run(seed, NO_TOMBSTONES));
   }
 

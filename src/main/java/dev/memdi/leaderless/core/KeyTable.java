@@ -2,6 +2,7 @@ package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.Step;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -49,6 +50,12 @@ public interface KeyTable {
    * versions takes longer than to remove them.
    */
   void removeElements(Key collection, BiPredicate<Key, Supplier<List<Version>>> which);
+
+  /** The next changes come from this command. Only for a table that reports its changes. */
+  default void explain(Step.Alter command) {}
+
+  /** A command or a message has made all its changes. Only for a table that reports them. */
+  default void endChanges() {}
 
   /** When the next version expires, or {@link Version#NO_DEADLINE}. */
   long nextDeadline();
