@@ -175,7 +175,7 @@ final class Coordinator {
             }
           });
     } else if (keys.isEmpty()) {
-      reads.getTargets(request, now, () -> executeHere(request, whenDone));
+      executeWithTargets(request, deadline, whenDone);
     } else {
       reads.begin(
           request.consistency(),
@@ -185,8 +185,18 @@ final class Coordinator {
           failure ->
               failure.ifPresentOrElse(
                   why -> whenDone.accept(new Outcome.Refused(why)),
-                  () -> reads.getTargets(request, now, () -> executeHere(request, whenDone))));
+                  () -> executeWithTargets(request, deadline, whenDone)));
     }
+  }
+
+  private void executeWithTargets(Request request, long deadline, Consumer<Outcome> whenDone) {
+    reads.getTargets(
+        request,
+        deadline,
+        failure ->
+            failure.ifPresentOrElse(
+                why -> whenDone.accept(new Outcome.Refused(why)),
+                () -> executeHere(request, whenDone)));
   }
 
   /** Conditional writes take effect, which this node or another one has made. */

@@ -1,5 +1,6 @@
 package dev.memdi.leaderless;
 
+import dev.memdi.api.Clock;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
@@ -38,8 +39,8 @@ final class QuorumReads {
   /** How long a replica that was late is asked only if it has to be. */
   private static final long AVOIDED_NANOS = 1_000_000_000;
 
-  /** How long a write waits for what it is to delete. */
-  private static final long TARGETS_NANOS = 100_000_000;
+  /** How many keys a write reads at once, of those that it is to delete. */
+  private static final int TARGETS_AT_ONCE = 1_000;
 
   private static final class Reading {
     private final Consistency wanted;
@@ -66,6 +67,7 @@ final class QuorumReads {
   private final PartitionState state;
   private final KeyTable table;
   private final LeaderlessRules rules;
+  private final Clock clock;
   private final int partition;
   private final Map<Long, Reading> readings = new TreeMap<>();
   private final AwaitedWrites awaited;
@@ -84,6 +86,7 @@ final class QuorumReads {
     this.awaited = new AwaitedWrites(state);
     this.table = parts.table();
     this.rules = parts.rules();
+    this.clock = parts.clock();
     this.partition = parts.plan().partition();
   }
 
@@ -122,22 +125,57 @@ final class QuorumReads {
     ask(last, reading, first.size() < needed ? nodes.others() : first.subList(0, needed), now);
   }
 
-  /** Gets what a quorum has of the keys that a write is to delete. */
-  void getTargets(Request write, long now, Runnable whenRead) {
-    List<Key> targets = WriteTargets.of(write);
+  /**
+   * Gets what a quorum has of the keys that a write is to delete. Without that, the write would
+   * leave values that were acknowledged before.
+   */
+  void getTargets(Request write, long deadline, Consumer<Optional<Refusal>> whenRead) {
+    getTargets(WriteTargets.of(write), TARGETS_AT_ONCE, deadline, whenRead);
+  }
+
+  private void getTargets(
+      List<Key> targets, int atOnce, long deadline, Consumer<Optional<Refusal>> whenRead) {
     if (targets.isEmpty()) {
-      whenRead.run();
-    } else {
-      long end = now + TARGETS_NANOS;
-      begin(Consistency.QUORUM, targets, now, end, _ -> getElements(targets, end, whenRead));
+      whenRead.accept(Optional.empty());
+      return;
     }
+    List<Key> first = targets.subList(0, Math.min(atOnce, targets.size()));
+    Runnable goOn =
+        () -> getTargets(targets.subList(first.size(), targets.size()), atOnce, deadline, whenRead);
+    begin(
+        Consistency.QUORUM,
+        first,
+        clock.nanos(),
+        deadline,
+        failure -> {
+          boolean isTooLarge = failure.filter(Refusal.Invalid.class::isInstance).isPresent();
+          if (isTooLarge && first.size() > 1) {
+            getTargets(targets, first.size() / 2, deadline, whenRead);
+          } else if (failure.isPresent() && !isTooLarge) {
+            whenRead.accept(failure);
+          } else { // siblings that no message can hold must stay deletable
+            getElements(first, deadline, goOn, whenRead);
+          }
+        });
   }
 
   /** The rest of a hash or a set is on its way. */
-  private void getElements(List<Key> places, long end, Runnable whenHere) {
+  private void getElements(
+      List<Key> places, long deadline, Runnable whenHere, Consumer<Optional<Refusal>> whenLate) {
     boolean isCollection =
         places.stream().anyMatch(place -> table.get(place).stream().anyMatch(Version::isHeader));
-    awaited.await(isCollection ? clocks() : DotSet.NONE, now -> now - end >= 0, whenHere);
+    DotSet rest = isCollection ? clocks() : DotSet.NONE;
+    awaited.await(
+        rest,
+        now -> now - deadline >= 0,
+        () -> {
+          if (state.clock().hasAll(rest)) {
+            whenHere.run();
+          } else {
+            whenLate.accept(
+                Optional.of(new Refusal.Unavailable("the node does not have all elements yet")));
+          }
+        });
   }
 
   /** The replicas that should answer soon. Each partition begins with another one. */

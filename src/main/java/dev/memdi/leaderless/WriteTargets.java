@@ -17,9 +17,6 @@ import java.util.List;
  * has just written it at another node means that one.
  */
 final class WriteTargets {
-  /** Beyond it, the write does without. */
-  private static final int MOST = 100;
-
   private final List<Key> places = new ArrayList<>();
 
   private WriteTargets() {}
@@ -53,8 +50,6 @@ final class WriteTargets {
   }
 
   private void add(Key place) {
-    if (places.size() < MOST) {
-      places.add(place);
-    }
+    places.add(place);
   }
 }

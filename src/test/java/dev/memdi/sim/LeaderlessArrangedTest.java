@@ -9,6 +9,7 @@ import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
+import dev.memdi.api.Step;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.Version;
 import dev.memdi.sim.engine.Disturbance;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,6 +63,28 @@ class LeaderlessArrangedTest {
           }
         };
     assertThat(readAfterFastClock(broken)).as("an acknowledged write is lost").contains("old");
+  }
+
+  /** The node lacks the keys, and hears nothing from the others for a while. */
+  @Test
+  void deletionWaitsForAllThatAQuorumHasAcknowledged() {
+    try (LeaderlessCluster cluster = new LeaderlessCluster(LeaderlessRun.of(2).checkedAtItsEnd())) {
+      World world = cluster.world();
+      List<SimNode> nodes = world.nodes();
+      List<Key> keys = IntStream.range(0, 1_200).mapToObj(i -> Key.utf8("k" + i)).toList();
+      world.run(Duration.ofSeconds(2));
+      world.network().split(Set.of(nodes.getLast()));
+      List<Operation.Set> sets =
+          keys.stream().map(key -> Operation.Set.of(key, Bytes.EMPTY)).toList();
+      cluster.ask(nodes.getFirst(), new Operation.SetMany(sets), Ack.QUORUM);
+      world.schedule(Duration.ofMillis(300), world.network()::heal);
+      List<Step> deletions =
+          keys.stream().<Step>map(key -> new Step.Make(Operation.Delete.of(key))).toList();
+      cluster.ask(nodes.getLast(), new Operation.Steps(List.of(), deletions), Ack.QUORUM);
+      world.run(Duration.ofSeconds(10));
+      assertThat(cluster.checks().states().values())
+          .allMatch(state -> keys.stream().allMatch(key -> state.get(key).isAbsent()));
+    }
   }
 
   /** A node that has restarted passes an increment on. Returns the value of the counter. */
