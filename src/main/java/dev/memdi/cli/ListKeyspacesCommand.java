@@ -64,6 +64,7 @@ public final class ListKeyspacesCommand extends ClusterCommand {
           size.isKnown() ? ProgressPrinter.bytes(size.bytes()) : "");
     }
     table.print(out());
+    ShardsCommand.explainReferee(sizes.keySet(), out());
     for (JsonNode unused : parse(answer).path("unused")) {
       out()
           .printf(

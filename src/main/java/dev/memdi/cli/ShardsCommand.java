@@ -1,7 +1,10 @@
 package dev.memdi.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.api.Keyspace;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -30,7 +33,19 @@ public final class ShardsCommand extends ClusterCommand {
   void run(NodeClient node) throws IOException {
     String answer = node.send("GET", PlacementAnswer.ROUTE);
     if (!printed(answer)) {
-      table(parse(answer)).print(out());
+      JsonNode placement = parse(answer);
+      table(placement).print(out());
+      explainReferee(placement.path("shards").findValuesAsText("keyspace"), out());
+    }
+  }
+
+  /** Explains the keyspace that memdi creates by itself, if it is one of these. */
+  static void explainReferee(Collection<String> keyspaces, PrintWriter out) {
+    if (keyspaces.contains(Keyspace.REFEREE)) {
+      out.printf(
+          "The internal keyspace %s has 1 shard. It decides conditional writes in leaderless"
+              + " keyspaces.%n",
+          Keyspace.REFEREE);
     }
   }
 

@@ -21,7 +21,9 @@ const show = list(byId('shards'), () => {
       element('table', {}, title, element('thead', {}, head), body),
     ),
     update({ keyspace, shards, nodes }) {
-      say(title, `${keyspace ?? 'a new keyspace'}, ${counted(shards.length, 'shard')}`);
+      const purpose =
+        keyspace === '.referee' ? ' (internal: decides conditional writes in leaderless keyspaces)' : '';
+      say(title, `${keyspace ?? 'a new keyspace'}, ${counted(shards.length, 'shard')}${purpose}`);
       showNumbers(['', ...shards.map(({ shard }) => shard)], (text) => text);
       showRows(
         nodes.map((node) => ({ ...node, shards })),

@@ -54,6 +54,15 @@ class OperatorTablesTest {
   }
 
   @Test
+  void internalKeyspaceIsExplainedWhereItExists() {
+    StringWriter out = new StringWriter();
+    ShardsCommand.explainReferee(List.of("default"), new PrintWriter(out));
+    assertThat(out.toString()).isEmpty();
+    ShardsCommand.explainReferee(List.of("default", ".referee"), new PrintWriter(out));
+    assertThat(out.toString()).contains("internal keyspace .referee", "conditional writes");
+  }
+
+  @Test
   void everyReasonOfTheBalancerHasWords() {
     for (ShardSeats.Reason reason : ShardSeats.Reason.values()) {
       String word = reason.name().toLowerCase(Locale.ROOT);

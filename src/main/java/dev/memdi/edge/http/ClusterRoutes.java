@@ -163,7 +163,7 @@ final class ClusterRoutes {
                 Responses.json(
                     200,
                     json ->
-                        PlacementJson.write(json, placement, context.node().routers().keyspaces())),
+                        PlacementJson.write(json, placement, context.node().routers()::keyspaceOf)),
             context.backend().executor());
   }
 

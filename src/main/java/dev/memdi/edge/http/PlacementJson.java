@@ -3,18 +3,19 @@ package dev.memdi.edge.http;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.Keyspace;
-import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeUsage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /** Writes where the replicas are as JSON. What is unknown is null. */
 final class PlacementJson {
   private PlacementJson() {}
 
-  static void write(JsonGenerator json, ClusterPlacement placement, Keyspaces keyspaces)
+  static void write(
+      JsonGenerator json, ClusterPlacement placement, IntFunction<Optional<Keyspace>> keyspaces)
       throws IOException {
     json.writeStartObject();
     json.writeNumberField("epoch", placement.epoch());
@@ -59,11 +60,12 @@ final class PlacementJson {
     json.writeEndObject();
   }
 
-  private static void shard(JsonGenerator json, ClusterPlacement.Shard shard, Keyspaces keyspaces)
+  private static void shard(
+      JsonGenerator json, ClusterPlacement.Shard shard, IntFunction<Optional<Keyspace>> keyspaces)
       throws IOException {
     json.writeStartObject();
     json.writeNumberField("shard", shard.shard());
-    text(json, "keyspace", keyspaces.of(shard.shard()).map(Keyspace::name).orElse(""));
+    text(json, "keyspace", keyspaces.apply(shard.shard()).map(Keyspace::name).orElse(""));
     texts(json, "seats", shard.seats());
     texts(json, "members", shard.members());
     text(json, "leader", shard.leader().orElse(""));
