@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,7 +17,7 @@ class LeaderlessHomeTest {
     String config =
         """
         memdi.keyspaces = [ { name = default }, { name = carts, mode = leaderless } ]
-        memdi.node.resp { keyspace = carts, notify-keyspace-events = "K$" }
+        memdi.node.resp { keyspace = carts, notify-keyspace-events = "KA" }
         """;
     try (RespNode nodes = RespNode.start(1, config);
         RawRespClient client = nodes.raw(0);
@@ -27,6 +28,15 @@ class LeaderlessHomeTest {
       assertThat(client.call("GET", "a")).isEqualTo("1");
       assertThat(client.call("DBSIZE")).isEqualTo(":1");
       assertThat(listener.read()).isEqualTo("[message, __keyspace@0__:a, set]");
+      client.call("DEL", "a");
+      client.call("HSET", "a", "f", "1", "g", "2");
+      client.call("HINCRBYFLOAT", "a", "f", "0.5");
+      client.call("HDEL", "a", "f", "g");
+      client.call("SADD", "a", "x", "y");
+      client.call("SPOP", "a");
+      for (String event : List.of("del", "hset", "hincrbyfloat", "hdel", "del", "sadd", "spop")) {
+        assertThat(listener.read()).isEqualTo("[message, __keyspace@0__:a, " + event + "]");
+      }
     }
   }
 }
