@@ -1952,6 +1952,10 @@ components:
           type: string
           maxLength: 255
           description: The name of its cluster, which is the address of the oldest node in it; missing if it is in none
+        clusterName:
+          type: string
+          maxLength: 255
+          description: Its memdi.cluster.name, if it has one. A report is answered with the nodes that have the same.
     Duration:
       type: string
       description: One or more numbers with a unit (ms, s, m or min, h, d, or their full names), the largest unit first

@@ -106,7 +106,9 @@ class KeyspacesIT {
 
     assertThat(stranger.said())
         .contains("the cluster rejected this node")
-        .contains("default:2:sync,cache:3:memory");
+        .contains("this node:   default:2:sync,cache:3:memory")
+        .contains("the cluster: default:2:sync,cache:")
+        .doesNotContain("full cluster shutdown");
     CLUSTER.awaitWhole();
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi;
 import dev.memdi.api.ClusterView;
 import dev.memdi.catalog.GenerationRules;
 import dev.memdi.cluster.ClusterMemory;
+import dev.memdi.cluster.Gatekeeper;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.metrics.StatusBoard;
@@ -10,6 +11,7 @@ import dev.memdi.node.CatalogFiles;
 import dev.memdi.node.CatalogOnDisk;
 import dev.memdi.node.ClusterAdapter;
 import dev.memdi.node.CpuLoad;
+import dev.memdi.node.IdentityOnDisk;
 import dev.memdi.node.KeyspaceRecords;
 import dev.memdi.node.NodeCapacity;
 import dev.memdi.node.NodeGuardian;
@@ -64,6 +66,7 @@ final class NodeStart {
       SafetyRules safety, StoreRules storeRules, KeyspaceRecords keyspaceRecords) {
     SystemClock clock = new SystemClock();
     ClusterAdapter cluster = new ClusterAdapter(system, self.id(), clock, settings.cluster());
+    ActorRef<Gatekeeper.Command> gatekeeper = cluster.guard(identity(), board.findings());
     Optional<CatalogFiles> catalog = CatalogOnDisk.of(system, settings);
     ClusterMemory memory =
         settings.cluster().discovery().findsOthers()
@@ -97,9 +100,21 @@ final class NodeStart {
             NodeGuardian.create(parts),
             NodeGuardian.NAME,
             DispatcherSelector.fromConfig(Settings.DATA_PATH));
-    cluster.follow(guardian, memory);
+    cluster.follow(guardian, gatekeeper, memory);
     new PlannedStop(system, guardian, board::node, cluster).prepare();
-    return sessions(guardian);
+    NodeGuardian.Sessions sessions = sessions(guardian);
+    cluster.started();
+    return sessions;
+  }
+
+  private Gatekeeper.Node identity() {
+    return new Gatekeeper.Node(
+        self.id(),
+        self.address(),
+        settings.cluster().discovery().clusterName(),
+        settings.cluster().expect(),
+        settings.node().storage().restored(),
+        IdentityOnDisk.of(system, settings));
   }
 
   private NodeDescription describe(ClusterView view) {

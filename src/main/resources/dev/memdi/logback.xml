@@ -6,6 +6,7 @@
        configuration was read. -->
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
+    <filter class="dev.memdi.node.PekkoAdviceFilter"/>
     <encoder>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%replace(%property{memdi.node.name}){'^null$','-'}] %logger{36} - %msg%n</pattern>
     </encoder>

@@ -62,6 +62,9 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that reads encrypted decisions of leaderless keyspaces. */
     public static final int ENCRYPTED_DECISIONS = 3;
 
+    /** The lowest level of a node that reports the identity of its data directory to others. */
+    public static final int GREETS = 3;
+
     /** That of this version. */
     public static final int LATEST = FINDINGS;
 

@@ -45,6 +45,8 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
     REPLICA_FAILED(Effect.DEGRADED),
     /** The catalog has no leader. */
     NO_CATALOG(Effect.DEGRADED),
+    /** A data directory is foreign, a copy, or not confirmed yet. Nodes ignore its process. */
+    WRONG_DIRECTORY(Effect.DEGRADED),
     /** The disk holds data of a keyspace that the node does not serve from it. */
     UNUSED_DATA(Effect.WARNING),
     /** A certificate that the node shows, or one of its CAs, expires soon. */

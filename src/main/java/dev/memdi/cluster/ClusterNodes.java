@@ -25,11 +25,12 @@ public final class ClusterNodes {
     }
     CurrentClusterState state = Cluster.get(system).state();
     Optional<String> name = name(state);
+    String clusterName = JoinCheck.value(system.settings().config(), ClusterNameCheck.KEY);
     List<NodeRegistry.Entry> nodes = new ArrayList<>();
     for (Member member : state.getMembers()) {
       if (THERE.contains(member.status()) && !state.getUnreachable().contains(member)) {
         Address address = address(member);
-        nodes.add(new NodeRegistry.Entry(nodeName(member, address), address, name));
+        nodes.add(new NodeRegistry.Entry(nodeName(member, address), address, name, clusterName));
       }
     }
     return nodes;

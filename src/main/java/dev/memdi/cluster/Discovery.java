@@ -155,11 +155,19 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
     Optional<String> before = Optional.ofNullable(problems.remove(answer.source()));
     answer.problem().ifPresent(problem -> problems.put(answer.source(), problem));
     if (answer.problem().isEmpty()) {
-      search.found(answer.source(), answer.nodes(), waited());
+      search.found(
+          answer.source(),
+          answer.nodes().stream().filter(node -> !isStranger(node)).toList(),
+          waited());
     }
     if (member) {
       reportAsMember(answer, before);
     }
+  }
+
+  /** A DNS name may also lead to nodes with another name of their cluster. */
+  private boolean isStranger(Address node) {
+    return !member && !node.equals(self) && Gate.of(getContext().getSystem()).isStranger(node);
   }
 
   /** The cluster goes on without a registry, but new nodes may not find it. */
@@ -215,13 +223,15 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
       return;
     }
     round.ask().forEach(node -> send(node, new PeerMessage.Question(round.number(), self)));
-    if (!round.join().isEmpty()) {
+    List<Address> join =
+        round.join().stream().filter(Gate.of(getContext().getSystem())::mayJoin).toList();
+    if (!join.isEmpty()) {
       String system = getContext().getSystem().name();
       cluster
           .manager()
           .tell(
               new JoinSeedNodes(
-                  round.join().stream()
+                  join.stream()
                       .map(node -> AddressFromURIString.parse("pekko://" + system + "@" + node))
                       .toList()));
     }

@@ -57,12 +57,16 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
 
   private final Clock clock;
   private final Cluster cluster;
-  private final SeedReport report;
+  private final Gate gate;
+  private final List<Address> configured;
+  private final int expect;
+  private SeedReport report; // of the seeds that are no strangers
   private final Address self;
-  private final Optional<Bootstrap> bootstrap; // present on the first seed
+  private Optional<Bootstrap> bootstrap; // present on the first seed
   private final long begun;
   private boolean member;
   private List<Address> asked;
+  private List<Address> sent = List.of(); // to Pekko
 
   private final Map<Address, ProbeConnection.Event> answers = new TreeMap<>(SeedReport.ORDER);
   private final MemberSeeds members = new MemberSeeds();
@@ -83,16 +87,36 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     this.cluster = Cluster.get(context.getSystem());
     String own = cluster.selfMember().address().hostPort();
     this.self = Address.parse(own.substring(own.indexOf('@') + 1)).orElseThrow();
-    List<Address> seeds = configured.isEmpty() ? List.of(self) : configured;
-    this.report = new SeedReport(self, seeds);
-    this.asked = seeds;
+    this.gate = Gate.of(context.getSystem());
+    this.configured = configured.isEmpty() ? List.of(self) : configured;
+    this.expect = expect;
+    this.report = new SeedReport(self, this.configured);
+    this.asked = this.configured;
     this.question = new MembershipQuestion(context, Answered::new);
+    this.bootstrap = bootstrap(this.configured);
+  }
+
+  private Optional<Bootstrap> bootstrap(List<Address> seeds) {
     Duration patience =
-        context.getSystem().settings().config().getDuration("pekko.cluster.seed-node-timeout");
-    this.bootstrap =
-        seeds.getFirst().equals(self)
-            ? Optional.of(new Bootstrap(self, seeds, expect, patience))
-            : Optional.empty();
+        getContext().getSystem().settings().config().getDuration("pekko.cluster.seed-node-timeout");
+    return seeds.indexOf(self) == 0
+        ? Optional.of(new Bootstrap(self, seeds, expect, patience))
+        : Optional.empty();
+  }
+
+  /** Seeds with another name of their cluster count as if they were not in the list. */
+  private void leaveOutStrangers() {
+    List<Address> seeds =
+        configured.stream().filter(seed -> seed.equals(self) || !gate.isStranger(seed)).toList();
+    if (!seeds.equals(report.seeds())) {
+      report = new SeedReport(self, seeds);
+      bootstrap = bootstrap(seeds);
+      members.retain(seeds);
+      probing = false;
+      round++;
+      lastHope = waited();
+      ask(seeds);
+    }
   }
 
   /**
@@ -127,7 +151,9 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
         yield this;
       }
       case Answered(MembershipQuestion.Answer answer) -> {
-        members.hear(answer);
+        if (report.seeds().contains(answer.node())) {
+          members.hear(answer);
+        }
         yield this;
       }
     };
@@ -143,7 +169,10 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     if (member && (company || report.others().isEmpty())) {
       return Behaviors.stopped();
     }
-    if (!member && waited.compareTo(nextQuestion) >= 0) {
+    if (!member) {
+      leaveOutStrangers();
+    }
+    if (!member && (waited.compareTo(nextQuestion) >= 0 || !allowed(asked).equals(sent))) {
       ask(asked);
     }
     if (!probing && waited.compareTo(nextRound) >= 0) {
@@ -157,15 +186,25 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
    */
   private void ask(List<Address> seeds) {
     asked = seeds;
+    sent = allowed(seeds);
     nextQuestion = waited().plus(untilNextQuestion());
     String system = getContext().getSystem().name();
     cluster
         .manager()
         .tell(
             new JoinSeedNodes(
-                seeds.stream()
+                sent.stream()
                     .map(seed -> AddressFromURIString.parse("pekko://" + system + "@" + seed))
                     .toList()));
+  }
+
+  /** While some seeds may be strangers, this node asks the others, and starts no cluster. */
+  private List<Address> allowed(List<Address> seeds) {
+    List<Address> allowed =
+        seeds.stream().filter(seed -> !seed.equals(self) && gate.mayJoin(seed)).toList();
+    return seeds.stream().allMatch(seed -> seed.equals(self) || allowed.contains(seed))
+        ? seeds
+        : allowed;
   }
 
   /**

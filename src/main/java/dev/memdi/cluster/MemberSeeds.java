@@ -3,6 +3,7 @@ package dev.memdi.cluster;
 import dev.memdi.cluster.ProbeConnection.Event;
 import dev.memdi.cluster.ProbeConnection.Failure;
 import dev.memdi.config.Address;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,11 @@ final class MemberSeeds {
         silent.add(seed);
       }
     });
+  }
+
+  /** Forgets all other seeds. */
+  void retain(Collection<Address> seeds) {
+    members.retainAll(seeds);
   }
 
   Set<Address> all() {

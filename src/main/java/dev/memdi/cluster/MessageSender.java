@@ -17,6 +17,7 @@ public final class MessageSender {
   private final ActorRefResolver resolver;
   private final DirectTransport direct;
   private final long largestOrdinary;
+  private final Gate gate;
 
   /** Uses Pekko remoting only. */
   public MessageSender(ActorSystem<?> system) {
@@ -25,9 +26,15 @@ public final class MessageSender {
 
   public MessageSender(ActorSystem<?> system, DirectTransport direct) {
     this.direct = direct;
+    this.gate = Gate.of(system);
     this.resolver = ActorRefResolver.get(system);
     // leaves room for the envelope, and for estimates that are slightly too low
     this.largestOrdinary = system.settings().config().getBytes(FRAME) / 4 * 3;
+  }
+
+  /** See {@link Gate#maySendTo}. */
+  public boolean maySendTo(String address) {
+    return gate.maySendTo(address);
   }
 
   /** Sends a message that takes about {@code sizeEstimate} bytes. */

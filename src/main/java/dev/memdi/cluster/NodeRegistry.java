@@ -35,8 +35,14 @@ public final class NodeRegistry {
    *
    * @param address at which other nodes reach it
    * @param cluster names its cluster; empty if it is in none
+   * @param clusterName its {@code memdi.cluster.name}; may be empty
    */
-  public record Entry(String name, Address address, Optional<String> cluster) {}
+  public record Entry(String name, Address address, Optional<String> cluster, String clusterName) {
+    /** A node without {@code memdi.cluster.name}. */
+    public Entry(String name, Address address, Optional<String> cluster) {
+      this(name, address, cluster, "");
+    }
+  }
 
   private record Reported(Entry entry, Duration until) {}
 
@@ -77,6 +83,13 @@ public final class NodeRegistry {
     entries.values().forEach(reported -> all.put(reported.entry().address(), reported.entry()));
     members.get().forEach(member -> all.put(member.address(), member));
     return List.copyOf(all.values());
+  }
+
+  /** The nodes that the reporting one may join: those with the same name of their cluster. */
+  public List<Entry> listFor(Entry reporting, Duration now) {
+    return list(now).stream()
+        .filter(entry -> entry.clusterName().equals(reporting.clusterName()))
+        .toList();
   }
 
   private void removeSilent(Duration now) {

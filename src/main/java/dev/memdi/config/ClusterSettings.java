@@ -45,13 +45,15 @@ public record ClusterSettings(
    * @param dns a name that has the addresses of all nodes, and their common port
    * @param joins false if the application does the joining
    * @param othersLost whether to start an earlier cluster without the nodes that are missing
+   * @param clusterName nodes work only with nodes that have the same; may be empty
    */
   public record Discovery(
       List<Address> registries,
       String registrySecret,
       Optional<Address> dns,
       boolean joins,
-      boolean othersLost) {
+      boolean othersLost,
+      String clusterName) {
     /** The list of seeds is all there is. */
     public static final Discovery NONE =
         new Discovery(List.of(), "", Optional.empty(), true, false);
@@ -63,11 +65,22 @@ public record ClusterSettings(
           reader.text("memdi.cluster.registry-secret"),
           dns.isEmpty() ? Optional.empty() : Optional.of(reader.address("memdi.cluster.dns")),
           reader.flag("memdi.cluster.join"),
-          reader.flag("memdi.cluster.others-lost"));
+          reader.flag("memdi.cluster.others-lost"),
+          reader.text("memdi.cluster.name"));
     }
 
     public Discovery {
       registries = List.copyOf(registries);
+    }
+
+    /** For a cluster without a name. */
+    public Discovery(
+        List<Address> registries,
+        String registrySecret,
+        Optional<Address> dns,
+        boolean joins,
+        boolean othersLost) {
+      this(registries, registrySecret, dns, joins, othersLost, "");
     }
 
     /** Whether the node looks for others without a list of seeds. */
@@ -77,8 +90,9 @@ public record ClusterSettings(
 
     @Override
     public String toString() {
-      return "Discovery[registries=%s, dns=%s, joins=%s, othersLost=%s]" // not the secret
-          .formatted(registries, dns, joins, othersLost);
+      return "Discovery[registries=%s, dns=%s, joins=%s, othersLost=%s, clusterName=%s]" // not the
+          // secret
+          .formatted(registries, dns, joins, othersLost, clusterName);
     }
   }
 
@@ -165,6 +179,11 @@ public record ClusterSettings(
         "set only one of this, memdi.cluster.seeds and memdi.cluster.registries",
         "memdi.cluster.seeds",
         "memdi.cluster.registries");
+    problems.expect(
+        discovery.clusterName.matches("[A-Za-z0-9._-]{0,63}"),
+        "memdi.cluster.name",
+        discovery.clusterName,
+        "must have at most 63 letters, digits, dots, hyphens and underscores");
     problems.expect(expect >= 1, "memdi.cluster.expect", expect, "must be at least 1");
     problems.expect(replicas >= 1, "memdi.cluster.replicas", replicas, "must be at least 1");
     problems.expect(

@@ -31,13 +31,19 @@ public record NodeSettings(
    * @param data the directory of the embedded journal; may be empty if nothing is on disk
    * @param journal the key of a Pekko Persistence journal's configuration
    * @param snapshotStore the key of a Pekko Persistence snapshot store's configuration
+   * @param restored whether the directory was restored on purpose, with those of all other nodes
    */
-  public record Storage(String data, String journal, String snapshotStore) {
+  public record Storage(String data, String journal, String snapshotStore, boolean restored) {
     /** memdi's own journal. */
     public static final String EMBEDDED_JOURNAL = "memdi-journal";
 
     /** memdi's own snapshot store. */
     public static final String EMBEDDED_SNAPSHOT_STORE = "memdi-snapshot-store";
+
+    /** With a directory that was not restored. */
+    public Storage(String data, String journal, String snapshotStore) {
+      this(data, journal, snapshotStore, false);
+    }
 
     public boolean isEmbedded() {
       return journal.equals(EMBEDDED_JOURNAL) || snapshotStore.equals(EMBEDDED_SNAPSHOT_STORE);
@@ -142,7 +148,8 @@ public record NodeSettings(
         new Storage(
             reader.text("memdi.node.data"),
             reader.text("memdi.node.journal"),
-            reader.text("memdi.node.snapshot-store")),
+            reader.text("memdi.node.snapshot-store"),
+            reader.flag("memdi.node.restored")),
         new Http(
             reader.flag("memdi.node.http.enabled"),
             reader.text("memdi.node.http.host"),

@@ -85,6 +85,13 @@ public final class DataDirectory {
     }
   }
 
+  /** Whether a node has been in a cluster with this directory, so that it may hold data. */
+  public synchronized boolean wasUsed() throws IOException {
+    return read()
+        .filter(found -> found.containsKey(KEYSPACES) || found.containsKey(SHARDS))
+        .isPresent();
+  }
+
   /** The text that was last given to {@link #noteCreated}; empty if there is none. */
   public synchronized Optional<String> created() throws IOException {
     return read().map(found -> found.getProperty(CREATED));

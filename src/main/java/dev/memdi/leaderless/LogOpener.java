@@ -1,5 +1,6 @@
 package dev.memdi.leaderless;
 
+import dev.memdi.cluster.Gate;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.leaderless.core.StoredChange;
@@ -48,7 +49,13 @@ final class LogOpener extends AbstractBehavior<Object> {
     this.storage = storage;
     this.partition = partition;
     this.timers = timers;
-    open();
+    Gate gate = Gate.of(context.getSystem());
+    if (gate.isOpen()) {
+      open();
+    } else {
+      ActorRef<Object> self = context.getSelf();
+      gate.whenOpen(() -> self.tell(new TryAgain()));
+    }
   }
 
   static Behavior<Object> create(

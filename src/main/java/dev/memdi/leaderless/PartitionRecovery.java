@@ -2,6 +2,7 @@ package dev.memdi.leaderless;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.cluster.Gate;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
@@ -144,12 +145,19 @@ public final class PartitionRecovery extends AbstractBehavior<Partition.Command>
     view.ifPresent(getContext().getSelf()::tell);
     members.ifPresent(getContext().getSelf()::tell);
     waiting.forEach(each -> getContext().getSelf().tell(each.submit()));
+    Gate gate = Gate.of(getContext().getSystem());
     PartitionLog written =
         new PartitionLog(
             storage,
             state,
             RetainedSegments.by(storage.name(), Adapter.toClassic(getContext().getSystem())),
-            getContext().messageAdapter(DurableLog.Reply.class, PartitionLogMessage.Replied::new),
+            getContext()
+                .messageAdapter(
+                    DurableLog.Reply.class,
+                    reply -> {
+                      gate.wrote();
+                      return new PartitionLogMessage.Replied(reply);
+                    }),
             log);
     boolean isFirst = !log.found().state().hasBegun() && !log.isAnew();
     StoredChange.Complete found = isFirst ? parts.plan().found() : log.found().state().complete();

@@ -3,15 +3,18 @@ package dev.memdi.node;
 import com.typesafe.config.Config;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Findings;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.AdmissionRules;
 import dev.memdi.cluster.ClusterMemory;
 import dev.memdi.cluster.CrashDetector;
 import dev.memdi.cluster.DirectTransport;
 import dev.memdi.cluster.Discovery;
 import dev.memdi.cluster.DownedWhileAlive;
 import dev.memdi.cluster.Downing;
+import dev.memdi.cluster.Gatekeeper;
+import dev.memdi.cluster.JoinCheck;
 import dev.memdi.cluster.Joining;
-import dev.memdi.cluster.KeyspacesCheck;
 import dev.memdi.cluster.Members;
 import dev.memdi.cluster.NodeSource;
 import dev.memdi.cluster.PekkoMembership;
@@ -24,6 +27,9 @@ import dev.memdi.link.PeerLinks;
 import dev.memdi.routing.MembershipActions;
 import dev.memdi.tls.Tls;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -46,6 +52,8 @@ public final class ClusterAdapter {
   private final ClusterSettings settings;
   private final LinkRegistry linkRegistry = new LinkRegistry();
   private final PekkoMembership membership;
+  private final CompletableFuture<Done> started = new CompletableFuture<>();
+  private volatile Consumer<ClusterView> admitted = _ -> {}; // no view comes before follow
   private volatile ClusterView latest = ClusterView.EMPTY;
 
   public ClusterAdapter(ActorSystem<?> system, NodeId self, Clock clock, ClusterSettings settings) {
@@ -93,11 +101,38 @@ public final class ClusterAdapter {
   }
 
   /**
+   * Keeps the node's replicas from their data until the other nodes have checked its directory.
+   * Call it before the replicas start.
+   */
+  public ActorRef<Gatekeeper.Command> guard(Gatekeeper.Node node, Findings findings) {
+    return Gatekeeper.start(
+        system,
+        node,
+        clock,
+        AdmissionRules.SOUND,
+        new Gatekeeper.Actions(
+            view -> admitted.accept(view),
+            why -> {
+              var _ = started.thenRun(() -> membershipActions().stopAsUnfit(why));
+            },
+            membership::down,
+            findings));
+  }
+
+  /** The node has started, and has registered the steps of its stop. */
+  public void started() {
+    started.complete(Done.getInstance());
+  }
+
+  /**
    * Joins the cluster, and reports its members and closed connections to the node's actors.
    *
    * @param memory of the cluster in which this node was before
    */
-  public void follow(ActorRef<NodeGuardian.Command> guardian, ClusterMemory memory) {
+  public void follow(
+      ActorRef<NodeGuardian.Command> guardian,
+      ActorRef<Gatekeeper.Command> gatekeeper,
+      ClusterMemory memory) {
     logNameFromSeeds();
     ActorRef<Downing.Command> downing =
         system.systemActorOf(Downing.create(membership), "memdi-downing", Props.empty());
@@ -113,19 +148,23 @@ public final class ClusterAdapter {
     ActorRef<PeerLinks.Command> links =
         system.systemActorOf(
             links(), PeerLinks.NAME, DispatcherSelector.fromConfig(Settings.DATA_PATH));
+    admitted =
+        view -> {
+          latest = view;
+          guardian.tell(new NodeGuardian.ViewChanged(view));
+          links.tell(new PeerLinks.ViewChanged(view));
+        };
     ActorRef<ClusterView> views =
         system.systemActorOf(
             Behaviors.receiveMessage(view -> {
-              latest = view;
-              guardian.tell(new NodeGuardian.ViewChanged(view));
+              gatekeeper.tell(new Gatekeeper.ViewChanged(view));
               crashDetector.tell(new CrashDetector.ViewChanged(view));
               downing.tell(new Downing.ViewChanged(view));
-              links.tell(new PeerLinks.ViewChanged(view));
               return Behaviors.same();
             }),
             "memdi-views",
             Props.empty());
-    KeyspacesCheck.sayWhenKeptOut(system);
+    JoinCheck.sayWhenKeptOut(system);
     system.systemActorOf(
         DownedWhileAlive.create(membership), "memdi-taken-for-dead", Props.empty());
     system.systemActorOf(Members.create(views), "memdi-members", Props.empty());
@@ -162,6 +201,7 @@ public final class ClusterAdapter {
         new RegistryClient(
             discovery.registries(),
             self.name(),
+            discovery.clusterName(),
             Tls.of(system)::toNodes,
             discovery.registrySecret());
     var _ = system.getWhenTerminated().thenRun(client::close);

@@ -1,6 +1,7 @@
 package dev.memdi.node;
 
 import dev.memdi.api.KeyspaceLayout;
+import dev.memdi.cluster.Gate;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
@@ -12,7 +13,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.Cluster;
 
@@ -41,7 +44,7 @@ public final class DataClaim {
       data.claim(name, keyspaces).ifPresent(DataClaim::refuse);
       StoredKeyspaces created = StoredKeyspaces.read(data, name);
       created.conflict(settings.cluster()::hasKeyspace).ifPresent(DataClaim::refuse);
-      Cluster.get(Adapter.toClassic(system)).registerOnMemberUp(() -> note(data, name, keyspaces));
+      whenInCluster(system, () -> note(data, name, keyspaces));
       return settings.cluster().keyspaces().areOnDisk() ? created : StoredKeyspaces.NONE;
     } catch (IOException e) {
       throw refusal(String.valueOf(e.getMessage()));
@@ -67,6 +70,13 @@ public final class DataClaim {
     } catch (IOException e) {
       throw refusal(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Runs a write once the node is in its cluster, and the cluster has accepted its data. */
+  static void whenInCluster(ActorSystem<?> system, Runnable write) {
+    Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    Cluster.get(Adapter.toClassic(system))
+        .registerOnMemberUp(() -> Gate.of(system).whenOpen(() -> blocking.execute(write)));
   }
 
   private static void note(DataDirectory data, String name, KeyspaceLayout keyspaces) {

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.KeyspaceLayout;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.ClusterNameCheck;
 import dev.memdi.cluster.KeyspacesCheck;
 import dev.memdi.cluster.KeyspacesRole;
 import dev.memdi.cluster.NodeRole;
@@ -58,6 +59,9 @@ public final class NodeConfig {
     roles.add(SharedSettingsRole.encode(settings.cluster()));
     return whole
         .withValue("pekko.cluster.roles", ConfigValueFactory.fromIterable(roles))
+        .withValue(
+            ClusterNameCheck.KEY,
+            ConfigValueFactory.fromAnyRef(settings.cluster().discovery().clusterName()))
         .withValue(KeyspacesCheck.KEY, ConfigValueFactory.fromAnyRef(keyspaces.toString()));
   }
 

@@ -23,6 +23,9 @@ final class PeerSender<M> {
   }
 
   void send(String address, M message, int sizeEstimate) {
+    if (!sender.maySendTo(address)) {
+      return;
+    }
     sender.send(
         known.computeIfAbsent(address, there -> locator.actorAt(there, path)),
         message,

@@ -44,6 +44,7 @@ final class RegistryClient implements NodeSource, AutoCloseable {
 
   private final List<Address> registries;
   private final String name;
+  private final String clusterName;
   private final String scheme;
   private final Supplier<Optional<SSLContext>> tls;
   private final String secret;
@@ -55,13 +56,19 @@ final class RegistryClient implements NodeSource, AutoCloseable {
    * A client of several registries.
    *
    * @param name of this node
+   * @param clusterName {@code memdi.cluster.name}; registries answer with the nodes of that name
    * @param tls if the registries use TLS; another one after certificates were replaced
    * @param secret of a user that may report nodes; may be empty
    */
   RegistryClient(
-      List<Address> registries, String name, Supplier<Optional<SSLContext>> tls, String secret) {
+      List<Address> registries,
+      String name,
+      String clusterName,
+      Supplier<Optional<SSLContext>> tls,
+      String secret) {
     this.registries = List.copyOf(registries);
     this.name = name;
+    this.clusterName = clusterName;
     this.tls = tls;
     this.secret = secret;
     this.used = tls.get();
@@ -97,6 +104,9 @@ final class RegistryClient implements NodeSource, AutoCloseable {
     ObjectNode report = JSON.createObjectNode();
     report.put("name", name).put("host", address.host()).put("port", address.port());
     cluster.ifPresent(it -> report.put("cluster", it));
+    if (!clusterName.isEmpty()) { // registries of earlier releases reject the field
+      report.put("clusterName", clusterName);
+    }
     for (Address registry : registries) {
       if (asked.add(registry)) { // one request at a time
         var _ =

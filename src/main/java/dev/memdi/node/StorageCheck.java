@@ -27,7 +27,6 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.cluster.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -167,8 +166,7 @@ public final class StorageCheck {
     }
     String now = layout + "\n" + hasOwnSnapshots();
     if (!noted.equals(now)) { // only in the cluster: a list that the others lack must not stay
-      Cluster.get(Adapter.toClassic(system))
-          .registerOnMemberUp(() -> blocking.execute(() -> writeLayout(note, now)));
+      DataClaim.whenInCluster(system, () -> writeLayout(note, now));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.Gate;
 import dev.memdi.raft.core.Campaign;
 import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.ElectionBackoff;
@@ -189,14 +190,14 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
         tally();
       }
       case Ask ask -> {
-        if (isForMe(ask.to(), ask.lineage())) {
+        if (isForMe(ask.from(), ask.to(), ask.lineage())) {
           replicator.tell(
               new Replicator.ConsiderVote(ask.from(), ask.voteRequest(), ask.preVote()));
         }
       }
       case VoteDecided considered -> answer(considered);
       case Answer answer -> {
-        if (isForMe(answer.to(), answer.lineage())) {
+        if (isForMe(answer.from(), answer.to(), answer.lineage())) {
           hear(answer);
         }
       }
@@ -204,8 +205,10 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
     return this;
   }
 
-  private boolean isForMe(NodeId to, long itsLineage) {
-    return environment.rules().isMeantFor(to, self.id()) && itsLineage == lineage;
+  private boolean isForMe(Peer from, NodeId to, long itsLineage) {
+    return environment.rules().isMeantFor(to, self.id())
+        && itsLineage == lineage
+        && Gate.of(getContext().getSystem()).mayHear(from.address());
   }
 
   /** Requests the replicator's vote request. Repeats that until a leader is heard. */

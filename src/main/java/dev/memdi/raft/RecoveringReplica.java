@@ -1,5 +1,6 @@
 package dev.memdi.raft;
 
+import dev.memdi.cluster.Gate;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
@@ -52,7 +53,13 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
 
   static Behavior<ShardReplica.Command> begin(ReplicaContext replica) {
     RecoveringReplica recovering = new RecoveringReplica(replica);
-    recovering.readLog();
+    Gate gate = Gate.of(replica.actor.getSystem());
+    if (gate.isOpen()) {
+      recovering.readLog();
+    } else {
+      ActorRef<ShardReplica.Command> self = replica.actor.getSelf();
+      gate.whenOpen(() -> self.tell(new ShardReplica.TryAgain()));
+    }
     return recovering;
   }
 

@@ -72,7 +72,7 @@ final class ReplicaContext {
     this.stores = stores;
     this.reads = reads;
     this.edge = edge;
-    this.refs = new ReplicaRefs(actor.getSystem(), shard);
+    this.refs = ReplicaRefs.guarded(actor.getSystem(), shard);
     this.nextIdentity = environment.self().id();
   }
 

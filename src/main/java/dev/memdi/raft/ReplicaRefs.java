@@ -1,9 +1,11 @@
 package dev.memdi.raft;
 
 import dev.memdi.cluster.ActorLocator;
+import dev.memdi.cluster.Gate;
 import dev.memdi.raft.core.Peer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -19,11 +21,27 @@ public final class ReplicaRefs {
 
   private final ActorLocator locator;
   private final int shard;
+  private final Predicate<String> mayReach;
+  private final ActorRef<Object> nobody;
   private final Map<String, ActorRef<?>> replicas = new ConcurrentHashMap<>(); // by address
   private final Map<String, ActorRef<?>> replicators = new ConcurrentHashMap<>();
   private final Map<String, ActorRef<?>> coordinators = new ConcurrentHashMap<>();
 
   public ReplicaRefs(ActorSystem<?> system, int shard) {
+    this(system, shard, _ -> true);
+  }
+
+  /**
+   * For a replica. Its log has addresses at which nodes of another cluster may run now, so it sends
+   * only where the gate allows it. Do not keep the references: the gate changes.
+   */
+  static ReplicaRefs guarded(ActorSystem<?> system, int shard) {
+    return new ReplicaRefs(system, shard, Gate.of(system)::maySendTo);
+  }
+
+  private ReplicaRefs(ActorSystem<?> system, int shard, Predicate<String> mayReach) {
+    this.mayReach = mayReach;
+    this.nobody = system.ignoreRef();
     this.locator = new ActorLocator(system);
     this.shard = shard;
   }
@@ -55,6 +73,9 @@ public final class ReplicaRefs {
    */
   @SuppressWarnings("unchecked") // the path determines the type of the actor
   private <T> ActorRef<T> resolve(Peer peer, String child, Map<String, ActorRef<?>> known) {
+    if (!mayReach.test(peer.address())) {
+      return nobody.narrow();
+    }
     ActorRef<?> ref = known.get(peer.address());
     if (ref == null || ActorLocator.hasEnded(ref)) {
       ref = locator.<T>actorAt(peer.address(), ROOT + replicaName(shard) + child);

@@ -6,6 +6,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Seats;
+import dev.memdi.cluster.Gate;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
@@ -143,6 +144,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   private final int shard;
   private final long lineage;
+  private final Gate gate;
   private final ReplicaActors actors;
   private final Behavior<Command> idle; // the behavior without a replica
   private final MaintenancePlan maintenance;
@@ -163,6 +165,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     InitialState initialState = meet.initialState();
     this.idle = create(environment, shard, refs);
     this.shard = shard;
+    this.gate = Gate.of(context.getSystem());
     this.lineage = initialState.founders().lineage();
     this.actors = meet.actors();
     this.maintenance =
@@ -273,6 +276,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         }
       }
       case Logged m -> {
+        gate.wrote();
         try {
           driver.logged(m.reply());
         } catch (SnapshotNotKeptException e) {
@@ -301,7 +305,9 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   private void receive(FromPeer m) {
     RaftCore core = driver.core();
-    if (!core.rules().isMeantFor(m.to(), core.self()) || m.lineage() != lineage) {
+    if (!core.rules().isMeantFor(m.to(), core.self())
+        || m.lineage() != lineage
+        || !gate.mayHear(m.from().address())) {
       return;
     }
     if (m.message() instanceof Message.SnapshotChunk chunk

@@ -96,7 +96,7 @@ final class ImportRules {
           .resideOutsideOfPackage("dev.memdi.cli..")
           .and()
           .haveNameNotMatching(
-              "dev\\.memdi\\.(Main|node\\.Log(Levels|Silence)|testkit\\.QuietLogs"
+              "dev\\.memdi\\.(Main|node\\.(LogLevels|LogSilence|PekkoAdviceFilter)|testkit\\.QuietLogs"
                   + "|jcache\\.SpringBootCacheType)(\\$.*)?")
           .should()
           .dependOnClassesThat()

@@ -42,6 +42,37 @@ class KeyspacesCheckTest {
   }
 
   @Test
+  void memberLeavesTheVerdictToANodeThatCanNameTheDifference() {
+    Config joining = config("default:8:memory").withFallback(named(""));
+    Config member = config("default:8:sync");
+
+    assertThat(check(joining, member)).isEqualTo(Valid.getInstance());
+    assertThat(check(member, joins(joining))).isInstanceOf(Invalid.class);
+    assertThat(new KeyspacesCheck().advice("default:8:sync", "default:8:memory"))
+        .contains("the cluster: default:8:sync", "this node:   default:8:memory", "add --data");
+  }
+
+  @Test
+  void nodesOfEarlierReleasesHaveNoClusterName() {
+    ClusterNameCheck names = new ClusterNameCheck();
+    Config earlier = ConfigFactory.empty();
+
+    assertThat(names.check(earlier, named(""))).isEqualTo(Valid.getInstance());
+    assertThat(names.check(earlier, joins(named("")))).isEqualTo(Valid.getInstance());
+    assertThat(names.check(earlier, named("shop"))).isInstanceOf(Invalid.class);
+    assertThat(names.check(earlier, joins(named("shop")))).isInstanceOf(Invalid.class);
+    assertThat(names.check(named("shop"), joins(named("")))).isInstanceOf(Invalid.class);
+  }
+
+  private static Config named(String name) {
+    return ConfigFactory.parseMap(Map.of(ClusterNameCheck.KEY, name));
+  }
+
+  private static Config joins(Config config) {
+    return config.withFallback(ConfigFactory.parseMap(Map.of(JoinCheck.JOINS, true)));
+  }
+
+  @Test
   void aNodeThatSaysNothingIsLetIn() {
     assertThat(check(ConfigFactory.empty(), config("default:8:sync")))
         .isEqualTo(Valid.getInstance());

@@ -38,6 +38,18 @@ class NodeRegistryTest {
   }
 
   @Test
+  void answersAReportWithTheNodesOfTheSameClusterName() {
+    NodeRegistry registry = new NodeRegistry(() -> List.of(B));
+    Entry named = new Entry("a", new Address("shop", 1), Optional.empty(), "shop");
+    registry.report(A, seconds(0));
+    registry.report(named, seconds(0));
+
+    assertThat(registry.listFor(A, seconds(0))).containsExactly(A, B);
+    assertThat(registry.listFor(named, seconds(0))).containsExactly(named);
+    assertThat(registry.list(seconds(0))).hasSize(3);
+  }
+
+  @Test
   void acceptsNoEndlessNumberOfNodes() {
     NodeRegistry registry = new NodeRegistry();
     for (int i = 1; i <= 10_000; i++) {

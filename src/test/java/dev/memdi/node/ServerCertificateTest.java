@@ -104,7 +104,7 @@ class ServerCertificateTest {
   private static Answer report(int port, SSLContext tls) {
     Address registry = new Address("127.0.0.1", port);
     try (RegistryClient client =
-        new RegistryClient(List.of(registry), "b", () -> Optional.of(tls), "")) {
+        new RegistryClient(List.of(registry), "b", "", () -> Optional.of(tls), "")) {
       CompletableFuture<Answer> answer = new CompletableFuture<>();
       client.ask(new Address("127.0.0.1", Ports.free()), Optional.empty(), answer::complete);
       return answer.join();

@@ -91,6 +91,9 @@ final class Cluster {
   private final Settings settings;
   private final Watchers watchers;
   private final boolean hasCatalog;
+  private final Optional<Directories> directories;
+  private final TreeMap<NodeId, SimNode> machines = new TreeMap<>();
+  private final TreeSet<NodeId> ofEarlierRelease = new TreeSet<>();
   private final TreeMap<String, CatalogFiles> catalogFiles = new TreeMap<>();
   private final TreeMap<String, Life> lives = new TreeMap<>();
   private final TreeSet<NodeId> stoppedInOrder = new TreeSet<>();
@@ -112,6 +115,19 @@ final class Cluster {
 
   /** The settings in {@code others} replace those of the scenario. */
   Cluster(World world, Scenario scenario, Watchers watchers, boolean hasCatalog, Config others) {
+    this(world, scenario, watchers, hasCatalog, others, Optional.empty());
+  }
+
+  /** With {@code directories}, the nodes check each other's data directories. */
+  Cluster(
+      World world,
+      Scenario scenario,
+      Watchers watchers,
+      boolean hasCatalog,
+      Config others,
+      Optional<Directories> directories) {
+    this.directories = directories;
+    this.incarnations = directories.map(Directories::firstIncarnation).orElse(0L);
     this.world = world;
     this.scenario = scenario;
     this.settings =
@@ -119,16 +135,28 @@ final class Cluster {
     this.watchers = watchers;
     this.hasCatalog = hasCatalog;
     for (int i = 1; i <= scenario.nodes(); i++) {
-      SimNode machine = world.addNode("n" + i);
-      machine.onKill(() -> life(machine).ifPresent(this::died));
-      start(machine);
+      start(addMachine("n" + i));
     }
+  }
+
+  SimNode addMachine(String name) {
+    SimNode machine = world.addNode(name);
+    machine.onKill(() -> life(machine).ifPresent(this::died));
+    return machine;
   }
 
   /** Starts a life of a node: blank, and with an incarnation that no life had before. */
   void start(SimNode machine) {
+    if (directories.isPresent() && !claim(directories.get(), machine)) {
+      return;
+    }
+    String name = directories.map(all -> all.options(machine.name()).node).orElse(machine.name());
     long incarnation = scenario.bug().keepsIncarnation() ? 1 : ++incarnations;
-    NodeId id = new NodeId(machine.name(), incarnation << 32); // as far apart as real ones
+    NodeId id = new NodeId(name, incarnation << 32); // as far apart as real ones
+    machines.put(id, machine);
+    if (directories.filter(all -> all.options(machine.name()).isEarlierRelease).isPresent()) {
+      ofEarlierRelease.add(id);
+    }
     String address = machine.address().host().get() + ":" + machine.address().port().get();
     Clock clock = new SimClock(machine);
     NodeParts parts =
@@ -139,8 +167,8 @@ final class Cluster {
             machine.random(),
             scenario.bug().rules(),
             scenario.bug().storeRules(),
-            watchers.replicaListener(machine.name(), clock::nanos),
-            shard -> watchers.storeListener(machine.name(), shard),
+            watchers.replicaListener(name, clock::nanos),
+            shard -> watchers.storeListener(name, shard),
             () -> new Status.Node(id, "", Duration.ZERO, true, "", List.of()),
             () -> new Status.NodeLosses(id, 0, 0, List.of()),
             new DataMemory(Long.MAX_VALUE),
@@ -160,6 +188,14 @@ final class Cluster {
               context
                   .getSystem()
                   .systemActorOf(NodeGuardian.create(parts), NodeGuardian.NAME, Props.empty());
+          directories.ifPresent(all ->
+              all.guard(
+                  machine,
+                  context.getSystem(),
+                  parts.self(),
+                  settings.cluster().expect(),
+                  guardian,
+                  this::leave));
           guardian.tell(new NodeGuardian.DescribeSessions(context.getSelf()));
           return Behaviors.receiveMessage(sessions -> {
             lives(
@@ -179,6 +215,31 @@ final class Cluster {
           });
         }),
         PEKKO);
+  }
+
+  /** Several faults may want to start a machine that is down. */
+  private boolean claim(Directories all, SimNode machine) {
+    return !machine.alive() && all.claim(machine, settings.cluster().keyspaces().layout());
+  }
+
+  /** The process on that machine is no member any more. */
+  void leave(SimNode machine) {
+    members.keySet().removeIf(member -> machines.get(member) == machine);
+    spread();
+  }
+
+  /** The failure detector finds that the process on that machine does not answer. */
+  void fallsSilent(SimNode machine) {
+    members.replaceAll((member, reachable) -> reachable && machines.get(member) != machine);
+    spread();
+  }
+
+  boolean isMember(SimNode machine) {
+    return members.keySet().stream().anyMatch(member -> machines.get(member) == machine);
+  }
+
+  private void leave(String address) {
+    leave(world.node(address.substring(0, address.indexOf(':'))));
   }
 
   /** They outlive the lives of the node, as long as its disk does. */
@@ -219,14 +280,14 @@ final class Cluster {
 
   private void lives(Life life) {
     lives.put(life.machine().name(), life);
-    members.keySet().removeIf(member -> member.name().equals(life.machine().name()));
+    members.keySet().removeIf(member -> machines.get(member) == life.machine());
     members.put(life.id(), true);
     spread();
   }
 
   /** A process died: the others hear of it sooner or later, and perhaps at once that it hung up. */
   private void died(Life life) {
-    lives.remove(life.id().name());
+    lives.remove(life.machine().name());
     mourners.forEach(mourner -> mourner.accept(life));
     watchers.died(life.id().name());
     if (!scenario.isOnDisk()) {
@@ -251,7 +312,14 @@ final class Cluster {
   private void spread() {
     ClusterView view = view();
     for (Life life : lives.values()) {
-      later(life, soon(500), new NodeGuardian.ViewChanged(view));
+      life.machine()
+          .schedule(
+              soon(500),
+              () -> {
+                if (directories.filter(all -> all.show(life.machine(), view)).isEmpty()) {
+                  life.guardian().tell(new NodeGuardian.ViewChanged(view));
+                }
+              });
     }
   }
 
@@ -272,7 +340,7 @@ final class Cluster {
   private ClusterView view() {
     List<ClusterView.Node> nodes = new ArrayList<>();
     members.forEach((id, reachable) -> {
-      SimNode machine = world.node(id.name());
+      SimNode machine = machines.get(id);
       nodes.add(
           new ClusterView.Node(
               id,
@@ -283,7 +351,7 @@ final class Cluster {
               false,
               Optional.of(Long.MAX_VALUE),
               false,
-              ClusterView.Node.LATEST));
+              ofEarlierRelease.contains(id) ? 0 : ClusterView.Node.LATEST));
     });
     return new ClusterView(nodes);
   }

@@ -1,5 +1,6 @@
 package dev.memdi.sim;
 
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
@@ -9,6 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.cluster.AdmissionRules;
 import dev.memdi.linearizability.CheckerRules;
 import dev.memdi.linearizability.ClientHistory;
 import dev.memdi.linearizability.HistoryRecorder;
@@ -67,6 +69,7 @@ final class Simulation implements AutoCloseable {
   private final Cluster cluster;
   private final HistoryRecorder recorder;
   private final Nemesis nemesis;
+  private final Optional<Directories> directories;
   private final DiskNemesis disks;
   private Optional<FieldWriters> fieldWriters = Optional.empty();
 
@@ -75,10 +78,23 @@ final class Simulation implements AutoCloseable {
   }
 
   Simulation(long seed, Scenario scenario, RunTrace trace) {
+    this(seed, scenario, trace, Optional.empty());
+  }
+
+  /** An operator also starts nodes with wrong directories, which they judge by these rules. */
+  static Simulation withMixedUpDisks(long seed, Scenario scenario, AdmissionRules rules) {
+    return new Simulation(
+        seed, scenario, RunTrace.ofHash(), Optional.of(new Directories(rules, 0)));
+  }
+
+  private Simulation(
+      long seed, Scenario scenario, RunTrace trace, Optional<Directories> directories) {
+    this.directories = directories;
     this.scenario = scenario;
     this.world = new World(seed, trace);
     this.watchers = new Watchers(world, coverage, scenario.bug().lossRules());
-    this.cluster = new Cluster(world, scenario, watchers);
+    this.cluster =
+        new Cluster(world, scenario, watchers, false, ConfigFactory.empty(), directories);
     this.recorder = HistoryRecorder.plain(world::nanos);
     this.nemesis =
         new Nemesis(world, cluster::start)
@@ -132,7 +148,11 @@ final class Simulation implements AutoCloseable {
     if (scenario.has(Durability.ASYNC) && !scenario.has(Durability.MEMORY)) {
       restartInOrder();
     }
+    Optional<MixedUpDisks> mixUps =
+        directories.map(all -> new MixedUpDisks(world, cluster, all, coverage, scenario.trouble()));
+    mixUps.ifPresent(MixedUpDisks::play);
     world.run(scenario.trouble());
+    mixUps.ifPresent(operator -> await(operator::isOver, RECOVERY_WITHIN, "disks stay mixed up"));
     await(balancers::isOver, RECOVERY_WITHIN, "no balancer dies");
     nemesis.heal();
     disks.heal();

@@ -54,6 +54,7 @@ final class Watchers implements Invariant.Replicas {
   private List<Invariant> invariants;
   private final TreeMap<Place, Held> replicas = new TreeMap<>();
   private final Coverage coverage;
+  private boolean isWatching = true;
 
   Watchers(World world, Coverage coverage, RemovedWriteRules lossRules) {
     this.world = world;
@@ -150,6 +151,9 @@ final class Watchers implements Invariant.Replicas {
 
   /** Ends the run with all invariants that this step breaks, each under its name. */
   private void check(java.util.function.Consumer<Invariant> check) {
+    if (!isWatching) {
+      return;
+    }
     List<String> broken = new ArrayList<>();
     for (Invariant invariant : invariants) {
       try {
@@ -166,6 +170,11 @@ final class Watchers implements Invariant.Replicas {
   /** The process of a node is gone, and all that it knew. */
   void died(String node) {
     replicas.keySet().removeIf(place -> place.node().equals(node));
+  }
+
+  /** All nodes have gone back to an earlier state on purpose, which breaks every invariant. */
+  void stopWatching() {
+    isWatching = false;
   }
 
   /** A node has lost its disk, or its memory if it has no other. */

@@ -47,7 +47,7 @@ final class RegistryRoutes {
           if (!context.backend().registry().report(entry, now())) {
             throw new Rejection(Problem.of(ProblemType.BUSY, "too many nodes have reported"));
           }
-          return nodes(context);
+          return nodes(context.backend().registry().listFor(entry, now()));
         });
   }
 
@@ -57,12 +57,16 @@ final class RegistryRoutes {
     String host = fields.optionalText("host").orElse(client);
     long port = fields.integer("port");
     Optional<String> cluster = fields.optionalText("cluster");
+    String clusterName = fields.optionalText("clusterName").orElse("");
     fields.end();
     if (name.isEmpty() || name.length() > LONGEST_NAME) {
       throw fields.wrong("name", "must have 1 to " + LONGEST_NAME + " characters");
     }
     if (cluster.filter(given -> given.length() > LONGEST_NAME).isPresent()) {
       throw fields.wrong("cluster", "has more than " + LONGEST_NAME + " characters");
+    }
+    if (clusterName.length() > LONGEST_NAME) {
+      throw fields.wrong("clusterName", "has more than " + LONGEST_NAME + " characters");
     }
     String written = host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
     Address address =
@@ -72,15 +76,14 @@ final class RegistryRoutes {
                 Rejection.invalid(
                     "'%s:%d' is not the address of a node: give its host and its port"
                         .formatted(host, port)));
-    return new NodeRegistry.Entry(name, address, cluster);
+    return new NodeRegistry.Entry(name, address, cluster, clusterName);
   }
 
   private static CompletionStage<HttpResponse> list(RequestContext context) {
-    return CompletableFuture.completedFuture(nodes(context));
+    return CompletableFuture.completedFuture(nodes(context.backend().registry().list(now())));
   }
 
-  private static HttpResponse nodes(RequestContext context) {
-    List<NodeRegistry.Entry> nodes = context.backend().registry().list(now());
+  private static HttpResponse nodes(List<NodeRegistry.Entry> nodes) {
     return Responses.json(
         200,
         json -> {
@@ -101,6 +104,9 @@ final class RegistryRoutes {
     json.writeNumberField("port", node.address().port());
     if (node.cluster().isPresent()) {
       json.writeStringField("cluster", node.cluster().get());
+    }
+    if (!node.clusterName().isEmpty()) {
+      json.writeStringField("clusterName", node.clusterName());
     }
     json.writeEndObject();
   }

@@ -1,0 +1,94 @@
+package dev.memdi.cluster;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.ConfigValidation;
+import org.apache.pekko.cluster.Invalid;
+import org.apache.pekko.cluster.JoinConfigCompatChecker;
+import org.apache.pekko.cluster.Valid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Compares a setting before a node joins. Pekko Cluster runs the check at a member first, and then
+ * at the joining node. If the member objects, the joining node does not learn its setting. So the
+ * member leaves the verdict to the joining node, which logs both values.
+ */
+public abstract class JoinCheck extends JoinConfigCompatChecker {
+  /** Pekko hides this key of {@code memdi-cluster.conf} from the check at the member. */
+  static final String JOINS = "memdi-joins";
+
+  private static final Logger LOG = LoggerFactory.getLogger(JoinCheck.class);
+
+  private final String key;
+
+  JoinCheck(String key) {
+    this.key = key;
+  }
+
+  /** How the two differ, if they do. The values are empty for releases that lack the key. */
+  abstract Optional<String> difference(String there, String here);
+
+  /** What the operator of a rejected node should change. */
+  abstract String advice(String cluster, String own);
+
+  @Override
+  public Seq<String> requiredKeys() {
+    return seq(key);
+  }
+
+  @Override
+  public ConfigValidation check(Config theirs, Config ours) {
+    String there = value(theirs, key);
+    String here = value(ours, key);
+    Optional<String> difference = difference(there, here);
+    if (difference.isEmpty()) {
+      return Valid.getInstance();
+    }
+    if (ours.hasPath(JOINS)) {
+      LOG.error("the cluster rejected this node: {}", advice(there, here));
+    } else {
+      LOG.warn("rejected a node that wanted to join: {}", difference.get());
+      if (theirs.hasPath(ClusterNameCheck.KEY)) { // earlier releases may not check it themselves
+        return Valid.getInstance();
+      }
+    }
+    return new Invalid(seq(difference.get()));
+  }
+
+  static String value(Config config, String key) {
+    return config.hasPath(key) ? config.getString(key) : "";
+  }
+
+  private static Seq<String> seq(String one) {
+    return CollectionConverters.asScala(List.of(one)).toSeq();
+  }
+
+  /** Logs why this node stops if it is rejected. Members of earlier releases give no reason. */
+  public static void sayWhenKeptOut(ActorSystem<?> system) {
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
+        "memdi-kept-out",
+        () -> {
+          if (shutdown
+              .getShutdownReason()
+              .filter(CoordinatedShutdown.incompatibleConfigurationDetectedReason()::equals)
+              .isPresent()) {
+            LOG.error(
+                "this node stops, because its settings do not fit the cluster. Its keyspaces are {}."
+                    + " Start it with the same --config as the other nodes, and with --data if they"
+                    + " have it. The cluster itself needs no change",
+                value(system.settings().config(), KeyspacesCheck.KEY));
+          }
+          return CompletableFuture.completedFuture(Done.getInstance());
+        });
+  }
+}

@@ -1,0 +1,240 @@
+package dev.memdi.sim;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Findings;
+import dev.memdi.api.KeyspaceLayout;
+import dev.memdi.cluster.AdmissionRules;
+import dev.memdi.cluster.Gatekeeper;
+import dev.memdi.cluster.Identity;
+import dev.memdi.cluster.IdentityFile;
+import dev.memdi.durable.DataDirectory;
+import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.DiskFile;
+import dev.memdi.node.IdentityOnDisk;
+import dev.memdi.node.NodeGuardian;
+import dev.memdi.raft.core.Peer;
+import dev.memdi.sim.disk.SimDisk;
+import dev.memdi.sim.engine.NodeDisks;
+import dev.memdi.sim.engine.SimNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * The data directories of a simulated cluster whose nodes check them, as real ones do. An operator
+ * can copy a directory and put it into any machine. The small files are on a disk of their own,
+ * since their writers wait for it.
+ */
+final class Directories {
+  private static final Path DATA = Path.of("/data");
+
+  /** A copy of a directory, by the names of its files. */
+  record Image(SortedMap<String, String> logs, SortedMap<String, String> smallFiles) {
+    static final Image EMPTY = new Image(new TreeMap<>(), new TreeMap<>());
+  }
+
+  /** How the node on a machine is started. */
+  static final class Options {
+    String node;
+    String clusterName = "";
+    boolean restored;
+    boolean isEarlierRelease;
+
+    private Options(String node) {
+      this.node = node;
+    }
+  }
+
+  private final AdmissionRules rules;
+  private final long firstIncarnation;
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final Map<String, Options> options = new TreeMap<>();
+  private final Map<String, SimDisk> smallFiles = new TreeMap<>();
+  private final Map<String, IdentityFile> open = new TreeMap<>();
+  private final Map<String, Identity> identities = new TreeMap<>();
+  private final Map<String, ActorRef<Gatekeeper.Command>> gatekeepers = new TreeMap<>();
+  private final Map<String, String> refusals = new TreeMap<>();
+  private final Set<String> watched = new TreeSet<>();
+
+  /**
+   * @param firstIncarnation differs between clusters whose directories meet
+   */
+  Directories(AdmissionRules rules, long firstIncarnation) {
+    this.rules = rules;
+    this.firstIncarnation = firstIncarnation;
+  }
+
+  long firstIncarnation() {
+    return firstIncarnation;
+  }
+
+  Options options(String machine) {
+    return options.computeIfAbsent(machine, Options::new);
+  }
+
+  /** Why the last process on that machine has ended by itself, if it has. */
+  Optional<String> refusal(SimNode machine) {
+    return Optional.ofNullable(refusals.get(machine.name()));
+  }
+
+  /** What the machine's process has last read or written. */
+  Identity identity(SimNode machine) {
+    return identities.getOrDefault(machine.name(), Identity.NONE);
+  }
+
+  /** Claims the directory for a new process. Returns whether that may start. */
+  boolean claim(SimNode machine, KeyspaceLayout keyspaces) {
+    String name = machine.name();
+    if (watched.add(name)) {
+      machine.onKill(() -> smallFiles(machine).crash());
+    }
+    refusals.remove(name);
+    gatekeepers.remove(name);
+    try {
+      Disk disk = smallFiles(machine).open();
+      Optional<String> refusal = new DataDirectory(disk).claim(options(name).node, keyspaces);
+      if (refusal.isPresent()) {
+        refusals.put(name, refusal.get());
+        smallFiles(machine).release();
+        return false;
+      }
+      open.put(name, file(machine, new IdentityOnDisk(disk)));
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private IdentityFile file(SimNode machine, IdentityFile real) {
+    boolean hasLogs = !machine.disks().at(DATA).names().isEmpty();
+    Identity found =
+        real.found().equals(Identity.NONE) && hasLogs ? Identity.INHERITED : real.found();
+    identities.put(machine.name(), found);
+    return new IdentityFile() {
+      @Override
+      public Identity found() {
+        return found;
+      }
+
+      @Override
+      public void write(Identity identity) throws IOException {
+        real.write(identity);
+        identities.put(machine.name(), identity);
+      }
+    };
+  }
+
+  /**
+   * Starts the gatekeeper of a process, before its guardian runs.
+   *
+   * @param leave removes the node at an address from the cluster
+   */
+  void guard(
+      SimNode machine,
+      ActorSystem<?> system,
+      Peer self,
+      int expect,
+      ActorRef<NodeGuardian.Command> guardian,
+      Consumer<String> leave) {
+    Options given = options(machine.name());
+    if (given.isEarlierRelease) {
+      return;
+    }
+    Consumer<String> stop =
+        why -> {
+          refusals.put(machine.name(), why);
+          int life = machine.incarnation();
+          machine
+              .world()
+              .schedule(
+                  Duration.ofMillis(20),
+                  () -> {
+                    if (machine.alive() && machine.incarnation() == life) {
+                      machine.kill();
+                      leave.accept(self.address());
+                    }
+                  });
+        };
+    gatekeepers.put(
+        machine.name(),
+        Gatekeeper.start(
+            system,
+            new Gatekeeper.Node(
+                self.id(),
+                self.address(),
+                given.clusterName,
+                expect,
+                given.restored,
+                open.get(machine.name())),
+            new SimClock(machine),
+            rules,
+            new Gatekeeper.Actions(
+                view -> guardian.tell(new NodeGuardian.ViewChanged(view)),
+                stop,
+                leave,
+                new Findings())));
+  }
+
+  /** Gives the view to the gatekeeper of that machine. Returns whether there is one. */
+  boolean show(SimNode machine, ClusterView view) {
+    Optional<ActorRef<Gatekeeper.Command>> keeper =
+        Optional.ofNullable(gatekeepers.get(machine.name()));
+    keeper.ifPresent(actor -> actor.tell(new Gatekeeper.ViewChanged(view)));
+    return keeper.isPresent();
+  }
+
+  /** Takes a snapshot of the machine's volume, while its process may run. */
+  Image copy(SimNode machine) {
+    return new Image(files(machine.disks().at(DATA)), files(smallFiles(machine)));
+  }
+
+  /** Replaces the directory of a machine that is down. */
+  void restore(SimNode machine, Image image) {
+    String place = DATA.toAbsolutePath().normalize().toString();
+    machine.disks().putIn(new NodeDisks.Contents(new TreeMap<>(Map.of(place, disk(image.logs())))));
+    smallFiles.put(machine.name(), disk(image.smallFiles()));
+  }
+
+  private SimDisk smallFiles(SimNode machine) {
+    return smallFiles.computeIfAbsent(machine.name(), _ -> new SimDisk(random.split()));
+  }
+
+  private static SortedMap<String, String> files(SimDisk disk) {
+    SortedMap<String, String> files = new TreeMap<>();
+    disk.names().stream()
+        .filter(name -> !name.contains("/")) // quarantined
+        .forEach(name -> files.put(name, HexFormat.of().formatHex(disk.content(name))));
+    return files;
+  }
+
+  private SimDisk disk(Map<String, String> files) {
+    SimDisk filled = new SimDisk(random.split());
+    try {
+      Disk disk = filled.open();
+      for (Map.Entry<String, String> each : files.entrySet()) {
+        try (DiskFile file = disk.create(each.getKey(), 0)) {
+          file.write(ByteBuffer.wrap(HexFormat.of().parseHex(each.getValue())), 0);
+          file.force().toCompletableFuture().join();
+        }
+      }
+      disk.forceNames().toCompletableFuture().join();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    filled.release();
+    return filled;
+  }
+}
