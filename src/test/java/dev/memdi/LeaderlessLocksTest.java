@@ -91,7 +91,7 @@ class LeaderlessLocksTest {
     Await.until(
         "the stopped node to leave",
         () -> Await.unless(writeToAll().contains("count until they are removed"), writeToAll()));
-    Await.until(
+    Await.until( // it is in no shard, so only the catalog knows it
         "its removal",
         () -> {
           var verdict =

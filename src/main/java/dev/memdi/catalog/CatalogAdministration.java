@@ -320,6 +320,10 @@ public final class CatalogAdministration implements Administration {
 
   @Override
   public CompletionStage<Verdict> removeGoneNode(String node) {
-    return administration.removeGoneNode(node);
+    return administration
+        .removeGoneNode(node)
+        .thenCompose(
+            verdict -> // the catalog may still have it
+            verdict instanceof Verdict.NotFound ? removeNode(node) : NodeWrites.verdict(verdict));
   }
 }

@@ -100,7 +100,7 @@ final class NodeRemovals {
         holdings.isEmpty()
             && clock.epochMillis() - before.number("since") > BALANCER_SAYS_SO_MILLIS;
     return NodeEntries.isDrained(before) || !holdings.isReachable() || isForgotten
-        ? administration.removeNode(node)
+        ? administration.removeNode(node).thenCompose(verdict -> forget(node, catalog, verdict))
         : NodeWrites.verdict(new Verdict.Accepted(holdings.progress(), obstacles(node)));
   }
 
@@ -125,7 +125,7 @@ final class NodeRemovals {
         .removeNode(node)
         .thenCompose(verdict -> {
           if (!(verdict instanceof Verdict.Accepted accepted)) {
-            return NodeWrites.verdict(verdict);
+            return forget(node, catalog, verdict);
           }
           orders.add(ACTION, node);
           Verdict answer = new Verdict.Accepted(accepted.message(), holdings.obstacles());
@@ -135,6 +135,23 @@ final class NodeRemovals {
               .write(node, catalog, leaving, _ -> NodeWrites.verdict(answer), () -> remove(node))
               .handle((_, _) -> answer);
         });
+  }
+
+  /**
+   * Removes a node that has left, and is in no shard. Only the catalog still has it, and leaderless
+   * keyspaces on disk count it.
+   */
+  private CompletionStage<Verdict> forget(String node, ClusterCatalog catalog, Verdict verdict) {
+    CatalogEntry before = catalog.entry(ClusterCatalog.keyOfNode(node));
+    if (!(verdict instanceof Verdict.NotFound) || NodeEntries.isIn(before)) {
+      return NodeWrites.verdict(verdict);
+    }
+    return writes.write(
+        node,
+        catalog,
+        NodeEntries.left(before, Departures.Departure.REMOVED, clock.epochMillis()),
+        _ -> NodeWrites.verdict(new Verdict.Accepted(node + " is removed", List.of())),
+        () -> remove(node));
   }
 
   /** What the balancer can't move away from that node. */

@@ -1,8 +1,8 @@
 package dev.memdi.leaderless;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.leaderless.core.CatalogMembers;
 import dev.memdi.leaderless.core.LeaderlessRules;
-import dev.memdi.leaderless.core.Members;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,7 +14,7 @@ final class AbsentNodes {
   private final Set<String> present = new TreeSet<>();
   private final Set<String> absent = new TreeSet<>();
   private final Set<String> notUpgraded = new TreeSet<>();
-  private Optional<Members> members = Optional.empty();
+  private Optional<CatalogMembers> members = Optional.empty();
 
   /**
    * @param isOnDisk whether nodes keep their replicas when they stop
@@ -38,7 +38,7 @@ final class AbsentNodes {
     review();
   }
 
-  void changed(Members now) {
+  void changed(CatalogMembers now) {
     members = Optional.of(now);
     review();
   }
@@ -53,7 +53,7 @@ final class AbsentNodes {
   }
 
   /** Empty until this node has the catalog. */
-  Optional<Members> members() {
+  Optional<CatalogMembers> members() {
     return members;
   }
 

@@ -6,9 +6,9 @@ import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.leaderless.core.CatalogMembers;
 import dev.memdi.leaderless.core.DotSet;
 import dev.memdi.leaderless.core.Heard;
-import dev.memdi.leaderless.core.Members;
 import dev.memdi.leaderless.core.OtherReplicas;
 import dev.memdi.leaderless.core.PartitionSeats;
 import dev.memdi.leaderless.core.PartitionState;
@@ -56,7 +56,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
 
   public record ViewChanged(ClusterView view) implements Command {}
 
-  public record MembersChanged(Members members) implements Command {}
+  public record MembersChanged(CatalogMembers members) implements Command {}
 
   /** Only for partitions that are not on every node. */
   public record SeatsChanged(PartitionSeats seats, SeatGoal goal) implements Command {}
@@ -140,7 +140,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
         nodes.changed(view);
         replicasChanged();
       }
-      case MembersChanged(Members members) -> {
+      case MembersChanged(CatalogMembers members) -> {
         nodes.absent().changed(members);
         replicasChanged();
       }

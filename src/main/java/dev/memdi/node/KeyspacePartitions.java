@@ -25,8 +25,8 @@ import dev.memdi.leaderless.PartitionRecovery;
 import dev.memdi.leaderless.PartitionStorage;
 import dev.memdi.leaderless.PublishedKeys;
 import dev.memdi.leaderless.Referee;
+import dev.memdi.leaderless.core.CatalogMembers;
 import dev.memdi.leaderless.core.LeaderlessRules;
-import dev.memdi.leaderless.core.Members;
 import dev.memdi.leaderless.core.PartitionSeats;
 import dev.memdi.leaderless.core.ReadQuorum;
 import dev.memdi.raft.DirectReads;
@@ -193,7 +193,7 @@ final class KeyspacePartitions {
     digestReads.tell(new DigestReads.ViewChanged(view));
   }
 
-  void membersChanged(Members members) {
+  void membersChanged(CatalogMembers members) {
     partitions.forEach(partition -> partition.tell(new Partition.MembersChanged(members)));
   }
 

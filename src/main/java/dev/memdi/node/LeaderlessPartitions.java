@@ -8,7 +8,7 @@ import dev.memdi.cluster.MessageSender;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionLogMessage;
 import dev.memdi.leaderless.PartitionPlan;
-import dev.memdi.leaderless.core.Members;
+import dev.memdi.leaderless.core.CatalogMembers;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class LeaderlessPartitions {
   private final List<Router> configured;
   private Optional<Router> catalog = Optional.empty();
   private ClusterView view = ClusterView.EMPTY;
-  private Optional<Members> members = Optional.empty();
+  private Optional<CatalogMembers> members = Optional.empty();
 
   /** Starts those in the configuration. */
   LeaderlessPartitions(
@@ -109,7 +109,7 @@ final class LeaderlessPartitions {
     Set<String> nodes = new TreeSet<>();
     Set<String> removed = new TreeSet<>();
     changed.nodes().forEach((name, node) -> (NodeEntries.isGone(node) ? removed : nodes).add(name));
-    Members now = new Members(nodes, removed);
+    CatalogMembers now = new CatalogMembers(nodes, removed);
     if (!nodes.isEmpty() && !members.equals(Optional.of(now))) {
       members = Optional.of(now);
       keyspaces.forEach(keyspace -> keyspace.membersChanged(now));

@@ -10,7 +10,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionPlan;
-import dev.memdi.leaderless.core.Members;
+import dev.memdi.leaderless.core.CatalogMembers;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.sim.engine.FaultScript;
 import dev.memdi.sim.engine.Nemesis;
@@ -129,7 +129,7 @@ final class LeaderlessCluster implements AutoCloseable {
 
   private void spread() {
     ClusterView view = view(members);
-    Members catalog = new Members(members, removed);
+    CatalogMembers catalog = new CatalogMembers(members, removed);
     boolean tellsCatalog = hasCatalog && run.disks().isPresent();
     lives.forEach((name, life) ->
         tell(

@@ -10,8 +10,8 @@ import java.util.TreeSet;
  * @param nodes all that belong to it, also those that are stopped or dead
  * @param removed those that an operator has removed
  */
-public record Members(Set<String> nodes, Set<String> removed) {
-  public Members {
+public record CatalogMembers(Set<String> nodes, Set<String> removed) {
+  public CatalogMembers {
     nodes = Collections.unmodifiableSet(new TreeSet<>(nodes));
     removed = Collections.unmodifiableSet(new TreeSet<>(removed));
   }
