@@ -46,7 +46,7 @@ public final class Findings {
     Map<Finding, SortedSet<String>> keyspaces = new LinkedHashMap<>();
     for (Finding finding : findings) {
       keyspaces
-          .computeIfAbsent(new Finding(finding.kind(), finding.text()), _ -> new TreeSet<>())
+          .computeIfAbsent(new Finding(finding.kind(), finding.text()), first -> new TreeSet<>())
           .addAll(finding.keyspaces());
     }
     return keyspaces.entrySet().stream()

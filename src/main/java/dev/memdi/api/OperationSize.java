@@ -47,7 +47,7 @@ public final class OperationSize {
       case Step.Inspect(Operation.Elements read) -> of(read);
       case Step.Alter alter -> BASE + alter.key().bytes().length() + of(alter.edit());
       case Step.OnStrings(Step inner) -> of(inner);
-      case Step.AsOf(_, Step inner) -> of(inner);
+      case Step.AsOf asOf -> of(asOf.step());
       default -> BASE + sum(step.keys(), k -> BASE + k.bytes().length());
     };
   }
