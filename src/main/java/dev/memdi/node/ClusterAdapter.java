@@ -203,6 +203,7 @@ public final class ClusterAdapter {
             self.name(),
             discovery.clusterName(),
             Tls.of(system)::toNodes,
+            Tls.of(system).nodeName(),
             discovery.registrySecret());
     var _ = system.getWhenTerminated().thenRun(client::close);
     return client;

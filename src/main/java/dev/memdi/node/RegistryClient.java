@@ -6,9 +6,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.cluster.NodeSource;
 import dev.memdi.config.Address;
-import dev.memdi.tls.Tls;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -22,12 +23,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
 
 /** Reports this node to registries over HTTP. Each answers with all nodes that it knows. */
 final class RegistryClient implements NodeSource, AutoCloseable {
@@ -47,10 +52,12 @@ final class RegistryClient implements NodeSource, AutoCloseable {
   private final String clusterName;
   private final String scheme;
   private final Supplier<Optional<SSLContext>> tls;
+  private final String nodeName;
   private final String secret;
   private Optional<SSLContext> used;
   private HttpClient http;
   private final Set<Address> asked = ConcurrentHashMap.newKeySet();
+  private final Set<Address> askedByAddress = ConcurrentHashMap.newKeySet();
 
   /**
    * A client of several registries.
@@ -58,6 +65,7 @@ final class RegistryClient implements NodeSource, AutoCloseable {
    * @param name of this node
    * @param clusterName {@code memdi.cluster.name}; registries answer with the nodes of that name
    * @param tls if the registries use TLS; another one after certificates were replaced
+   * @param nodeName the DNS name in the certificate of every node
    * @param secret of a user that may report nodes; may be empty
    */
   RegistryClient(
@@ -65,21 +73,27 @@ final class RegistryClient implements NodeSource, AutoCloseable {
       String name,
       String clusterName,
       Supplier<Optional<SSLContext>> tls,
+      String nodeName,
       String secret) {
     this.registries = List.copyOf(registries);
     this.name = name;
     this.clusterName = clusterName;
     this.tls = tls;
+    this.nodeName = nodeName;
     this.secret = secret;
     this.used = tls.get();
     this.scheme = used.isPresent() ? "https" : "http";
-    this.http = client(used);
+    this.http = client(used, nodeName);
   }
 
-  private static HttpClient client(Optional<SSLContext> tls) {
+  private static HttpClient client(Optional<SSLContext> tls, String nodeName) {
     HttpClient.Builder client =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(PATIENCE);
-    tls.ifPresent(context -> client.sslContext(context).sslParameters(Tls.asNode(context)));
+    tls.ifPresent(context -> {
+      SSLParameters parameters = context.getDefaultSSLParameters();
+      parameters.setServerNames(List.of(new SNIHostName(nodeName)));
+      client.sslContext(context).sslParameters(parameters);
+    });
     return client.build();
   }
 
@@ -88,7 +102,7 @@ final class RegistryClient implements NodeSource, AutoCloseable {
     Optional<SSLContext> now = tls.get();
     if (!now.equals(used)) {
       http.shutdown(); // after the requests that have begun
-      http = client(now);
+      http = client(now, nodeName);
       used = now;
     }
     return http;
@@ -110,10 +124,7 @@ final class RegistryClient implements NodeSource, AutoCloseable {
     for (Address registry : registries) {
       if (asked.add(registry)) { // one request at a time
         var _ =
-            http()
-                .sendAsync(
-                    request(registry, report.toString()),
-                    BodyHandlers.limiting(BodyHandlers.ofString(), LONGEST_ANSWER))
+            send(registry, report.toString())
                 .handle((response, failure) -> {
                   asked.remove(registry);
                   receiver.accept(
@@ -124,6 +135,47 @@ final class RegistryClient implements NodeSource, AutoCloseable {
                 });
       }
     }
+  }
+
+  /**
+   * A registry with a second certificate shows that of its node only if it is asked for {@code
+   * nodeName}. The JDK's client sends this server name only to an IP address. So that is tried if
+   * TLS fails with a host name.
+   */
+  private CompletableFuture<HttpResponse<String>> send(Address registry, String report) {
+    if (askedByAddress.contains(registry)) {
+      return sendByAddress(registry, report);
+    }
+    return post(registry, report)
+        .exceptionallyCompose(failure ->
+            causes(failure).stream().anyMatch(SSLHandshakeException.class::isInstance)
+                ? sendByAddress(registry, report)
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<HttpResponse<String>> sendByAddress(Address registry, String report) {
+    askedByAddress.remove(registry);
+    return CompletableFuture.supplyAsync(() -> resolved(registry), Thread::startVirtualThread)
+        .thenCompose(address -> post(address, report))
+        .thenApply(response -> {
+          askedByAddress.add(registry);
+          return response;
+        });
+  }
+
+  private static Address resolved(Address registry) {
+    try {
+      return new Address(InetAddress.getByName(registry.host()).getHostAddress(), registry.port());
+    } catch (UnknownHostException e) { // the request reports it
+      return registry;
+    }
+  }
+
+  private CompletableFuture<HttpResponse<String>> post(Address registry, String report) {
+    return http()
+        .sendAsync(
+            request(registry, report),
+            BodyHandlers.limiting(BodyHandlers.ofString(), LONGEST_ANSWER));
   }
 
   private HttpRequest request(Address registry, String report) {
@@ -177,9 +229,12 @@ final class RegistryClient implements NodeSource, AutoCloseable {
         .formatted(line.length() > LONGEST_QUOTE ? line.substring(0, LONGEST_QUOTE) + "…" : line);
   }
 
+  private static List<Throwable> causes(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(10).toList();
+  }
+
   private static String describe(Throwable failure) {
-    List<Throwable> causes =
-        Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(10).toList();
+    List<Throwable> causes = causes(failure);
     if (causes.stream().anyMatch(UnresolvedAddressException.class::isInstance)) {
       return "its host name has no address: check memdi.cluster.registries";
     }

@@ -4,33 +4,36 @@ import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the certificate that a port for clients shows, if the node has two. Nodes use the HTTP
- * port too, as a registry, and accept only a node's certificate. They ask for it by ALPN: a host
- * name would not tell, since both certificates may have it.
+ * port too, as a registry, and accept only a node's certificate. They ask for it by sending {@code
+ * memdi.tls.node-name} as the server name (SNI).
  */
 final class CertificateChoice extends X509ExtendedKeyManager {
-  /** The name in ALPN (RFC 7301) by which a node asks for the certificate of a node. */
-  static final String NODE = "memdi-node";
-
+  private static final String NODE = "node";
   private static final String SERVER = "server";
 
   private final CertificateSet node;
   private final CertificateSet server;
+  private final String nodeName;
 
-  CertificateChoice(CertificateSet node, CertificateSet server) {
+  CertificateChoice(CertificateSet node, CertificateSet server, String nodeName) {
     this.node = node;
     this.server = server;
+    this.nodeName = nodeName;
   }
 
-  /** Lets {@code engine} accept a node's request. Other clients get no ALPN. */
-  static void listenTo(SSLEngine engine) {
-    engine.setHandshakeApplicationProtocolSelector(
-        (_, offered) -> offered.contains(NODE) ? NODE : "");
+  private boolean asksForNode(SSLEngine engine) {
+    return engine.getHandshakeSession() instanceof ExtendedSSLSession session
+        && session.getRequestedServerNames().stream()
+            .anyMatch(
+                name -> name instanceof SNIHostName host && host.getAsciiName().equals(nodeName));
   }
 
   private CertificateSet set(String alias) {
@@ -40,7 +43,7 @@ final class CertificateChoice extends X509ExtendedKeyManager {
   @Override
   public @Nullable String chooseEngineServerAlias(
       String keyType, Principal[] issuers, SSLEngine engine) {
-    String alias = NODE.equals(engine.getHandshakeApplicationProtocol()) ? NODE : SERVER;
+    String alias = asksForNode(engine) ? NODE : SERVER;
     return set(alias).key().getAlgorithm().equals(keyType) ? alias : null;
   }
 

@@ -117,7 +117,6 @@ final class FirstByte extends ByteToMessageDecoder {
       in.skipBytes(in.readableBytes());
     } else if (in.getByte(in.readerIndex()) == HANDSHAKE) {
       SslHandler tls = context.newHandler(here.alloc(), handshakes);
-      CertificateChoice.listenTo(tls.engine());
       tls.setCloseNotifyFlushTimeoutMillis(CLOSES_WITHIN_MILLIS);
       here.pipeline()
           .addLast(tls, new ClientHandshake(nodeName, reads, opened))

@@ -15,7 +15,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
@@ -148,11 +147,9 @@ public final class Tls implements Extension {
     return certificates.map(files -> files.current().remoting());
   }
 
-  /** The parameters by which a node asks another one's HTTP port for the certificate of a node. */
-  public static SSLParameters asNode(SSLContext context) {
-    SSLParameters parameters = context.getDefaultSSLParameters();
-    parameters.setApplicationProtocols(new String[] {CertificateChoice.NODE, "http/1.1"});
-    return parameters;
+  /** The DNS name in the certificate of every node. */
+  public String nodeName() {
+    return settings.nodeName();
   }
 
   /** Reports when the certificates expire: as metrics, and as findings when that is soon. */

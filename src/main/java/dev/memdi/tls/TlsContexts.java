@@ -80,7 +80,9 @@ record TlsContexts(
               .protocols(NEWEST)
               .build(),
           server
-              .map(other -> SslContextBuilder.forServer(new CertificateChoice(certificates, other)))
+              .map(other ->
+                  SslContextBuilder.forServer(
+                      new CertificateChoice(certificates, other, settings.nodeName())))
               .orElseGet(() -> SslContextBuilder.forServer(certificates.key(), chain))
               .sslProvider(SslProvider.JDK) // with BoringSSL, a half-closed client gets no answer
               .trustManager(certificates.trust())

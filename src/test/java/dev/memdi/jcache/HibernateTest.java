@@ -78,8 +78,8 @@ class HibernateTest {
 
   @Test
   void serversShareEntitiesCollectionsAndQueries() throws IOException {
-    try (URLClassLoader oneFiles = files("one", 0);
-        URLClassLoader otherFiles = files("other", 1);
+    try (URLClassLoader oneFiles = files("one");
+        URLClassLoader otherFiles = files("other");
         SessionFactory one = server(oneFiles, "create-drop");
         SessionFactory other = server(otherFiles, "none")) {
       one.inTransaction(session -> {
@@ -124,13 +124,14 @@ class HibernateTest {
     });
   }
 
-  /** A class path with the documented settings, for one node of the cluster. */
-  private URLClassLoader files(String server, int node) throws IOException {
+  /** A class path with the documented settings. */
+  private URLClassLoader files(String server) throws IOException {
+    int port = SharedClusters.oneNode().node(0).serveResp().orElseThrow().getPort();
     Path resources = Files.createDirectory(directory.resolve(server));
     Files.writeString(
         resources.resolve("memdi.properties"),
         Files.readString(DOCUMENTED.resolve("memdi.properties"))
-            .replaceFirst("//.*", "//127.0.0.1:" + SharedClusters.threeNodes().ports().get(node))
+            .replaceFirst("//.*", "//127.0.0.1:" + port)
             .replace("com.example", getClass().getPackageName()));
     return new URLClassLoader(new URL[] {resources.toUri().toURL()}, getClass().getClassLoader());
   }

@@ -32,7 +32,7 @@ class RegistryClientTest {
 
   private static Answer ask(Address registry) throws Exception {
     try (RegistryClient client =
-        new RegistryClient(List.of(registry), "a", "", Optional::empty, "secret")) {
+        new RegistryClient(List.of(registry), "a", "", Optional::empty, "memdi-node", "secret")) {
       return ask(client);
     }
   }
@@ -121,7 +121,7 @@ class RegistryClientTest {
     Address registry = new Address("127.0.0.1", server.getAddress().getPort());
     try (RegistryClient client =
         new RegistryClient(
-            List.of(registry), "a", "", () -> Optional.of(current.get()), "secret")) {
+            List.of(registry), "a", "", () -> Optional.of(current.get()), "memdi-node", "secret")) {
       assertThat(ask(client).problem().orElseThrow()).contains("TLS fails");
       current.set(certificates.client());
       assertThat(ask(client).problem().orElseThrow()).contains("HTTP 404");

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.Memdi;
 import dev.memdi.MemdiClient;
 import dev.memdi.Ports;
 import dev.memdi.cluster.NodeSource.Answer;
 import dev.memdi.config.Address;
 import dev.memdi.example.OwnCa;
 import dev.memdi.testing.Await;
-import dev.memdi.testkit.MemdiTestKit;
 import dev.memdi.tls.TestCertificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,6 +30,8 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,23 +49,35 @@ class ServerCertificateTest {
   void clientsSeeTheSecondCertificateAndNodesTheFirst() throws Exception {
     TestCertificates nodes = TestCertificates.in(directory.resolve("nodes"));
     TestCertificates other = TestCertificates.in(directory.resolve("public"));
-    int port = Ports.free();
     Config config =
         ConfigFactory.parseString(
-                "memdi { tls.reload-every = 50ms, node.resp { enabled = on, port = %d }, node.http.port = 0 }"
-                    .formatted(port))
+                """
+                memdi {
+                  node { name = a, http.port = 0, resp { enabled = on, port = 0 } }
+                  cluster { host = "127.0.0.1", port = %d, expect = 1, shards = 1 }
+                  tls.reload-every = 50ms
+                }
+                """
+                    .formatted(Ports.free()))
             .withFallback(other.issueServer(Duration.ofDays(30)))
             .withFallback(nodes.config());
-    try (MemdiTestKit cluster = MemdiTestKit.start(1, config)) {
-      int http = cluster.node(0).serveHttp().orElseThrow().getPort();
-      cluster.node(0).serveResp();
+    ActorSystem<Void> system =
+        ActorSystem.create(Behaviors.empty(), "memdi", Memdi.configure(config));
+    try {
+      Memdi node = Memdi.get(system);
+      node.whenReady().toCompletableFuture().join();
+      int http = node.serveHttp().orElseThrow().getPort();
+      int port = node.serveResp().orElseThrow().getPort();
 
       try (MemdiClient client = OwnCa.connect("memdis://127.0.0.1:" + port, other.file("ca.crt"))) {
         assertThat(client.keyValues().texts().increment("visits", 1)).isEqualTo(1);
       }
       assertThatThrownBy(() -> metrics(http, nodes.client()))
           .isInstanceOf(SSLHandshakeException.class);
-      assertThat(report(http, nodes.client()).problem()).isEmpty();
+      for (String host : List.of("127.0.0.1", "localhost")) {
+        assertThat(report(new Address(host, http), nodes.client()).problem()).isEmpty();
+      }
+      assertThat(report(new Address("localhost", http), other.client()).problem()).isPresent();
       String metrics = metrics(http, other.client());
       assertThat(days(metrics, "memdi_tls_expires_seconds")).isEqualTo(1);
       assertThat(days(metrics, "memdi_tls_server_expires_seconds")).isEqualTo(30);
@@ -75,6 +89,9 @@ class ServerCertificateTest {
           days -> days == 60);
       assertThat(days(metrics(http, other.client()), "memdi_tls_server_expires_seconds"))
           .isEqualTo(60);
+    } finally {
+      system.terminate();
+      system.getWhenTerminated().toCompletableFuture().join();
     }
   }
 
@@ -101,10 +118,9 @@ class ServerCertificateTest {
     }
   }
 
-  private static Answer report(int port, SSLContext tls) {
-    Address registry = new Address("127.0.0.1", port);
+  private static Answer report(Address registry, SSLContext tls) {
     try (RegistryClient client =
-        new RegistryClient(List.of(registry), "b", "", () -> Optional.of(tls), "")) {
+        new RegistryClient(List.of(registry), "b", "", () -> Optional.of(tls), "memdi-node", "")) {
       CompletableFuture<Answer> answer = new CompletableFuture<>();
       client.ask(new Address("127.0.0.1", Ports.free()), Optional.empty(), answer::complete);
       return answer.join();
