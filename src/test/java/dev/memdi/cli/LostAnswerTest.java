@@ -31,6 +31,7 @@ class LostAnswerTest {
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private ServerSocket server;
   private volatile String answer = "";
+  private volatile String laterAnswer = "";
 
   @BeforeEach
   void listen() throws IOException {
@@ -58,7 +59,8 @@ class LostAnswerTest {
           request.append((char) in.read());
         }
         requests.add(request.toString());
-        connection.getOutputStream().write(answer.getBytes(ISO_8859_1));
+        String next = requests.size() == 1 ? answer : laterAnswer;
+        connection.getOutputStream().write(next.getBytes(ISO_8859_1));
       } catch (IOException e) {
         return; // the test is over
       }
@@ -110,6 +112,16 @@ class LostAnswerTest {
 
     assertThat(ended.code()).isEqualTo(1);
     assertThat(ended.out()).isEmpty();
+  }
+
+  @Test
+  void watchAsksAgainForAnEventThatWasCutOff() {
+    String begun = "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nid: 1\n\nid: 2\nevent: change\n";
+    answer = begun;
+    laterAnswer = begun + "data: {\"changes\":[{\"key\":\"a\",\"value\":\"b\"}]}\n\n";
+
+    assertThat(memdi("cli", "watch", "--count", "1").out()).isEqualTo("set a b\n");
+    assertThat(requests).containsExactly("GET /watch ", "GET /watch?from=1 ");
   }
 
   @Test
