@@ -254,14 +254,9 @@ final class NodeClient {
     return new String(body(connection), UTF_8);
   }
 
-  /** The JDK does not report that a connection has ended before the announced length. */
   private static byte[] body(HttpURLConnection connection) throws IOException {
     try (InputStream in = connection.getInputStream()) {
-      byte[] body = in.readAllBytes();
-      if (body.length < connection.getContentLengthLong()) {
-        throw new IOException("the answer was cut short");
-      }
-      return body;
+      return in.readAllBytes();
     }
   }
 
