@@ -64,7 +64,7 @@ class PowerLossIT {
   }
 
   private static List<String> files(Node node) throws IOException {
-    try (Stream<Path> all = Files.walk(node.data())) {
+    try (Stream<Path> all = Files.list(node.data())) {
       return all.map(path -> path.getFileName().toString()).toList();
     }
   }
