@@ -151,7 +151,7 @@ class KeyCommandsTest {
     Function<String, String> cli = line -> cli(("--keyspace " + keyspace + " " + line).split(" "));
     assertThat(cli.apply("hset t:hash name Ada city London")).isEqualTo("2");
     assertThat(cli.apply("sadd t:set red green")).isEqualTo("2");
-    cli.apply("set t:plain x");
+    var _ = cli.apply("set t:plain x");
 
     assertThat(cli.apply("count t:")).isEqualTo("3");
     assertThat(cli.apply("scan t:"))
@@ -169,15 +169,15 @@ class KeyCommandsTest {
     for (String key : List.of("t:hash", "t:set", "t:plain")) {
       assertThat(cli.apply("expire " + key + " 7200")).isEqualTo("ok");
       assertThat(cli.apply("ttl " + key)).matches("2h|1h59m\\d+s");
-      cli.apply("persist " + key);
-      cli.apply("persist " + key);
+      var _ = cli.apply("persist " + key);
+      var _ = cli.apply("persist " + key);
       assertThat(cli.apply("ttl " + key)).isEqualTo("it does not expire");
     }
     assertThat(cli.apply("get t:plain")).isEqualTo("x");
     assertThat(refused("expire", "t:none", "1h", "--keyspace", keyspace)).contains("not exist");
     assertThat(cli.apply("exists t:hash t:none t:plain")).isEqualTo("2");
     assertThat(cli.apply("del t:hash t:none")).isEqualTo("1");
-    cli.apply("set t x");
+    var _ = cli.apply("set t x");
     assertThat(cli.apply("del --prefix t:")).isEqualTo("2");
     assertThat(cli.apply("exists t t:hash t:set t:plain")).isEqualTo("1");
   }
