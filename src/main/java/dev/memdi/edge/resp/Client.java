@@ -23,6 +23,7 @@ public final class Client {
   private final LiveSettings settings;
   private final GuardedNode anonymous;
   private final String home;
+  private boolean closed;
   private WatchedKeys watched = new WatchedKeys();
   private final Runnable close;
   private final Consumer<Reply> pushes;
@@ -236,7 +237,7 @@ public final class Client {
   /** Throws {@link CommandException} if the user may not hear that. */
   public void hear(ChannelKind kind, Bytes name, Subscriptions subscriptions) {
     node.checkSubscribe(kind, name);
-    if (channels.add(kind, name)) {
+    if (!closed && channels.add(kind, name)) {
       subscriptions.add(kind, name, this);
     }
   }
@@ -245,6 +246,12 @@ public final class Client {
     if (channels.remove(kind, name)) {
       subscriptions.remove(kind, name, this);
     }
+  }
+
+  /** The connection has closed. A transaction that still runs must not subscribe any more. */
+  void closed(Subscriptions subscriptions) {
+    closed = true;
+    hearNothing(subscriptions);
   }
 
   void hearNothing(Subscriptions subscriptions) {

@@ -77,7 +77,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext context) throws Exception {
     inbox.close();
-    client().hearNothing(backend.subscriptions());
+    client().closed(backend.subscriptions());
     backend.clients().remove(client());
     super.channelInactive(context);
   }

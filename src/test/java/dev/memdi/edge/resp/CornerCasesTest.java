@@ -3,6 +3,7 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Step;
+import dev.memdi.testing.Await;
 import dev.memdi.testing.SharesClusters;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -127,6 +128,30 @@ class CornerCasesTest {
       client.call("CONFIG", "SET", "maxclients", before.replaceAll("\\D", ""));
     }
     assertThat(exec("INFO")).contains("redis_version", "used_memory");
+  }
+
+  @Test
+  void transactionOfAClosedConnectionLeavesNoSubscription() {
+    String id = client.call("CLIENT", "ID").substring(1);
+    other.call("SUBSCRIBE", "progress");
+    client.call("MULTI");
+    client.call("SET", "a", "1");
+    client.call("PUBLISH", "progress", "begun");
+    IntStream.range(0, 100).forEach(_ -> client.call("DBSIZE")); // each asks all shards
+    client.call("SUBSCRIBE", "left");
+    client.call("PUBLISH", "progress", "ended");
+
+    try (RawRespClient same = RespNode.sharedThree().raw(0)) {
+      same.call("PING");
+      client.send("EXEC");
+      assertThat(other.read()).contains("begun");
+      same.call("CLIENT", "KILL", "ID", id);
+      assertThat(other.read()).contains("ended");
+      Await.value(
+          "no subscriber",
+          () -> same.call("PUBSUB", "NUMSUB", "left"),
+          answer -> answer.equals("[left, :0]"));
+    }
   }
 
   @Test
