@@ -23,6 +23,9 @@ final class AuditTrail implements AuditLog {
   /** Above it, further addresses and users share a line. */
   static final int MOST_LINES = 1_000;
 
+  /** Denials stay in memory, and a key may have 64 KiB. So their targets are cut. */
+  static final int LONGEST_DENIED = 2_000;
+
   private static final Logger LOG = LoggerFactory.getLogger("memdi.audit");
 
   private final String node;
@@ -59,9 +62,13 @@ final class AuditTrail implements AuditLog {
 
   @Override
   public void record(Caller caller, String action, String target, Outcome outcome) {
+    String kept =
+        outcome == Outcome.DENIED && target.length() > LONGEST_DENIED
+            ? target.substring(0, LONGEST_DENIED) + "…"
+            : target;
     add(
         new Entry(
-            clock.epochMillis(), caller.user().name(), caller.origin(), action, target, outcome));
+            clock.epochMillis(), caller.user().name(), caller.origin(), action, kept, outcome));
   }
 
   /** Records a wrong secret. The user is empty if there is none of that name. */

@@ -70,6 +70,13 @@ class AuditTrailTest {
   }
 
   @Test
+  void longKeyOfADenialIsCut() {
+    audit.record(shop, "write", "k".repeat(65_536), AuditLog.Outcome.DENIED);
+
+    assertThat(audit.denials().getFirst().target()).hasSize(AuditTrail.LONGEST_DENIED + 1);
+  }
+
+  @Test
   void whatOperatorsDoIsALineOfJson() {
     audit.record(shop, "remove-node", "a\\b\n\u2028é", Outcome.DONE);
     assertThat(lines())
