@@ -22,9 +22,11 @@ import java.util.regex.Pattern;
  * of them is translated.
  */
 final class Visitor implements ShellPage.Shell, AutoCloseable {
-  /** A long backup prints its progress, so on a slow machine a small one does as well. */
+  /**
+   * A long backup or restore prints its progress, so on a slow machine a small one does as well.
+   */
   private static final Pattern PROGRESS =
-      Pattern.compile("(?m)^shard \\d+ \\(\\d+ of \\d+\\): .* so far\n");
+      Pattern.compile("(?m)^.*: (.* in total so far|\\d+ of \\d+ keys? written)\n");
 
   /** What a person types into a terminal of its own, since it does not end. */
   private static final Pattern GOES_ON =

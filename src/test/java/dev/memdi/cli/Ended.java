@@ -6,6 +6,11 @@ import picocli.CommandLine;
 
 /** What a command said, and how it ended. */
 record Ended(int code, String out, String err) {
+  /** Standard error without the progress that a backup or a restore prints on a slow machine. */
+  String complaints() {
+    return err.replaceAll("(?m)^.*: (.* in total so far|\\d+ of \\d+ keys? written)\\R", "");
+  }
+
   static Ended run(Object command, String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();

@@ -206,7 +206,7 @@ class KeyspaceCommandTest {
     drop("gone"); // so that the numbers of the shards have a gap
     set(cluster.node(0).keyspace("kept"), "value");
     Ended backup = Ended.run(new BackupCommand(Map.of()), "--from", url, file);
-    assertThat(backup.err()).isEmpty();
+    assertThat(backup.complaints()).isEmpty();
     assertThat(backup.out())
         .contains("2 keys of 3 shards and 16 partitions (default, kept, presence)");
 

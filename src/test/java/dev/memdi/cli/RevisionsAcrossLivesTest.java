@@ -111,7 +111,7 @@ class RevisionsAcrossLivesTest {
 
     Ended restore = Ended.run(new RestoreCommand(), "--to", url, file.toString());
 
-    assertThat(restore.err()).isEmpty();
+    assertThat(restore.complaints()).isEmpty();
     long restored = write("locks");
     assertThat(restored).isGreaterThan(ahead);
     order(new DropKeyspaceCommand(Map.of()), "locks", "--yes");
