@@ -28,7 +28,7 @@ record PartitionLogs(ActorSystem<?> system, DurableLog.Plugins plugins, String n
     }
   }
 
-  private List<String> names(String keyspace) {
+  List<String> names(String keyspace) {
     return IntStream.range(0, LeaderlessKeyspace.PARTITIONS)
         .mapToObj(partition -> PartitionStorage.logName(node, keyspace, partition))
         .toList();

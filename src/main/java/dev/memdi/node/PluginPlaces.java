@@ -77,6 +77,10 @@ record PluginPlaces(Path data, Optional<Path> journal, Optional<Path> snapshots)
     return Optional.empty();
   }
 
+  boolean hasJournalFiles() throws IOException {
+    return journal.isPresent() && has(journal.get(), JournalDirectory::isOfJournal);
+  }
+
   private static String text(String kind, Path place, String key, String plugin) {
     return ("the node's %s files are in %s, where it would not find them: correct %s and"
             + " %s.directory, or move the files")

@@ -3,7 +3,9 @@ package dev.memdi.node;
 import com.typesafe.config.Config;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceLayout;
+import dev.memdi.api.NodeId;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
@@ -12,12 +14,15 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.JournalNote;
 import dev.memdi.durable.JournalQuarantine;
 import dev.memdi.durable.Note;
+import dev.memdi.durable.SnapshotNote;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.durable.journal.JournalDirectory;
+import dev.memdi.raft.ReplicaEnvironment;
 import dev.memdi.routing.StoredData;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +43,7 @@ public final class StorageCheck {
   private static final Logger LOG = LoggerFactory.getLogger(StorageCheck.class);
   private static final String LEADERLESS = "leaderless-keyspaces.txt";
   private static final String PLACES = "plugin-directories.txt";
+  private static final String ORIGIN = "journal-of-snapshots.txt";
 
   private final ActorSystem<?> system;
   private final Settings settings;
@@ -95,6 +101,11 @@ public final class StorageCheck {
       if (parted.isPresent()) {
         throw refusal("memdi.node.data", parted.get());
       }
+      if (storage.journal().equals(NodeSettings.Storage.EMBEDDED_JOURNAL)) {
+        new SnapshotOrigin(Note.inFile(disk, ORIGIN))
+            .checkOwnPlugins()
+            .ifPresent(StorageCheck::refuseJournal);
+      }
       UnusedData.unusedWith(Note.inFile(disk, LEADERLESS), settings.cluster().leaderless()).stream()
           .map(
               "keyspace %s has data on disk, but is missing in memdi.keyspaces or in memory"
@@ -131,25 +142,82 @@ public final class StorageCheck {
     } else if (hasDirectory()) {
       warn(storage.data(), "memdi.node.journal is " + storage.journal());
     }
-    return hasOwnJournal() ? serve(unused(Note.inFile(disk(), LEADERLESS))) : awaitJournal();
+    if (!hasOwnJournal()) {
+      return await(storage.journal(), this::openJournal);
+    }
+    if (hasOwnSnapshots()) {
+      origin().checkOwnPlugins().ifPresent(StorageCheck::refuseJournal);
+    } else {
+      Note inDirectory = Note.inFile(disk(), ORIGIN);
+      await(
+              storage.snapshotStore(),
+              () -> origin().checkOwnJournal(inDirectory, this::hasSnapshotsWithoutJournal))
+          .ifPresent(StorageCheck::refuseJournal);
+    }
+    return serve(unused(Note.inFile(disk(), LEADERLESS)));
+  }
+
+  private StoredData.Source openJournal() throws IOException {
+    JournalQuarantine.load(system, plugins, node);
+    checkLayout();
+    origin().checkOtherJournal().ifPresent(StorageCheck::refuseJournal);
+    return serve(unused(inJournal("leaderless")));
+  }
+
+  private interface Attempt<T> {
+    T run() throws IOException;
   }
 
   /** The database may start at the same time as the node. */
-  private StoredData.Source awaitJournal() throws IOException {
+  private <T> T await(String plugin, Attempt<T> attempt) throws IOException {
     CompletableFuture<?> stopped = system.getWhenTerminated().toCompletableFuture();
     while (true) {
       try {
-        JournalQuarantine.load(system, plugins, node);
-        checkLayout();
-        return serve(unused(inJournal("leaderless")));
+        return attempt.run();
       } catch (IOException e) {
         if (stopped.isDone()) {
           throw e;
         }
-        LOG.warn("waiting for {}: {}", storage.journal(), e.getMessage());
+        LOG.warn("waiting for {}: {}", plugin, e.getMessage());
         stopped.thenApply(_ -> true).completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
       }
     }
+  }
+
+  private SnapshotOrigin origin() throws IOException {
+    return new SnapshotOrigin(
+        hasOwnSnapshots()
+            ? Note.inFile(disk(), ORIGIN)
+            : inSnapshots("memdi/%s/.journal".formatted(node)));
+  }
+
+  private SnapshotNote inSnapshots(String name) {
+    return new SnapshotNote(system, storage.snapshotStore(), name);
+  }
+
+  /** Looks at the logs of the configured keyspaces. */
+  private boolean hasSnapshotsWithoutJournal() throws IOException {
+    if (PluginPlaces.of(storage, system.settings().config()).hasJournalFiles()) {
+      return false;
+    }
+    List<String> logs = new ArrayList<>();
+    for (Keyspace keyspace : settings.cluster().keyspaces().inOrder()) {
+      for (int i = 0; i < keyspace.shards(); i++) {
+        logs.add(ReplicaEnvironment.logName(new NodeId(node, 0), keyspace, keyspace.first() + i));
+      }
+    }
+    PartitionLogs partitions = new PartitionLogs(system, plugins, node);
+    settings.cluster().leaderless().forEach(each -> logs.addAll(partitions.names(each.name())));
+    for (String log : logs) {
+      if (inSnapshots(log).exists()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static void refuseJournal(String why) {
+    throw refusal("memdi.node.journal", why);
   }
 
   private Note inJournal(String subject) {

@@ -88,7 +88,8 @@ public record ReplicaEnvironment(
     return logName(self.id(), keyspace, shard);
   }
 
-  static String logName(NodeId node, Keyspace keyspace, int shard) {
+  /** The same for any node. */
+  public static String logName(NodeId node, Keyspace keyspace, int shard) {
     return "memdi/%s/%s/%d".formatted(node.name(), keyspace.name(), shard);
   }
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.jdbc.PgConnection;
 import slick.jdbc.JdbcDataSource;
 import slick.jdbc.JdbcDataSource$;
@@ -220,7 +221,7 @@ class JdbcJournalTest {
   }
 
   @Test
-  void aNodeGoesOnFromItsSnapshots() throws Exception {
+  void aNodeGoesOnFromItsSnapshotsButNotWithAnotherJournal(@TempDir Path data) throws Exception {
     PostgresServer.Database database = postgres.create("snapshots");
     Config config =
         ConfigFactory.parseString("memdi.cluster.shards = 1, memdi.raft.snapshot.log-entries = 20")
@@ -237,6 +238,22 @@ class JdbcJournalTest {
     }
     assertThat(database.ask("select count(*) from snapshot where snapshot_ser_id = 4104"))
         .isNotEqualTo("0");
+
+    Config ownJournal =
+        ConfigFactory.parseString(
+                """
+                memdi.cluster.port = 0
+                memdi.node { name = node-0, http.enabled = false, resp.enabled = false }
+                memdi.node.journal = memdi-journal
+                """)
+            .withFallback(ConfigFactory.parseMap(Map.of("memdi.node.data", data.toString())))
+            .withFallback(config);
+    assertThatThrownBy(() -> Memdi.start(ownJournal))
+        .hasMessageContaining("snapshots belong to a journal other than memdi's own");
+    // as an earlier release has left it
+    database.ask("delete from snapshot where persistence_id like '%.journal' returning 1");
+    assertThatThrownBy(() -> Memdi.start(ownJournal))
+        .hasMessageContaining("snapshots belong to a journal that is not in memdi.node.data");
   }
 
   /** As text, one of more than 512 MB can't be sent. */
