@@ -186,7 +186,13 @@ public final class DurableLog<E, S>
    * use.
    */
   public static Behavior<Object> giveUp(String name, Plugins plugins, ActorRef<GivenUp> replyTo) {
-    return LogRemoval.quarantining(plugins, name, replyTo);
+    return LogRemoval.quarantining(plugins, name, false, replyTo);
+  }
+
+  /** Like {@link #giveUp}, for a log that may have writes which an earlier damaged one lacks. */
+  public static Behavior<Object> giveUpBesideEarlier(
+      String name, Plugins plugins, ActorRef<GivenUp> replyTo) {
+    return LogRemoval.quarantining(plugins, name, true, replyTo);
   }
 
   /** Discards an intact log of which nothing needs to be kept. */

@@ -25,6 +25,7 @@ public final class LogHealth {
   private volatile long writingSince;
   private volatile boolean broken;
   private volatile @Nullable Failure last;
+  private volatile Optional<String> quarantine = Optional.empty();
 
   public LogHealth(LongSupplier nanos) {
     this.nanos = nanos;
@@ -52,6 +53,15 @@ public final class LogHealth {
     if (broken) {
       broken = false;
     }
+  }
+
+  public void quarantined(Optional<String> place) {
+    quarantine = place;
+  }
+
+  /** Where an earlier, damaged log is kept, if there is one. */
+  public Optional<String> quarantine() {
+    return quarantine;
   }
 
   /**

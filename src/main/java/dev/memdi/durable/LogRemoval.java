@@ -29,13 +29,15 @@ final class LogRemoval {
   static Behavior<Object> quarantining(
       DurableLog.Plugins plugins,
       String name,
+      boolean besideEarlier,
       org.apache.pekko.actor.typed.ActorRef<DurableLog.GivenUp> replyTo) {
     return Behaviors.setup(context -> {
       LogQuarantine quarantine;
       try {
         quarantine = DamagedLog.aside(context.getSystem(), plugins, name);
         context.pipeToSelf(
-            quarantine.keep(), (done, failure) -> new Forced(Optional.ofNullable(failure)));
+            besideEarlier ? quarantine.keepBesideEarlier() : quarantine.keep(),
+            (done, failure) -> new Forced(Optional.ofNullable(failure)));
       } catch (IOException e) {
         return done(replyTo, Optional.of(e));
       }

@@ -28,6 +28,9 @@ final class LogOpener extends AbstractBehavior<Object> {
 
   private record TryAgain() {}
 
+  /** An operator may delete a quarantined log at any time. */
+  private record LookAtQuarantine() {}
+
   /** The other replicas had all that a quorum has acknowledged, and this one has it again. */
   record UpToDate() {}
 
@@ -38,7 +41,7 @@ final class LogOpener extends AbstractBehavior<Object> {
   private Optional<DurableLog.Recovered<StoredPartition>> found = Optional.empty();
   private boolean removing;
   private boolean removed; // the damaged log, in this life
-  private boolean mayDispose; // an earlier process may have kept its quarantined log on purpose
+  private boolean mayDispose; // an earlier quarantined log was kept on purpose
 
   private LogOpener(
       ActorContext<Object> context,
@@ -68,6 +71,7 @@ final class LogOpener extends AbstractBehavior<Object> {
   public Receive<Object> createReceive() {
     return newReceiveBuilder()
         .onMessage(TryAgain.class, again -> open())
+        .onMessage(LookAtQuarantine.class, look -> reportQuarantine())
         .onMessage(DurableLog.Recovered.class, this::recovered)
         .onMessage(DurableLog.Unreadable.class, unreadable -> unreadable(unreadable.cause()))
         .onMessage(DurableLog.Done.class, marked -> marked())
@@ -149,6 +153,15 @@ final class LogOpener extends AbstractBehavior<Object> {
         new PartitionLogMessage.Opened(log.orElseThrow(), read, says(read.state()), removed));
     removed = false;
     found = Optional.empty();
+    return reportQuarantine();
+  }
+
+  private Behavior<Object> reportQuarantine() {
+    Optional<String> place = quarantine();
+    storage.health().quarantined(place);
+    if (place.isPresent()) {
+      timers.startSingleTimer(LookAtQuarantine.class, new LookAtQuarantine(), PAUSE);
+    }
     return this;
   }
 
@@ -160,6 +173,7 @@ final class LogOpener extends AbstractBehavior<Object> {
         .getLog()
         .error("{}: the log can't be read: {}", storage.name(), DurableLog.reason(cause));
     if (DurableLog.isDamage(cause)) {
+      mayDispose = quarantine().isEmpty();
       return giveUp();
     }
     log.ifPresent(getContext()::stop); // another attempt follows
@@ -168,7 +182,6 @@ final class LogOpener extends AbstractBehavior<Object> {
 
   private Behavior<Object> giveUp() {
     removing = true;
-    mayDispose |= quarantine().isEmpty();
     log.ifPresent(damaged -> {
       getContext().unwatch(damaged);
       getContext().stop(damaged);
@@ -176,7 +189,8 @@ final class LogOpener extends AbstractBehavior<Object> {
     log = Optional.empty();
     getContext()
         .spawnAnonymous(
-            DurableLog.giveUp(storage.name(), storage.plugins(), getContext().getSelf().narrow()));
+            DurableLog.giveUpBesideEarlier(
+                storage.name(), storage.plugins(), getContext().getSelf().narrow()));
     return this;
   }
 
@@ -189,7 +203,8 @@ final class LogOpener extends AbstractBehavior<Object> {
     getContext()
         .getLog()
         .warn(
-            "{}: the damaged log is quarantined in {}. It stays there unless intact replicas have all its data",
+            "{}: the damaged log is quarantined in {}, or beside it with a number. It stays there"
+                + " unless intact replicas have all its data",
             storage.name(),
             quarantine().orElse("no place"));
     return open();

@@ -13,6 +13,7 @@ import dev.memdi.routing.LeaderlessReport;
 import dev.memdi.store.DataMemory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -146,6 +147,7 @@ final class PartitionsReport implements LeaderlessReport {
       part.log.stall(List.of(now.name())).ifPresent(findings::add);
       part.log.failure(List.of(now.name())).ifPresent(findings::add);
     }
+    quarantine(now.name()).ifPresent(findings::add);
     boolean needsAll = now.ack() == Ack.ALL || now.read() == Consistency.ALL;
     if (!parts.stream().allMatch(Part::hasStarted)) {
       findings.add(noQuorum(now, "keyspace %s has not started yet"));
@@ -156,6 +158,18 @@ final class PartitionsReport implements LeaderlessReport {
       findings.add(noQuorum(now, "keyspace %s lacks a copy, but its ack or read is all"));
     }
     return findings;
+  }
+
+  private Optional<Finding> quarantine(String name) {
+    return parts.stream()
+        .flatMap(part -> part.log.quarantine().stream())
+        .findFirst()
+        .map(place ->
+            new Finding(
+                Finding.Kind.UNUSED_DATA,
+                ("keyspace %s has damaged logs in quarantine, such as %s. If they stay, they may"
+                        + " have writes that all replicas lack: inspect them, then move them away")
+                    .formatted(name, place)));
   }
 
   private static Finding noQuorum(Keyspace keyspace, String text) {

@@ -7,6 +7,7 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.LogTask;
 import dev.memdi.leaderless.core.StoredChange;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,7 @@ class StaleLogTest {
   }
 
   @Test
-  void markedLogCountsInNoQuorum(@TempDir Path data) throws IOException {
+  void markedLogCountsInNoQuorumAndQuarantineIsReported(@TempDir Path data) throws IOException {
     ActorTestKit kit =
         ActorTestKit.create(
             ConfigFactory.parseMap(
@@ -59,6 +60,13 @@ class StaleLogTest {
           done -> StaleLog.mark(LOG.name(), LOG.plugins(), () -> done.complete(true)));
 
       assertThat(run(kit)).isEqualTo(StoredChange.Complete.NOT);
+
+      Path kept = Files.createDirectory(data.resolve("damaged-carts"));
+      TestProbe<PartitionLogMessage> partition = kit.createTestProbe();
+      kit.spawn(LogOpener.create(LOG, partition.getRef()));
+      partition.awaitAssert(PATIENCE, () -> assertThat(LOG.health().quarantine()).isPresent());
+      Files.delete(kept);
+      partition.awaitAssert(PATIENCE, () -> assertThat(LOG.health().quarantine()).isEmpty());
     } finally {
       kit.shutdownTestKit();
     }

@@ -100,6 +100,18 @@ class PartitionsReportTest {
   }
 
   @Test
+  void quarantinedLogsAreOneWarning() {
+    allKnow(true, "b", "c");
+    report.part(3).log().quarantined(Optional.of("data/damaged-3"));
+    report.part(4).log().quarantined(Optional.of("data/damaged-4"));
+
+    assertThat(report.findings(_ -> true))
+        .singleElement()
+        .matches(finding -> !finding.kind().isProblem())
+        .matches(finding -> finding.text().matches("keyspace carts .* data/damaged-3.*"));
+  }
+
+  @Test
   void fullNodeWithoutASeatRefusesOnlyWritesThatItWouldKeep() {
     report.part(0).heapChanged(100);
     PartitionsReport.Part elsewhere = report.part(1);

@@ -72,11 +72,12 @@ class LeaderlessDiskTest {
     World world = cluster.world();
     List<SimNode> damaged = world.nodes().subList(0, count);
     world.run(Duration.ofSeconds(2));
+    long before = cluster.done();
     for (int i = 0; i < 30; i++) {
       cluster.submit(damaged.getFirst(), Operation.Set.of(KEPT, Bytes.utf8("x".repeat(1000))));
       world.run(Duration.ofMillis(100));
     }
-    assertThat(cluster.done()).isEqualTo(30);
+    assertThat(cluster.done() - before).isEqualTo(30);
     for (SimNode node : damaged) {
       node.kill();
       deleteSnapshots(node);
@@ -86,10 +87,9 @@ class LeaderlessDiskTest {
     return damaged;
   }
 
-  private static boolean hasQuarantinedLog(SimNode node) throws IOException {
-    node.kill();
+  private static boolean hasQuarantinedLog(SimNode node, String number) throws IOException {
     SimDisk disk = node.disks().all().getFirst();
-    boolean has = disk.open().hasAside("damaged-" + node.name());
+    boolean has = disk.open().hasAside("damaged-" + node.name() + number);
     disk.release();
     return has;
   }
@@ -102,7 +102,8 @@ class LeaderlessDiskTest {
       assertThat(cluster.checks().states().get(node.name()))
           .satisfies(state -> assertThat(LeaderlessChecks.dots(state, KEPT)).hasSize(1));
       assertThat(cluster.checks().isNobodyBehind()).isTrue();
-      assertThat(hasQuarantinedLog(node)).isFalse();
+      node.kill();
+      assertThat(hasQuarantinedLog(node, "")).isFalse();
     }
   }
 
@@ -117,9 +118,12 @@ class LeaderlessDiskTest {
         cluster.start(node);
         cluster.world().run(Duration.ofSeconds(5));
       }
+      damage(cluster, 2);
 
       for (SimNode node : damaged) {
-        assertThat(hasQuarantinedLog(node)).isTrue();
+        node.kill();
+        assertThat(hasQuarantinedLog(node, "")).isTrue();
+        assertThat(hasQuarantinedLog(node, "-2")).isTrue();
       }
     }
   }

@@ -15,6 +15,11 @@ public interface LogQuarantine {
    */
   CompletionStage<Void> keep() throws IOException;
 
+  /** Like {@link #keep}, and an earlier quarantined log does not stand in for this one. */
+  default CompletionStage<Void> keepBesideEarlier() throws IOException {
+    return keep();
+  }
+
   /** Whether {@link #keep} leaves the log readable under its name, so that it must be deleted. */
   boolean keepsCopy();
 
@@ -24,6 +29,6 @@ public interface LogQuarantine {
   /** Notes that a new log has started; completes when that is durable. */
   CompletionStage<Void> begunAnew() throws IOException;
 
-  /** Deletes the quarantined log; completes when that is durable. */
+  /** Deletes all quarantined logs; completes when that is durable. */
   CompletionStage<Void> dispose() throws IOException;
 }

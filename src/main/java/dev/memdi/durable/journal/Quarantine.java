@@ -11,17 +11,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorSystem;
 
 /**
  * Keeps the damaged log of one persistence id while the log itself is discarded. The directory
  * {@code damaged-<persistence id>} has hard links to the snapshots of that id and to all segments,
- * since any may hold its events. There is at most one such directory; later damage is not added to
- * it. It takes no extra space until the journal deletes the original names.
+ * since any may hold its events. It takes no extra space until the journal deletes the original
+ * names. {@link #keep} adds nothing to an earlier directory; {@link #keepBesideEarlier} makes
+ * another one, with a number: {@code damaged-<persistence id>-2}.
  */
 public final class Quarantine implements LogQuarantine {
   private static final String PREFIX = "damaged-";
   private static final String NOTE = "giving-up-";
+  private static final int MOST_LOGS = 9;
 
   private final String owner;
   private final List<Disk> disks;
@@ -58,9 +61,11 @@ public final class Quarantine implements LogQuarantine {
   /** The path of the quarantined files, if there are any. */
   @Override
   public Optional<String> place() throws IOException {
-    for (Disk disk : disks) {
-      if (disk.hasAside(name())) {
-        return Optional.of(Path.of(disk.place(), name()).toString());
+    for (String name : names()) {
+      for (Disk disk : disks) {
+        if (disk.hasAside(name)) {
+          return Optional.of(Path.of(disk.place(), name).toString());
+        }
       }
     }
     return Optional.empty();
@@ -72,25 +77,58 @@ public final class Quarantine implements LogQuarantine {
    */
   @Override
   public CompletionStage<Void> keep() throws IOException {
+    return isBeingGivenUp()
+        ? force() // the note may not have been synced by its writer
+        : keepAs(names().getFirst());
+  }
+
+  /** Fails if too many logs are quarantined already. */
+  @Override
+  public CompletionStage<Void> keepBesideEarlier() throws IOException {
     if (isBeingGivenUp()) {
-      return force(); // the note may not have been synced by its writer
+      return force();
     }
-    for (Disk disk : disks) {
-      if (!disk.hasAside(name())) {
-        disk.setAside(wanted(disk), name());
+    for (String name : names()) {
+      if (!has(name)) {
+        return keepAs(name);
       }
     }
-    makeNote();
+    throw new IOException(
+        "%d damaged logs are in quarantine already, such as %s: move them away"
+            .formatted(MOST_LOGS, place().orElse("")));
+  }
+
+  private CompletionStage<Void> keepAs(String name) throws IOException {
+    List<Disk> added = new ArrayList<>();
+    try {
+      for (Disk disk : disks) {
+        if (!disk.hasAside(name)) {
+          disk.setAside(wanted(disk), name);
+          added.add(disk);
+        }
+      }
+      makeNote();
+    } catch (IOException e) {
+      takeBack(name, added, e);
+      throw e;
+    }
     return force()
         .exceptionallyCompose(failure -> {
-          try {
-            discard(note());
-            discard(name()); // the names may not be durable, so they are created again
-          } catch (IOException e) {
-            failure.addSuppressed(e);
-          }
+          takeBack(name, added, failure);
           return CompletableFuture.failedFuture(failure);
         });
+  }
+
+  /** The new names may not be durable, so the next attempt creates them again. */
+  private void takeBack(String name, List<Disk> added, Throwable failure) {
+    try {
+      discard(note());
+      for (Disk disk : added) {
+        disk.discardAside(name);
+      }
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+    }
   }
 
   /**
@@ -99,8 +137,12 @@ public final class Quarantine implements LogQuarantine {
    */
   @Override
   public boolean isBeingGivenUp() throws IOException {
+    return has(note());
+  }
+
+  private boolean has(String aside) throws IOException {
     for (Disk disk : disks) {
-      if (disk.hasAside(note())) {
+      if (disk.hasAside(aside)) {
         return true;
       }
     }
@@ -129,7 +171,11 @@ public final class Quarantine implements LogQuarantine {
   /** Deletes the quarantined files; completes when that is durable. */
   @Override
   public CompletionStage<Void> dispose() throws IOException {
-    discard(name());
+    for (String name : names()) {
+      if (has(name)) {
+        discard(name);
+      }
+    }
     return force();
   }
 
@@ -167,8 +213,11 @@ public final class Quarantine implements LogQuarantine {
         || SnapshotName.parse(file).filter(name -> name.owner().equals(owner)).isPresent();
   }
 
-  private String name() {
-    return PREFIX + owner;
+  /** An owner has no hyphen, so these are not the names of another log. */
+  private List<String> names() {
+    return IntStream.rangeClosed(1, MOST_LOGS)
+        .mapToObj(number -> PREFIX + owner + (number == 1 ? "" : "-" + number))
+        .toList();
   }
 
   /** The note is a directory with a link to one file. */

@@ -97,6 +97,40 @@ class QuarantineTest {
   }
 
   @Test
+  void laterLogsGetNumbersAndNoneIsDiscardedWithoutOne() throws IOException {
+    for (int log = 1; log <= 9; log++) {
+      write(disk, SegmentName.plain(10 + log), "later");
+      assertThat(aside.keepBesideEarlier().toCompletableFuture()).isCompleted();
+      assertThat(aside.keepBesideEarlier().toCompletableFuture()).as("repeated").isCompleted();
+      assertThat(aside.begunAnew().toCompletableFuture()).isCompleted();
+    }
+    assertThat(content()).doesNotContain(SegmentName.plain(12));
+    assertThat(directory.resolve(ASIDE + "-2").resolve(SegmentName.plain(12))).exists();
+
+    assertThatThrownBy(aside::keepBesideEarlier).hasMessageContaining("move them away");
+    assertThat(aside.isBeingGivenUp()).isFalse();
+
+    disk.discardAside(ASIDE);
+    assertThat(aside.place()).contains(directory.resolve(ASIDE + "-2").toString());
+    assertThat(aside.dispose().toCompletableFuture()).isCompleted();
+    assertThat(aside.place()).isEmpty();
+  }
+
+  @Test
+  void failedAttemptLeavesAnEarlierLogAlone() throws IOException {
+    FragileDisk fragile = new FragileDisk();
+    write(fragile, SEGMENT, "records");
+    Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile)));
+    keep(there);
+    assertThat(there.begunAnew().toCompletableFuture()).isCompleted();
+    fragile.forcesFail = true;
+
+    assertThat(there.keep().toCompletableFuture()).isCompletedExceptionally();
+
+    assertThat(there.place()).isPresent();
+  }
+
+  @Test
   void whatAnEarlierLifeDidNotFinishIsDoneAnew() throws IOException {
     Path unfinished = Files.createDirectory(directory.resolve(ASIDE + ".new"));
     Files.writeString(unfinished.resolve("of old"), "rest");
