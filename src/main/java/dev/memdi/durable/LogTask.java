@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -32,6 +33,8 @@ public final class LogTask {
           context.watch(context.spawn(task.apply(result), "task"));
           return Behaviors.receive(Object.class)
               .onSignal(Terminated.class, _ -> done(ended, true))
+              // The caller may be an actor, and then the system can't end before it.
+              .onSignal(PostStop.class, _ -> done(ended, true))
               .build();
         });
     try {
