@@ -346,6 +346,18 @@ class MainTest {
   }
 
   @Test
+  void checkWarnsOfADamagedIdentityAndOfTheSettingForRestores(@TempDir Path data) throws Exception {
+    Files.writeString(data.resolve("memdi.properties"), "node=a\nformat=2\n");
+    Files.writeString(data.resolve("identity"), "version 1/1\nchecksum 0\n");
+
+    assertThat(checkOnly("--data=" + data, "--set=memdi.node.restored=on")).isZero();
+
+    assertThat(out.toString())
+        .contains("warning: the identity of this node's data is damaged")
+        .contains("warning: memdi.node.restored is on");
+  }
+
+  @Test
   void checkNamesTheProblemsOfAllFilesAtOnce(@TempDir Path data) throws Exception {
     Files.writeString(data.resolve("memdi.properties"), "node=b\nformat=2\n");
     Path users = Files.writeString(data.resolve("users.conf"), "users.ada.roles = [boss]");

@@ -62,7 +62,10 @@ public final class ConfigurationCheck {
 
   private void checkMachine() {
     problems.addAll(PreflightChecks.ofMachine(config, warnings::add));
-    DataClaim.check(settings);
+    DataClaim.check(settings, warnings::add);
+    if (settings.node().storage().restored()) {
+      warnings.add("memdi.node.restored is on, so an older copy of the data goes unnoticed");
+    }
     StorageCheck.preview(config, settings, warnings::add);
   }
 

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -51,8 +52,12 @@ public final class DataClaim {
     }
   }
 
-  /** Throws as {@link #make} would, but changes and locks nothing. */
-  static void check(Settings settings) {
+  /**
+   * Throws as {@link #make} would, but changes and locks nothing.
+   *
+   * @param warnings gets what may make other nodes refuse the directory
+   */
+  static void check(Settings settings, Consumer<String> warnings) {
     NodeSettings.Storage storage = settings.node().storage();
     Path directory = Path.of(storage.data());
     if (!settings.cluster().areOnDisk()
@@ -67,6 +72,7 @@ public final class DataClaim {
       StoredKeyspaces.read(data, name)
           .conflict(settings.cluster()::hasKeyspace)
           .ifPresent(DataClaim::refuse);
+      IdentityOnDisk.preview(disk).ifPresent(warnings);
     } catch (IOException e) {
       throw refusal(String.valueOf(e.getMessage()));
     }

@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class IdentityOnDisk implements IdentityFile {
   private static final String NAME = "identity";
   private static final String CHECKSUM = "checksum ";
+  private static final String DAMAGED =
+      "the identity of this node's data is damaged. If other nodes know this one, it stops: then"
+          + " start it with an empty directory, and they send it the data";
 
   private final Note note;
   private final Identity found;
@@ -44,8 +47,7 @@ public final class IdentityOnDisk implements IdentityFile {
     String text = note.read();
     Optional<Identity> intact = decode(text);
     if (intact.isEmpty() && !text.isEmpty()) {
-      LoggerFactory.getLogger(IdentityOnDisk.class)
-          .warn("the identity of this node's data is damaged, and is passed over");
+      LoggerFactory.getLogger(IdentityOnDisk.class).warn(DAMAGED);
     }
     this.found = intact.orElse(hasData || !text.isEmpty() ? Identity.INHERITED : Identity.NONE);
   }
@@ -68,6 +70,12 @@ public final class IdentityOnDisk implements IdentityFile {
       throw new InvalidConfigException(
           List.of("memdi.node.data: can't read the identity of the data: " + e.getMessage()));
     }
+  }
+
+  /** The warning of a start about the identity of that directory, if there is one. */
+  static Optional<String> preview(Disk disk) throws IOException {
+    String text = Note.inFile(disk, NAME).read();
+    return text.isEmpty() || decode(text).isPresent() ? Optional.empty() : Optional.of(DAMAGED);
   }
 
   @Override
