@@ -1,5 +1,6 @@
 package dev.memdi.edge.http;
 
+import dev.memdi.api.Keyspaces;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -10,6 +11,9 @@ import java.util.StringJoiner;
  * the shards, separated by dots. Belongs to one watch and is not thread-safe.
  */
 final class WatchPositions {
+  /** In characters: 18 digits and a dot for each shard. */
+  static final int LONGEST_TOKEN = Keyspaces.MOST_SHARDS * (18 + 1);
+
   private final long[] next;
   private int unknown;
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.Arrays;
+import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -124,6 +125,14 @@ class RubbishTest extends HttpEdgeFixture {
         .contains("Content-Type: application/problem+json\r\n")
         .contains("\"type\":\"urn:memdi:invalid\"")
         .contains("\"status\":" + status);
+  }
+
+  @Test
+  void tokenOfTheMostShardsFitsIntoTheTarget() throws IOException {
+    String token = String.join(".", Collections.nCopies(1024, "1795269127113002"));
+    assertThat(
+            raw("GET /watch?from=" + token + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
+        .contains("is not a position to watch from"); // of this keyspace, with its three shards
   }
 
   @Test
