@@ -139,7 +139,7 @@ final class EffectExecutor {
               "shard {}: continues from the longest remaining log, up to index {}: acknowledged"
                   + " writes after it are lost",
               shard,
-              core.log().lastIndex() - 1);
+              office.lastIndex());
         }
         actors.store().tell(new Store.Lead(office.clockOffsetMillis()));
         actors.heartbeats().tell(new HeartbeatMonitor.Lead());

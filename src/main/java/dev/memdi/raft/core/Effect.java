@@ -32,8 +32,10 @@ public sealed interface Effect {
    * plus the offset.
    *
    * @param lossy whether committed entries may be missing, because a majority had suspect logs
+   * @param lastIndex that of the log with which it was elected
    */
-  record BecameLeader(long term, long clockOffsetMillis, boolean lossy) implements Effect {}
+  record BecameLeader(long term, long clockOffsetMillis, boolean lossy, long lastIndex)
+      implements Effect {}
 
   record SteppedDown(long term) implements Effect {}
 

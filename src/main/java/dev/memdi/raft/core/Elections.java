@@ -109,7 +109,7 @@ final class Elections {
             new Role.SnapshotState.None(),
             Optional.empty(),
             false);
-    d.effect(new Effect.BecameLeader(d.term, d.clock.offsetMillis(), lossy));
+    d.effect(new Effect.BecameLeader(d.term, d.clock.offsetMillis(), lossy, lastIndex));
     LeaderReplication.append(d, firstOfTerm(d, claim.floor(), lossy));
   }
 

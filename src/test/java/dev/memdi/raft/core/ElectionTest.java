@@ -170,6 +170,18 @@ class ElectionTest {
   }
 
   @Test
+  void newLeaderNamesTheEndOfItsLogBeforeTheSkip() {
+    Subject a = Subject.follower(3);
+    long end = a.core.log().lastIndex();
+    a.tell(new Input.BeginTerm(3, false));
+    var voters = a.core.configuration().voters().stream().map(Member::id).toList();
+    a.tell(new Input.BecomeLeader(4, voters, List.of(), 1L << 50));
+
+    assertThat(a.core.log().lastIndex()).isEqualTo(1L << 50);
+    assertThat(a.effect(Effect.BecameLeader.class).lastIndex()).isEqualTo(end);
+  }
+
+  @Test
   @Tag("thesis-4.2.1")
   void theVotesOfStrangersAndLearnersElectNobody() {
     Subject a = Subject.blank("a", Given.withLearner(Given.voters("a", "b", "c"), "d"));
