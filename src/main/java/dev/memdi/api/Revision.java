@@ -19,6 +19,11 @@ public record Revision(long index) implements Comparable<Revision> {
     }
   }
 
+  /** Whether a log has skipped before that index: none gets so far by writes alone. */
+  public static boolean followsSkip(long index) {
+    return index >= 1L << 40;
+  }
+
   /** The revision to which a log skips at that time of the wall clock. */
   public static Revision floorAt(long epochMillis) {
     return new Revision(Math.clamp(epochMillis, 1, HIGHEST_FLOOR.index / 1000) * 1000);

@@ -3,6 +3,7 @@ package dev.memdi.catalog;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.ReplicaMove;
+import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
 import java.util.List;
 import java.util.Optional;
@@ -55,11 +56,13 @@ final class MoveProgress {
       return Optional.of(0);
     }
     long entries = Math.max(1, shard.commitIndex());
+    boolean isCounted = !Revision.followsSkip(entries); // or the index is no number of entries
     return copy.map(ReplicaCopy::percent)
         .or(() ->
             learner
                 .get()
                 .lag()
+                .filter(lag -> isCounted || lag == 0)
                 .map(lag -> (int) Math.clamp(100.0 * (entries - lag) / entries, 0, 100)));
   }
 

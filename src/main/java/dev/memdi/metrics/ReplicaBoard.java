@@ -34,7 +34,7 @@ final class ReplicaBoard implements StoreListener {
    * A core with figures from its log. They were read on the owner's thread, since only that may
    * access the arrays that logs share.
    */
-  private record Seen(RaftCore core, long lastIndex, long logBytes, RaftStatus.Skip skip) {}
+  private record Seen(RaftCore core, long lastIndex, long logBytes, SkippedIndices skips) {}
 
   private static final long LONG_LOG_BYTES = 1 << 20; // less is applied within milliseconds
 
@@ -79,8 +79,8 @@ final class ReplicaBoard implements StoreListener {
     if (last == null || !last.core.configuration().equals(core.configuration())) {
       heldBy(core.configuration());
     }
-    RaftStatus.Skip skip = (last == null ? RaftStatus.Skip.NONE : last.skip).after(before, step);
-    seen = new Seen(core, core.log().lastIndex(), core.log().bytes(), skip);
+    SkippedIndices skips = last == null ? SkippedIndices.of(before.log()) : last.skips;
+    seen = new Seen(core, core.log().lastIndex(), core.log().bytes(), skips.after(step));
     copies.stepped(core, clock);
     if (core.leader().isPresent()) {
       faults.logFailure(null);
@@ -291,6 +291,6 @@ final class ReplicaBoard implements StoreListener {
                 appliedIndex,
                 last.lastIndex,
                 keys,
-                RaftStatus.peers(last.core, last.lastIndex, last.skip)));
+                RaftStatus.peers(last.core, last.lastIndex, last.skips)));
   }
 }

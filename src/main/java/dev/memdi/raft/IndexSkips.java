@@ -1,6 +1,7 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Revision;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.core.Log;
 import java.util.Optional;
@@ -12,9 +13,6 @@ import java.util.function.Supplier;
  * that node gets a snapshot in place of the entry.
  */
 final class IndexSkips {
-  /** No log gets this far by writes alone. */
-  private static final long SKIPPED = 1L << 40;
-
   private final Optional<RevisionClock> clock;
   private final Supplier<ClusterSettings> settings;
   private ClusterView view = ClusterView.EMPTY;
@@ -46,7 +44,7 @@ final class IndexSkips {
 
   /** A log of the earlier release skips only when no node is away that may still run it. */
   boolean allows(Log log) {
-    boolean isOfEarlierRelease = log.lastIndex() > 0 && log.lastIndex() < SKIPPED;
+    boolean isOfEarlierRelease = log.lastIndex() > 0 && !Revision.followsSkip(log.lastIndex());
     return clock.isPresent()
         && !seesEarlierRelease
         && (!isOfEarlierRelease
@@ -68,7 +66,7 @@ final class IndexSkips {
    * skip follows while that node is there, so the log is compacted up to its present end once.
    */
   boolean needsCompaction(Log log) {
-    if (!seesEarlierRelease || log.lastIndex() < SKIPPED) {
+    if (!seesEarlierRelease || !Revision.followsSkip(log.lastIndex())) {
       return false;
     }
     unreadableTo = unreadableTo == 0 ? log.lastIndex() : unreadableTo;

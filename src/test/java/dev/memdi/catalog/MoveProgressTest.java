@@ -20,6 +20,7 @@ class MoveProgressTest {
   private final List<Status.Peer> members =
       new ArrayList<>(List.of(voter(LEADER), voter(new NodeId("b", 1))));
   private Optional<NodeId> leader = Optional.of(LEADER);
+  private long commitIndex = 1000;
   private boolean isReceiverThere = true;
   private List<NodeUsage> usage = List.of();
   private List<String> to = List.of("d");
@@ -34,7 +35,7 @@ class MoveProgressTest {
   }
 
   private ReplicaMove move() {
-    Status.Shard shard = new Status.Shard(3, leader, 1, 1000, members);
+    Status.Shard shard = new Status.Shard(3, leader, 1, commitIndex, members);
     Status.Member receiver =
         new Status.Member(RECEIVER, "", Optional.empty(), "up", isReceiverThere);
     Status.Cluster cluster = new Status.Cluster(List.of(receiver), List.of(shard));
@@ -65,6 +66,17 @@ class MoveProgressTest {
     is(100, "d to become a voter");
     to = List.of();
     is(100, "b to be removed");
+  }
+
+  @Test
+  void skippedIndicesAreNoProgress() {
+    commitIndex = 1L << 50;
+    learnerLacks(1000);
+    assertThat(move().percent()).isEmpty();
+    assertThat(move().waitsFor()).isEqualTo("1000 log entries");
+
+    learnerLacks(0);
+    is(100, "d to become a voter");
   }
 
   @Test

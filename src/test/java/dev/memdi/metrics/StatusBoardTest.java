@@ -277,6 +277,21 @@ class StatusBoardTest {
   }
 
   @Test
+  void lagCountsTheWritesBeforeASkipAlsoWhenTheyAreCompacted() {
+    step(new Input.BeginTerm(0, false));
+    step(new Input.BecomeLeader(1, List.of(SELF), List.of(), 1L << 50));
+    step(new Input.Propose(List.of(new Burst(500_000, Bytes.utf8("writes")))));
+    step(new Input.Persisted(core.log().lastIndex(), 1, 1));
+    step(new Input.Compact(core.log().lastIndex()));
+    step(new Input.Change(new MembershipChange.AddLearner(OTHER_PEER)));
+
+    for (int skips = 1; skips <= 2 * SkippedIndices.MOST; skips++) {
+      step(new Input.SkipTo(core.log().lastIndex() + 1_000_000));
+      assertThat(board.replica(1).orElseThrow().peers().getLast().lag()).contains(500_002L + skips);
+    }
+  }
+
+  @Test
   void aLeaderKnowsHowFarItsMembersAre() {
     lead();
     step(new Input.Change(new MembershipChange.AddLearner(OTHER_PEER)));
