@@ -31,19 +31,23 @@ class ExampleConfigsTest {
           files.filter(file -> file.toString().endsWith(".conf")).sorted().toList();
       assertThat(examples).hasSizeGreaterThanOrEqualTo(3);
       return examples.stream()
-          .map(file -> dynamicTest(file.toString(), () -> assertStartsWithAllCopies(file)))
+          .map(file -> dynamicTest(file.toString(), () -> assertStartsWell(file)))
           .toList();
     }
   }
 
-  @Test
-  void debianPackageStartsWithAllCopies() {
-    assertStartsWithAllCopies(Path.of("src/packaging/deb/memdi.conf"));
+  /** A cluster is well if it starts alone, or with a node for each copy. */
+  private static void assertStartsWell(Path file) {
+    assertThat(read(file).cluster().expect()).isIn(1, read(file).cluster().replicas());
   }
 
-  /** Otherwise the cluster that it starts is not well. */
-  private static void assertStartsWithAllCopies(Path file) {
-    assertThat(read(file).cluster().replicas()).isEqualTo(read(file).cluster().expect());
+  /** An upgrade replaces these files, also in a cluster that has grown from one node. */
+  @Test
+  void nodesThatAreAddedToASingleOneGetCopies() {
+    for (String file : List.of("conf/single-node.conf", "src/packaging/deb/memdi.conf")) {
+      assertStartsWell(Path.of(file));
+      assertThat(read(Path.of(file)).cluster().replicas()).as(file).isEqualTo(3);
+    }
   }
 
   @Test
