@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * exhaust the heap of every node, and so end a keyspace in memory. Thread-safe.
  */
 final class InputBudget {
-  /** Less input does not count, so that small requests share no counter between threads. */
+  /**
+   * Less input does not count, and more counts in steps of this size. So small requests seldom
+   * change the counter that all threads share, also in a long pipeline.
+   */
   static final long SMALL = 16 << 10;
 
   /** The input of one connection. Only its thread may use it. */
@@ -18,7 +21,7 @@ final class InputBudget {
     private Part() {}
 
     void holds(long bytes) {
-      long now = bytes > SMALL ? bytes : 0;
+      long now = bytes > SMALL ? Math.ceilDiv(bytes, SMALL) * SMALL : 0;
       if (now != counted) {
         held.addAndGet(now - counted);
         counted = now;
