@@ -11,7 +11,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +31,8 @@ final class StoredEntries<K, V> {
    * The key of an entry in the store.
    *
    * @param former where memdi 0.1.0 has put the entry, if that is elsewhere. It used the plain
-   *     serialization of a key. Reads look there too, and a write first moves the entry.
+   *     serialization of a key. The entry is read and changed there: a move would take two
+   *     requests, and could undo what another program does between them.
    */
   private record Place(Key key, Optional<Key> former) {}
 
@@ -155,22 +155,17 @@ final class StoredEntries<K, V> {
     return place.former().flatMap(key -> await(store.get(key)));
   }
 
-  /** Moves the entry from its former place. Of several writers, only one succeeds in that. */
+  /** Where {@link #get} finds the entry. Deletes a former one that a newer one hides. */
   private Key forWrite(K key) {
     Place place = place(key);
-    former(place)
-        .ifPresent(found -> {
-          Condition unchanged = new Condition.AtRevision(found.revision());
-          if (isDone(new Operation.Delete(place.former().orElseThrow(), unchanged))) {
-            Expiry rest = found.ttl().map(StoredEntries::after).orElse(Expiry.NEVER);
-            isDone(new Operation.Set(place.key(), found.value(), rest, Condition.ABSENT));
-          }
-        });
+    if (former(place).isPresent()) {
+      Key former = place.former().orElseThrow();
+      if (!await(store.contains(place.key()))) {
+        return former;
+      }
+      await(store.delete(former));
+    }
     return place.key();
-  }
-
-  private static Expiry after(Duration ttl) {
-    return new Expiry.After(Duration.ofMillis(Math.max(1, ttl.toMillis())));
   }
 
   private Bytes withoutPrefix(Key key) {

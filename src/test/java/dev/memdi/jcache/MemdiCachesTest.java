@@ -138,7 +138,7 @@ class MemdiCachesTest {
   }
 
   @Test
-  void entriesOfTheEarlierReleaseAreReadAndMovedByTheirNextChange() throws IOException {
+  void entriesOfTheEarlierReleaseAreReadAndChangedWhereTheyAre() throws IOException {
     KeyValues store = cluster.keyValues(0);
     List<Object> keys = List.of(TWO_OBJECTS, List.of("a"), Set.of("a", "b"));
     for (Object key : keys) {
@@ -154,11 +154,17 @@ class MemdiCachesTest {
     assertThat(cache.putIfAbsent(TWO_OBJECTS, "other")).isFalse();
 
     assertThat(cache.replace(TWO_OBJECTS, "old", "new")).isTrue();
-    assertThat(cache.get(ONE_OBJECT)).isEqualTo("new");
+    Key former = new Key(Bytes.utf8("jcache/old/").concat(serialized(TWO_OBJECTS)));
+    assertThat(store.get(former).toCompletableFuture().join().map(found -> found.value()))
+        .contains(Bytes.utf8("new"));
     var stored = store.scan(Bytes.utf8("jcache/old/"), Optional.empty(), 9).toCompletableFuture();
     assertThat(stored.join().entries())
         .hasSize(3)
         .allMatch(entry -> store.ttl(entry.key()).toCompletableFuture().join().isPresent());
+
+    cache.put(ONE_OBJECT, "newest");
+    assertThat(cache.remove(TWO_OBJECTS, "newest")).isTrue();
+    assertThat(cache.get(TWO_OBJECTS)).as("the hidden entry").isNull();
 
     assertThat(cache.remove(List.of("a"))).isTrue();
     cache.removeAll();
