@@ -4,14 +4,20 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jline.reader.CompletingParsedLine;
 
 /**
  * Splits a typed line into words, and expands nothing. A word may stand in single or double quotes.
- * A backslash is a letter like any other, except before the quote that would end the word. Only
- * {@code $'…'} has escapes, as in a shell.
+ * A backslash is a letter, unless it escapes a quote, a space or a backslash. Only {@code $'…'} has
+ * further escapes, as in a shell.
  */
 final class CommandWords implements CompletingParsedLine {
+  /** A word without quotes in which each backslash is an escape. That is no path and no JSON. */
+  private static final Pattern ESCAPED_WORD =
+      Pattern.compile("(?:[^\\p{javaWhitespace}\\\\\"]|\\\\[ \\\\\"'])++(?!\\P{javaWhitespace})");
+
   private final String line;
   private final List<String> words = new ArrayList<>();
   private Optional<String> problem = Optional.empty();
@@ -84,6 +90,11 @@ final class CommandWords implements CompletingParsedLine {
 
   /** Double quotes inside the word stay, and keep their spaces, so JSON needs no more quotes. */
   private String bare() {
+    Matcher escaped = ESCAPED_WORD.matcher(line).region(at, line.length());
+    if (escaped.lookingAt()) {
+      at = escaped.end();
+      return escaped.group().replaceAll("\\\\(.)", "$1");
+    }
     int start = at;
     for (; at < line.length() && !Character.isWhitespace(line.charAt(at)); at++) {
       if (line.charAt(at) == '"') {
@@ -92,7 +103,7 @@ final class CommandWords implements CompletingParsedLine {
       }
     }
     if (line.charAt(at - 1) == '\\' && !line.substring(at).isBlank()) {
-      refuse("a backslash does not join words: put the word in quotes");
+      refuse("this backslash may be a letter or join two words: put the word in single quotes");
     }
     return line.substring(start, at);
   }
@@ -101,21 +112,17 @@ final class CommandWords implements CompletingParsedLine {
     int start = at + 1;
     at = closing(quote, start);
     String word = line.substring(start, at);
-    if (word.contains("\\" + quote) && word.contains("\\\\")) {
-      refuse(
-          "a word with both \\%s and \\\\ is ambiguous: use quotes of the other kind, or $'…'"
-              .formatted(quote));
-    }
-    return word.replace("\\" + quote, String.valueOf(quote));
+    return quote == '"' ? word.replaceAll("\\\\([\\\\\"])", "$1") : word.replace("\\'", "'");
   }
 
   /** Finds the closing quote, or else the line's end. The last quote of a line always closes. */
   private int closing(char quote, int from) {
-    int end = line.indexOf(quote, from);
-    while (end >= 0 && line.charAt(end - 1) == '\\' && end < line.lastIndexOf(quote)) {
-      end = line.indexOf(quote, end + 1);
+    int last = line.lastIndexOf(quote);
+    int end = from;
+    while (end < last && line.charAt(end) != quote) {
+      end += line.charAt(end) == '\\' ? 2 : 1;
     }
-    return end < 0 ? line.length() : end;
+    return last < from ? line.length() : Math.min(end, last);
   }
 
   private String withEscapes() {

@@ -14,7 +14,6 @@ abstract class KeyWriteCommand extends KeyCommand {
   @Option(
       names = "--ack",
       paramLabel = "ACK",
-      converter = NotEmpty.class,
       description = "What the write waits for: leader, quorum or disk.")
   private String ack = "";
 

@@ -39,7 +39,6 @@ final class SetKeyCommand extends KeyWriteCommand.OfOneKey {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      converter = NotEmpty.class,
       description = "The key expires after this time, such as 30s; keep leaves its time as it is.")
   private String ttl = "";
 

@@ -86,7 +86,7 @@ final class TerminalText {
       return quoted(text);
     }
     boolean splits = text.chars().anyMatch(each -> Character.isWhitespace(each) || each == '"');
-    return text.isEmpty() || splits ? "'" + text + "'" : text;
+    return text.isEmpty() || splits || text.contains("\\\\") ? "'" + text + "'" : text;
   }
 
   /** Replaces each unsafe letter by a question mark, so that the text keeps its width. */

@@ -21,7 +21,9 @@ class CommandWordsTest {
           C:\\temp\\new              | C:\\temp\\new
           C:\\temp\\                 | C:\\temp\\
           "C:\\my temp\\"            | C:\\my temp\\
-          "\\\\server\\share"        | \\\\server\\share
+          '\\\\server\\share'        | \\\\server\\share
+          \\\\server\\share          | \\\\server\\share
+          {"a":"x\\\\y"}             | {"a":"x\\\\y"}
           '{"a":"x\\"y\\n"}'         | {"a":"x\\"y\\n"}
           {"a":"x \\" y"}            | {"a":"x \\" y"}
           "Hello!!"                  | Hello!!
@@ -38,6 +40,36 @@ class CommandWordsTest {
     assertThat(words.words()).containsExactly("set", "k", word);
   }
 
+  /** Files of commands for 0.1.0 have such words, and that release stored these texts. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          "a\\\\b"                     | a\\b
+          "C:\\\\dir\\\\"              | C:\\dir\\
+          "{\\"a\\":\\"x\\\\ny\\"}"    | {"a":"x\\ny"}
+          "a\\nb"                      | a\\nb
+          'a\\\\b'                     | a\\\\b
+          'it\\'s'                     | it's
+          a\\ b                        | a b
+          C:\\\\temp\\\\new            | C:\\temp\\new
+          it\\'s                       | it's
+          {\\"a\\":1}                  | {"a":1}
+          """)
+  void escapesOfEarlierFilesKeepTheirMeaning(String typed, String word) {
+    CommandWords words = CommandWords.of("set " + typed + " " + typed);
+
+    assertThat(words.problem()).isEmpty();
+    assertThat(words.words()).containsExactly("set", word, word);
+  }
+
+  @Test
+  void longWordNeedsNoDeepStack() {
+    assertThat(CommandWords.of("a\\ ".repeat(100_000)).word()).hasSize(200_000);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -48,8 +80,7 @@ class CommandWordsTest {
           set k $'open\\'       | not closed
           set k 'a'b            | after its closing quote
           set "C:\\a\\" "b"     | after its closing quote
-          del my\\ key          | does not join words
-          set k "a\\\\\\"b"     | ambiguous
+          del C:\\my\\ key      | join two words
           set k $'\\q'          | the escapes
           set k $'\\x4'         | the escapes
           set k $'\\udc80'      | the escapes

@@ -132,10 +132,16 @@ class KeyCommandsTest {
   private Ended type(String typed, Path history) throws IOException {
     ByteArrayOutputStream shown = new ByteArrayOutputStream();
     StringWriter out = new StringWriter();
-    try (LineDisciplineTerminal terminal =
-        new LineDisciplineTerminal("test", "ansi", shown, UTF_8)) {
+    try (var terminal =
+        new LineDisciplineTerminal("test", "ansi", shown, UTF_8) {
+          /** A reader that has missed the exit then ends, and does not wait for more. */
+          void endInput() throws IOException {
+            slaveInputPipe.close();
+          }
+        }) {
       terminal.setSize(Size.of(200, 50));
       terminal.processInputBytes(typed.getBytes(UTF_8));
+      terminal.endInput();
       new Repl(
               new TreeMap<>(Map.of("MEMDI_URL", url)),
               new PrintWriter(out, true),
@@ -203,10 +209,13 @@ class KeyCommandsTest {
 
     assertThat(onTerminal("get", "evil:" + evil)).isEqualTo(shown + "\n");
     assertThat(cli("watch", "evil:", "--from-start", "--count", "1").lines()).hasSize(1);
-    Ended completed = type("exists evil:\t\t\u0015sadd one \u0015exit\n", home.resolve("history"));
-    assertThat(completed.err()).contains("hash", "\\x1b]0;title");
+    Ended listed = type("exists evil:\t\u0015exit\n", home.resolve("listed"));
+    assertThat(listed.err()).contains("hash", "set", "$'evil:" + shown.substring(2));
+    Ended completed = type("exists $'evil:\\x1b\t\nexit\n", home.resolve("completed"));
+    assertThat(completed.out()).as("the completed key exists").isEqualTo("1\n");
     assertThat(
             List.of(
+                listed.err(),
                 completed.err(),
                 onTerminal("get", "evil:" + evil, "--json"),
                 onTerminal("get", "evil:" + evil, "--all"),
@@ -367,7 +376,7 @@ class KeyCommandsTest {
   @Test
   void keysAreListedWithWhatTheyHaveLeft() {
     cli("set", "list:1", "x".repeat(100), "--ttl", "2h");
-    cli("set", "list:2", "a\nb");
+    cli("set", "list:2", "a\nb", "--ttl", "", "--ack", ""); // a script's variables may be empty
 
     assertThat(cli("ttl", "list:1")).matches("2h|1h59m\\d+s");
     assertThat(cli("ttl", "list:2")).isEqualTo("it does not expire");
