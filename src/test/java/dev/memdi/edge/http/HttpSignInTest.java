@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.access.Access;
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.api.CollectionType;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -87,6 +88,26 @@ class HttpSignInTest extends HttpEdgeFixture {
             entry -> entry.user().equals("shop") && entry.outcome() == AuditLog.Outcome.DENIED)
         .allMatch(entry -> entry.origin().address().equals("127.0.0.1"))
         .hasSize(2);
+  }
+
+  @Test
+  void typesAndTtlsNeedTheRightsOfTheirKeys() {
+    for (String key : List.of("carts:7", "orders:1", "public:1")) {
+      router.collections.add(key, CollectionType.SET, "member");
+    }
+    router.set("carts:8", "x");
+    router.set("orders:2", "x");
+
+    for (String show : List.of("all", "names")) {
+      assertThat(get("/kv?show=" + show, "Authorization", SHOP).json().findValuesAsText("key"))
+          .containsExactly("orders:1", "orders:2", "public:1");
+    }
+    get("/kv/public:1/type", "Authorization", SHOP).is(200);
+    get("/kv/carts:7/type", "Authorization", SHOP).is(403);
+    post("/kv/public:1/expire?ttl=1h", "", "Authorization", SHOP).is(403);
+    assertThat(access.records())
+        .extracting(AuditLog.Entry::outcome)
+        .containsExactly(AuditLog.Outcome.DENIED, AuditLog.Outcome.DENIED);
   }
 
   @Test
