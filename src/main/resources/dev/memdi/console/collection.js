@@ -3,6 +3,7 @@
 import { confirmed } from './dialog.js';
 import { byId, element, list, say } from './dom.js';
 import {
+  WORDS,
   addMember,
   deleteAll,
   expire,
@@ -16,7 +17,6 @@ import { mayWrite } from './rights.js';
 import { FORMS, contentOf, newsOf, textOf } from './store.js';
 import { counted, remaining } from './units.js';
 
-const WORDS = { hash: 'field', set: 'member' };
 const PREVIEW = 120;
 
 const card = byId('collection');

@@ -4,6 +4,7 @@ import { address } from './api.js';
 import { hideCollection, showCollection } from './collection.js';
 import { confirmed } from './dialog.js';
 import { byId, say } from './dom.js';
+import { WORDS, createCollection } from './elements.js';
 import { encode, label } from './names.js';
 import { mayWrite } from './rights.js';
 import { FORMS, deleteKey, newsOf, readKey, writeKey } from './store.js';
@@ -14,6 +15,8 @@ export const NEW = '+'; // is no name of a key: there, a plus is %2B
 const form = byId('editor');
 const value = byId('value');
 const ttl = byId('ttl');
+const type = byId('type');
+const first = byId('first'); // the first field or member of a new hash or set
 
 /** What was typed and not saved, by key; it is there again when the key is opened again. */
 const drafts = new Map();
@@ -30,8 +33,9 @@ let latest = 0; // the last of them that the form has used
 const draftOf = ({ keyspace, key }) => `${keyspace}/${key}`;
 const storedTtl = () => (stored.ttlMillis === undefined ? 'never' : 'keep');
 const isTooLong = ({ length, text }) => length !== undefined && text === undefined;
-const typed = () => ({ value: value.value, ttl: ttl.value });
-const isChanged = () => value.value !== (stored.text ?? '') || ttl.value !== storedTtl();
+const typed = () => ({ value: value.value, ttl: ttl.value, type: type.value, first: first.value });
+const isChanged = () =>
+  value.value !== (stored.text ?? '') || ttl.value !== storedTtl() || first.value !== '';
 
 export async function openEditor({ keyspace, key }, back) {
   if (open && open.keyspace === keyspace && open.key === key) {
@@ -49,11 +53,13 @@ export async function openEditor({ keyspace, key }, back) {
   }
   const isNew = key === NEW;
   byId('close').href = back;
-  byId('name-field').hidden = !isNew;
+  byId('name-field').hidden = byId('type-field').hidden = !isNew;
   say(byId('key-name'), isNew ? 'New key' : label(key));
   byId('download').href = address(`kv/${key}`, { keyspace });
   byId('download').hidden = byId('delete').hidden = isNew;
   const draft = drafts.get(draftOf(open));
+  type.value = draft?.type ?? 'string';
+  first.value = draft?.first ?? '';
   show(draft?.stored ?? {});
   if (draft) {
     value.value = draft.value;
@@ -155,7 +161,6 @@ function show(found) {
   ttl.value = storedTtl();
   const note = isTooLong(found) ? 'long' : found.form;
   say(byId('note'), FORMS[note] ?? '');
-  value.hidden = note === 'long';
   showFacts(found);
   showButtons();
 }
@@ -183,13 +188,23 @@ function showButtons() {
   value.readOnly = ttl.readOnly = byId('name').readOnly = byId('save').hidden || isChanging;
   byId('save').disabled = isChanging || Boolean(newer) || (key !== NEW && !isChanged());
   byId('delete').hidden = !mine || !stored.revision;
-  byId('delete').disabled = isChanging;
+  byId('delete').disabled = type.disabled = first.readOnly = isChanging;
+  showType();
+}
+
+function showType() {
+  const word = WORDS[type.value];
+  byId('first-field').hidden = !word;
+  say(byId('first-label'), word ? `First ${word}` : '');
+  value.hidden = type.value === 'set' || isTooLong(stored);
+  byId('ttl-field').hidden = Boolean(word); // the card of a hash or a set has its own
 }
 
 form.addEventListener('input', () => {
   say(byId('news'), '');
   showButtons();
 });
+type.addEventListener('change', showType);
 byId('take-newer').addEventListener('click', () => show(newer));
 byId('keep-mine').addEventListener('click', () => {
   const { text } = stored;
@@ -205,6 +220,11 @@ form.addEventListener('submit', (event) => {
   const conflict = open.key === NEW ? 'There is a key of this name already.' : '';
   change({ beginning: 'Saving…', success: 'Saved.', conflict }, async ({ keyspace, key, back }) => {
     const name = key === NEW ? encode(byId('name').value) : key;
+    if (type.value !== 'string') {
+      await createCollection({ keyspace, key: name }, type.value, first.value, value.value);
+      byId('collection').dispatchEvent(new Event('keychange')); // a watch does not report it
+      return () => leaveFor(`${back}/${name}`);
+    }
     const lives = ttl.value.trim();
     const sent = { text: value.value, form: stored.form ?? 'text' };
     const revision = await writeKey(keyspace, name, {
@@ -244,6 +264,7 @@ byId('delete').addEventListener('click', async () => {
 function leaveFor(place, message = '') {
   news = message;
   stored = { text: value.value };
+  first.value = '';
   ttl.value = storedTtl();
   location.hash = place;
 }

@@ -3,6 +3,8 @@
 import { Problem, ask, json } from './api.js';
 import { base64Of, bytesOf, nameOf } from './names.js';
 
+export const WORDS = { hash: 'field', set: 'member' };
+
 const ROWS = 50;
 const ROUTES = { hash: 'fields', set: 'members' };
 
@@ -18,15 +20,19 @@ const elementOf = (nameBytes, value) => ({
 
 export const namedElement = (text) => elementOf(utf8(text));
 
-/** Resolves with `{type, ttlMillis, count, elements, next}`; undefined if the key has no elements. */
-export async function readElements(place, after) {
-  const { keyspace, key } = place;
-  const { type, ttlMillis } = await json(`kv/${key}/type`, { query: { keyspace } }).catch((problem) => {
+/** Resolves with `{type, ttlMillis}`, without a type if there is no such key. */
+const readType = ({ keyspace, key }) =>
+  json(`kv/${key}/type`, { query: { keyspace } }).catch((problem) => {
     if (problem.fields.type !== 'urn:memdi:not-found') {
       throw problem;
     }
     return {};
   });
+
+/** Resolves with `{type, ttlMillis, count, elements, next}`; undefined if the key has no elements. */
+export async function readElements(place, after) {
+  const { keyspace } = place;
+  const { type, ttlMillis } = await readType(place);
   if (!ROUTES[type]) {
     return undefined;
   }
@@ -89,6 +95,18 @@ async function readField(place, name) {
     }
     throw problem;
   }
+}
+
+/** Creates a hash or a set with one element. Fails with 412 if it finds a key of this name. */
+export async function createCollection(place, type, name, value) {
+  if (!name) {
+    throw new Error(`Type the first ${WORDS[type]}: an empty ${type} does not exist.`);
+  }
+  if ((await readType(place)).type) {
+    throw new Problem(412, {});
+  }
+  const first = namedElement(name);
+  await (type === 'set' ? addMember(place, first) : writeField(place, first, utf8(value)));
 }
 
 export const expire = ({ keyspace, key }, ttl) =>

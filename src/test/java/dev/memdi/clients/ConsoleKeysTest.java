@@ -279,6 +279,32 @@ class ConsoleKeysTest {
   }
 
   @Test
+  void hashAndSetAreCreated() {
+    String markup = "<b>größe</b>";
+    browser.openTab(keys("new%3A/+"));
+    browser.type("#name", "new:hash");
+    browser.click("#type option:nth-child(2)");
+    browser.type("#first", markup);
+    browser.type("#value", markup);
+    browser.click("#save");
+    browser.text("#elements .preview", markup::equals);
+    browser.text("#rows .preview", "hash"::equals);
+    assertThat(store.hashes().get("new:hash", markup)).contains(markup);
+    assertThat(browser.all("#collection b")).isEmpty();
+
+    browser.click("#new-key");
+    browser.type("#name", "new:hash");
+    browser.click("#type option:nth-child(3)");
+    browser.type("#first", "red");
+    browser.click("#save");
+    browser.text("#news", "There is a key of this name already."::equals);
+    browser.type("#name", "new:set");
+    browser.click("#save");
+    browser.text("#collection-facts", "set · 1 member · never expires"::equals);
+    assertThat(store.sets().contains("new:set", "red")).isTrue();
+  }
+
+  @Test
   void largeSetIsReadInPagesAndGetsAMember() {
     var sets = cluster.node(0).keyspace("lists").texts().sets();
     sets.addAll("tags", IntStream.range(100, 160).mapToObj(Integer::toString).toList());
