@@ -22,6 +22,7 @@ final class TransactionRun {
   private final WatchedKeys watched;
   private final Client client;
   private final List<Plan> plans = new ArrayList<>(); // by command; each becomes its reply
+  private long listed; // bytes in the replies to reads of all keys
 
   TransactionRun(List<Call> calls, WatchedKeys watched, Client client) {
     this.calls = calls;
@@ -57,9 +58,25 @@ final class TransactionRun {
     return Plan.after(
         later.work(),
         reply -> {
-          plans.set(command, Plan.now(reply));
+          plans.set(command, Plan.now(bounded(reply, calls.get(command))));
           return rest.get();
         });
+  }
+
+  /** Each reply fits the connection's limit, but many of {@code KEYS} would exhaust the heap. */
+  private Reply bounded(Reply reply, Call call) {
+    if (!call.command().readsAllKeys()) {
+      return reply;
+    }
+    ReplyWriter out = new ReplyWriter(client.version());
+    reply.write(out);
+    long bytes = listed + out.length();
+    long most = call.backend().settings().limits().sessionPendingBytes();
+    if (bytes > most) {
+      return Reply.error(Errors.line(new Refusal.TooLarge("the answer", bytes, most)));
+    }
+    listed = bytes;
+    return reply;
   }
 
   private Plan write() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Step;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharesClusters;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -173,6 +174,13 @@ class CornerCasesTest {
     assertThat(client.call("DEL", "a")).startsWith("-ERR 'dbsize' can't stand between two writes");
     assertThat(client.call("EXEC")).startsWith("-EXECABORT");
     assertThat(client.call("EXISTS", "a")).isEqualTo(":0");
+  }
+
+  @Test
+  void listsOfKeysInOneTransactionShareTheLimitOfAnswers() {
+    IntStream.range(0, 100).forEach(i -> client.call("SET", i + "k".repeat(1000), "v"));
+    String[] lists = Collections.nCopies(45, "KEYS *").toArray(String[]::new); // 4 MiB are allowed
+    assertThat(exec(lists)).startsWith("[[").endsWith("is over the limit of 4194304]");
   }
 
   @Test
