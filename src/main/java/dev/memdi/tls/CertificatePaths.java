@@ -113,11 +113,14 @@ final class CertificatePaths {
    * Returns the chain that the node shows: that of the file, without certificates that are not
    * valid now.
    *
-   * @throws TlsFileException if no path is valid now, or if the file has another order
+   * @throws TlsFileException if a certificate below the CA is not valid now, or if the file has
+   *     another order
    */
   List<X509Certificate> toShow(Instant now) throws TlsFileException {
     for (Entry entry : best(now)) {
-      if (!entry.isValidAt(now)) {
+      // Java ignores the dates of a trusted CA, so the nodes can still work together.
+      boolean isAnchor = authorities.contains(entry) && !entry.equals(chain.getFirst());
+      if (!entry.isValidAt(now) && !isAnchor) {
         throw new TlsFileException(
             entry.file(),
             now.isAfter(entry.until())

@@ -127,7 +127,7 @@ final class WatchedCertificate {
     }
     String text =
         left.isNegative()
-            ? "%s in %s has expired on %s: replace it, because new connections fail"
+            ? "%s in %s has expired on %s: replace it, because clients reject it"
             : "%s in %s expires on %s: replace it, or new connections fail after that";
     return Optional.of(
         new Finding(

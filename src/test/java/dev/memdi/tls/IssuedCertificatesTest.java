@@ -133,11 +133,15 @@ class IssuedCertificatesTest {
     write("", node, again(middle, root, -1));
     assertThatThrownBy(this::read)
         .hasMessageContaining("cert-file: the certificate of CN=middle has expired on " + day(-1));
+  }
 
-    write("", node, middle);
+  /** Earlier releases started with it, and an upgrade must not stop halfway. */
+  @Test
+  void expiredCaIsAProblemAndNoReasonToStop() throws Exception {
     write("ca-file", List.of(again(root, root, -2)));
-    assertThatThrownBy(this::read)
-        .hasMessageContaining("ca-file: the certificate of CN=root has expired on " + day(-2));
+    Finding found = read().expiries().getFirst();
+    assertThat(found.kind().isProblem()).isTrue();
+    assertThat(found.text()).contains("CN=root", "has expired on " + day(-2));
   }
 
   @Test
