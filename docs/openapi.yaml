@@ -817,7 +817,8 @@ paths:
       summary: Raise the revisions of a keyspace
       description: >
         For memdi restore. All later revisions of the keyspace are higher than `above`, and than the
-        node's time in microseconds. It needs the right to write all keys of the keyspace. It is refused
+        node's time in microseconds. It needs the right to write all keys of the keyspace, and
+        `operate` if `above` is more than a day ahead of that time. It is refused
         for a leaderless keyspace, and while the cluster has a node of release 0.1.0.
       parameters:
         - $ref: '#/components/parameters/keyspace'

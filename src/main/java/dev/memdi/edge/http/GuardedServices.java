@@ -2,6 +2,7 @@ package dev.memdi.edge.http;
 
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
+import dev.memdi.access.Need;
 import dev.memdi.access.User;
 import dev.memdi.api.Refusal;
 import dev.memdi.routing.Administration;
@@ -13,8 +14,13 @@ record GuardedServices(
 
   /** Rejects the caller if it may do nothing of what the route does. */
   void admitTo(Route route) {
+    admitTo(route, route.needs());
+  }
+
+  /** For a request that needs more than others of its route. */
+  void admitTo(Route route, Need needs) {
     User user = caller.user();
-    if (user.grants().isUnlimited() || route.needs().isMetBy(user)) {
+    if (user.grants().isUnlimited() || needs.isMetBy(user)) {
       return;
     }
     if (!user.isAnonymous()) { // many clients send their secret only when they are asked to
@@ -25,8 +31,7 @@ record GuardedServices(
           AuditLog.Outcome.DENIED);
     }
     Refusal refusal =
-        route
-            .needs()
+        needs
             .verb()
             .map(verb -> user.denied(verb, ""))
             .orElseGet(() -> Refusal.Invalid.denied("this is for users"));

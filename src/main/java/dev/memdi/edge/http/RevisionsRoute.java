@@ -13,16 +13,20 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Raises the revisions of a keyspace above those of a backup, before its keys are restored. */
 final class RevisionsRoute {
+  private static final Route ROUTE =
+      new Route(
+          HttpMethods.POST,
+          "/revisions",
+          Need.WRITE,
+          Set.of("keyspace", "above", "timeout"),
+          RevisionsRoute::raise);
+
+  private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+
   private RevisionsRoute() {}
 
   static List<Route> routes() {
-    return List.of(
-        new Route(
-            HttpMethods.POST,
-            "/revisions",
-            Need.WRITE,
-            Set.of("keyspace", "above", "timeout"),
-            RevisionsRoute::raise));
+    return List.of(ROUTE);
   }
 
   private static CompletionStage<HttpResponse> raise(RequestContext context) {
@@ -36,8 +40,12 @@ final class RevisionsRoute {
       throw Rejection.invalid(
           "above: %d is not from 0 to %s".formatted(above, Revision.HIGHEST_FLOOR));
     }
+    long millis = System.currentTimeMillis();
+    if (above > Revision.floorAt(millis + DAY_MILLIS).index()) {
+      context.node().admitTo(ROUTE, Need.OPERATE); // keyspaces that are created later inherit it
+    }
     // The old cluster may have gone on after the backup, until now.
-    long now = Revision.floorAt(System.currentTimeMillis()).index();
+    long now = Revision.floorAt(millis).index();
     Revision floor = new Revision(Math.max(above, now));
     Duration timeout = context.sending().patience();
     CompletableFuture<?>[] shards = new CompletableFuture<?>[router.shards()];

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -168,6 +169,16 @@ class RouteNeedsTest extends HttpEdgeFixture {
       access.with("user", "secret", needed.word(), example.reads ? "read" : needed.word());
       assertThat(status(route, example, basic("user", "secret"))).isBetween(200, 299);
     }
+  }
+
+  @Test
+  void onlyAnOperatorRaisesRevisionsFarBeyondTheClock() throws Exception {
+    Route route = RevisionsRoute.routes().getFirst();
+    Example far = new Example("/revisions?above=7000000000000000");
+    access.with("user", "secret", "write");
+    assertThat(status(route, far, basic("user", "secret"))).isEqualTo(403);
+    access.with("user", "secret", "write", "operate");
+    assertThat(status(route, far, basic("user", "secret"))).isEqualTo(204);
   }
 
   private static List<String> basic(String user, String secret) {
