@@ -154,6 +154,29 @@ class LeavingNodesTest {
   }
 
   @Test
+  void deletedIncrementsDoNotComeBackWithANodeThatWasAway() {
+    try (LeaderlessCluster cluster = new LeaderlessCluster(LeaderlessRun.of(2).on(SYNC))) {
+      SimNode away = node(cluster, 2);
+      cluster.world().run(AT_REST);
+      cluster.letDeadNodesLeave();
+      cluster.ask(away, new Operation.Increment(KEY, 10), Ack.ALL);
+      cluster.split(Set.of(away));
+      cluster.ask(away, new Operation.Increment(KEY, 1), Ack.ONE);
+      cluster.world().run(AT_REST);
+      away.kill();
+      cluster.heal();
+      cluster.world().run(AT_REST);
+      cluster.ask(node(cluster, 0), Operation.Delete.of(KEY), Ack.QUORUM);
+      cluster.world().run(AT_REST);
+      cluster.start(away);
+      cluster.world().run(AT_REST.multipliedBy(2));
+      assertThat(cluster.checks().states().values())
+          .extracting(state -> LeaderlessChecks.sum(state, KEY))
+          .containsExactly(1L, 1L, 1L);
+    }
+  }
+
+  @Test
   void restartedNodesCountAsManyAsBeforeWithoutACatalog() {
     assertNeeded(
         FORGETS_AT_A_RESTART,

@@ -246,7 +246,7 @@ public final class OtherReplicas {
   /** To be called after writes: a single replica is all that there are. */
   public void wrote() {
     if (copies == 1 && nodes.isEmpty() && seated.isHere()) {
-      state.heldByAll(state.clock(), DotSet.NONE, state.clock());
+      state.heldByAll(alsoByAbsent(state.clock()), DotSet.NONE, state.clock());
     }
   }
 
@@ -260,7 +260,15 @@ public final class OtherReplicas {
     for (DotSet clock : left.values()) {
       needless = needless.in(clock);
     }
-    state.heldByAll(common, known(), needless);
+    state.heldByAll(alsoByAbsent(common), known(), needless);
+  }
+
+  /**
+   * A node that is away with its disk may have added to a share of a counter. Its share still holds
+   * what others have taken away since, so they must remember that until it is back or removed.
+   */
+  private DotSet alsoByAbsent(DotSet heldByPresent) {
+    return areAll ? heldByPresent : DotSet.NONE;
   }
 
   /** The writes that every replica has. */
