@@ -83,6 +83,31 @@ final class CheckedCluster implements AutoCloseable {
 
   void awaitWell() {
     await("three voters with one ID", () -> cluster.isWhole(3) && haveOneId());
+    awaitLeaderless();
+  }
+
+  /** Leaderless replicas may be ready later than the shard. A read of all needs each of them. */
+  void awaitLeaderless() {
+    long deadline = world.nanos() + WITHIN.toNanos();
+    for (SimNode edge : List.of(n(1), n(2), n(3))) {
+      while (!readsFromAll(edge)) {
+        assertThat(world.nanos())
+            .as("%s reads from all replicas in time", edge)
+            .isLessThan(deadline);
+        world.run(Duration.ofMillis(100));
+      }
+    }
+  }
+
+  private boolean readsFromAll(SimNode edge) {
+    CompletableFuture<Outcome> answer =
+        submit(
+            edge,
+            "carts",
+            new Request(
+                new Operation.Get(KEY), Ack.QUORUM, Consistency.ALL, Duration.ofSeconds(1)));
+    await("the read ends", answer::isDone);
+    return answer.resultNow() instanceof Outcome.Done;
   }
 
   /** In both keyspaces. */
@@ -115,6 +140,13 @@ final class CheckedCluster implements AutoCloseable {
         .isFalse();
   }
 
+  /** Resumes a process whose place another one has taken. Returns its answer to a read. */
+  CompletableFuture<Outcome> resumeSuperseded(SimNode machine) {
+    watchers.supersede(machine.name());
+    machine.resume();
+    return submit(machine, "default", new Operation.Get(KEY));
+  }
+
   /** The process ends by itself, and its directory is as it was. */
   void isRefused(SimNode machine, String reason, Directories.Image directory) {
     await(machine + " ends", () -> !machine.alive());
@@ -125,10 +157,14 @@ final class CheckedCluster implements AutoCloseable {
   }
 
   private CompletableFuture<Outcome> submit(SimNode edge, String keyspace, Operation operation) {
-    await(edge + " runs", () -> cluster.life(edge).isPresent());
     Consistency consistency =
         keyspace.equals("carts") ? Consistency.QUORUM : Consistency.LINEARIZABLE;
-    Request request = new Request(operation, Ack.QUORUM, consistency, Duration.ofSeconds(20));
+    return submit(
+        edge, keyspace, new Request(operation, Ack.QUORUM, consistency, Duration.ofSeconds(20)));
+  }
+
+  private CompletableFuture<Outcome> submit(SimNode edge, String keyspace, Request request) {
+    await(edge + " runs", () -> cluster.life(edge).isPresent());
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     Cluster.Life life = cluster.life(edge).orElseThrow();
     edge.schedule(

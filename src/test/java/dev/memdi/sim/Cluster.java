@@ -167,7 +167,7 @@ final class Cluster {
             machine.random(),
             scenario.bug().rules(),
             scenario.bug().storeRules(),
-            watchers.replicaListener(name, clock::nanos),
+            watchers.replicaListener(name, machine.name(), clock::nanos),
             shard -> watchers.storeListener(name, shard),
             () -> new Status.Node(id, "", Duration.ZERO, true, "", List.of()),
             () -> new Status.NodeLosses(id, 0, 0, List.of()),

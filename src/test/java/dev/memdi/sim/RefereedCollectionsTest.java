@@ -243,7 +243,7 @@ class RefereedCollectionsTest {
 
   @Test
   void whoDoesNotWaitForAQuorumHandsOutAMemberTwice() {
-    new PlantedBug("hands out members without a quorum", "TakenOnce", 45)
+    new PlantedBug("hands out members without a quorum", "TakenOnce", 38)
         .assertCaught(
             500,
             seed ->

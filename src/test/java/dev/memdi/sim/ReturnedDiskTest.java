@@ -1,15 +1,16 @@
 package dev.memdi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.sim.engine.Disturbance;
 import dev.memdi.sim.engine.SimNode;
+import dev.memdi.testing.PlantedBug;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -68,13 +69,15 @@ class ReturnedDiskTest {
     Misfortune.befalls(FIVE, seed, ReturnedDiskTest::leaderSleeps);
   }
 
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
-  void itIsNoticedIfItDoes(long seed) {
-    assertThatThrownBy(() ->
-            Misfortune.befalls(FIVE.with(TRUSTS_OLD_MEMBERS), seed, ReturnedDiskTest::leaderSleeps))
-        .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("the voter keeps its data");
+  /** The bug shows only if the leader hears the voter before it steps down. */
+  @Test
+  void itIsNoticedIfItDoes() {
+    new PlantedBug("dismisses a voter that joined later", "the voter keeps its data", 1)
+        .assertCaught(
+            20,
+            seed ->
+                Misfortune.befalls(
+                    FIVE.with(TRUSTS_OLD_MEMBERS), seed, ReturnedDiskTest::leaderSleeps));
   }
 
   private static void leaderSleeps(Misfortune it) {

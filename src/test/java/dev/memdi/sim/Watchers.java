@@ -25,12 +25,15 @@ import dev.memdi.sim.invariant.OneBirthPerShard;
 import dev.memdi.sim.invariant.OneLeaderPerTerm;
 import dev.memdi.sim.invariant.OneVotePerTerm;
 import dev.memdi.sim.invariant.RevisionsOnlyGrow;
+import dev.memdi.sim.invariant.SupersededDecidesNothing;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
@@ -54,6 +57,7 @@ final class Watchers implements Invariant.Replicas {
   private List<Invariant> invariants;
   private final TreeMap<Place, Held> replicas = new TreeMap<>();
   private final Coverage coverage;
+  private final Set<String> superseded = new TreeSet<>();
   private boolean isWatching = true;
 
   Watchers(World world, Coverage coverage, RemovedWriteRules lossRules) {
@@ -85,13 +89,13 @@ final class Watchers implements Invariant.Replicas {
   }
 
   /** For one life of a node. */
-  ReplicaListener replicaListener(String node, LongSupplier clock) {
+  ReplicaListener replicaListener(String node, String machine, LongSupplier clock) {
     return new ReplicaListener() {
       @Override
       public void stepped(int shard, RaftCore before, Input input, StepResult step) {
         replicas.put(new Place(shard, node), new Held(step.next(), clock));
         coverage.stepped(before, input, step);
-        check(i -> i.stepped(shard, before, input, step, Watchers.this));
+        check(invariantsOf(machine), i -> i.stepped(shard, before, input, step, Watchers.this));
       }
 
       @Override
@@ -149,13 +153,30 @@ final class Watchers implements Invariant.Replicas {
         .map(held -> held.core().self());
   }
 
-  /** Ends the run with all invariants that this step breaks, each under its name. */
+  /** Another machine has taken over the directory of this one, which can't know that yet. */
+  void supersede(String machine) {
+    superseded.add(machine);
+  }
+
+  private List<Invariant> invariantsOf(String machine) {
+    return superseded.contains(machine)
+        ? invariants.stream()
+            .map(each -> each instanceof NoIdentityTwice ? new SupersededDecidesNothing() : each)
+            .toList()
+        : invariants;
+  }
+
   private void check(java.util.function.Consumer<Invariant> check) {
+    check(invariants, check);
+  }
+
+  /** Ends the run with all invariants that this step breaks, each under its name. */
+  private void check(List<Invariant> chosen, java.util.function.Consumer<Invariant> check) {
     if (!isWatching) {
       return;
     }
     List<String> broken = new ArrayList<>();
-    for (Invariant invariant : invariants) {
+    for (Invariant invariant : chosen) {
       try {
         check.accept(invariant);
       } catch (Invariant.BrokenInvariant e) {

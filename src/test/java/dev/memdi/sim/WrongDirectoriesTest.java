@@ -3,6 +3,8 @@ package dev.memdi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
 import dev.memdi.cluster.AdmissionRules;
 import dev.memdi.cluster.Greeting;
 import dev.memdi.cluster.Identity;
@@ -11,6 +13,7 @@ import dev.memdi.sim.engine.SimNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -210,10 +213,17 @@ class WrongDirectoriesTest {
           it.n(1).kill();
           it.write(spare, "moved");
 
+          CompletableFuture<Outcome> read = it.resumeSuperseded(it.n(2));
+          it.world.run(Duration.ofSeconds(seed & 1)); // it may campaign before it meets the others
           lost.heal();
-          it.n(2).resume();
           it.await("the earlier process ends", () -> !it.n(2).alive());
           assertThat(it.directories.refusal(it.n(2))).isPresent();
+          if (read.getNow(null) instanceof Outcome.Done done) { // it may have asked the leader
+            assertThat(done.result())
+                .isInstanceOfSatisfying(
+                    Result.Found.class,
+                    found -> assertThat(found.value().utf8()).isEqualTo("moved"));
+          }
           it.reads(spare, "moved");
         });
   }
@@ -338,6 +348,7 @@ class WrongDirectoriesTest {
     Directories directories = new Directories(AdmissionRules.SOUND, 0);
     Stream.of("n1", "n2", "n3").forEach(name -> directories.options(name).isEarlierRelease = true);
     try (CheckedCluster it = new CheckedCluster(seed, directories)) {
+      it.awaitLeaderless();
       it.write(it.n(1), "before");
       Directories.Image before = directories.copy(it.n(1));
       for (SimNode node : List.of(it.n(1), it.n(2), it.n(3))) {
