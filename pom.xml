@@ -92,6 +92,8 @@
     <start-cache.skip>${packaging.skip}</start-cache.skip>
     <maven.test.skip>false</maven.test.skip>
 
+    <test.processes.parallel>junit.jupiter.execution.parallel.enabled = false</test.processes.parallel>
+
     <!-- Two classes without real nodes run at a time, the methods of each in order. A class that looks
          at the whole JVM is @Isolated. -->
     <test.parallel>
@@ -690,8 +692,8 @@
         </executions>
       </plugin>
 
-      <!-- The *IT classes of multi-jvm-tests, one at a time. They start real node processes from the
-           packed jar, with the start cache if there is one. -->
+      <!-- The *IT classes of multi-jvm-tests. They start real node processes from the packed jar, with
+           the start cache if there is one. They wait much, so the full profile runs two at a time. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -712,6 +714,9 @@
             <memdi.maven>${maven.home}</memdi.maven>
             <memdi.repository>${settings.localRepository}</memdi.repository>
           </systemPropertyVariables>
+          <properties>
+            <configurationParameters>${test.processes.parallel}</configurationParameters>
+          </properties>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
         </configuration>
         <executions>
@@ -957,6 +962,7 @@
       <properties>
         <lint.skip>false</lint.skip>
         <packaging.skip>false</packaging.skip>
+        <test.processes.parallel>${test.parallel}</test.processes.parallel>
         <test.excluded>soak</test.excluded>
         <test.full>true</test.full>
         <test.progress>true</test.progress>

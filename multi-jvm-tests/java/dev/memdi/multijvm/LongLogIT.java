@@ -8,8 +8,10 @@ import java.net.http.HttpResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Restarts with logs so long that the stores replay them beside the data path. */
+@Isolated("replaying keeps both cores busy")
 @Tag("long")
 class LongLogIT {
   private static final int KEYS = 200;
