@@ -105,6 +105,17 @@ class NodeConnectionTest {
   }
 
   @Test
+  void clientWaitsWhileTheNodeChecksItsPassword() throws Exception {
+    try (SilentNode node =
+        new SilentNode(ServerSocketFactory.getDefault(), Duration.ofMillis(2500))) {
+      ClientUrl url = ClientUrl.parse("memdi://ada:horse@" + node.address());
+      NodeSocket.Opened opened = NodeSocket.open(node.address(), url, SSLContext.getDefault());
+      opened.socket().close();
+      assertThat(opened.map().keyspace()).isEqualTo("default");
+    }
+  }
+
+  @Test
   void requestThatCannotBeSentFailsAlone() throws Exception {
     try (SilentNode node = new SilentNode(ServerSocketFactory.getDefault())) {
       Quiet listener = new Quiet();

@@ -24,9 +24,16 @@ final class SilentNode implements AutoCloseable {
       new RequestOptions(Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
 
   private final ServerSocket listener;
+  private final Duration signIn;
   private final BlockingQueue<Socket> accepted = new LinkedBlockingQueue<>();
 
   SilentNode(ServerSocketFactory sockets) {
+    this(sockets, Duration.ZERO);
+  }
+
+  /** A node that takes the time {@code signIn} to accept a client. */
+  SilentNode(ServerSocketFactory sockets, Duration signIn) {
+    this.signIn = signIn;
     try {
       this.listener = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
     } catch (IOException e) {
@@ -51,15 +58,16 @@ final class SilentNode implements AutoCloseable {
         greet(client);
         accepted.add(client);
       }
-    } catch (IOException e) {
+    } catch (IOException | InterruptedException e) {
       // the test is over
     }
   }
 
-  private void greet(Socket client) throws IOException {
+  private void greet(Socket client) throws IOException, InterruptedException {
     RespReader in = new RespReader(client.getInputStream());
     OutputStream out = client.getOutputStream();
     in.next();
+    Thread.sleep(signIn);
     out.write("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
     in.next();
     ClusterMap.Node self = new ClusterMap.Node("silent", "127.0.0.1", listener.getLocalPort());

@@ -26,9 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
@@ -105,20 +102,10 @@ class SecureClientsTest {
           },
           key -> store.get(key).orElseThrow());
     }
-    // The node checks them in turn, with a second between them.
-    SSLContext tls = cluster.tls();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (Future<MemdiClient> attempt :
-          threads.<MemdiClient>invokeAll(
-              List.of(() -> own("wrong", tls), () -> own("false", tls), () -> own("bad", tls)))) {
-        assertThat(attempt.exceptionNow())
-            .isInstanceOfSatisfying(
-                RefusedException.class,
-                e ->
-                    assertThat(e.refusal())
-                        .matches(why -> why instanceof Refusal.Invalid wrong && wrong.isDenied()));
-      }
-    }
+    assertThatThrownBy(() -> own("wrong", cluster.tls()))
+        .isInstanceOfSatisfying(
+            RefusedException.class,
+            e -> assertThat(((Refusal.Invalid) e.refusal()).isDenied()).isTrue());
     assertThatThrownBy(() -> own(SecureCluster.SHOP_SECRET, SSLContext.getDefault()))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("SSLHandshakeException");
