@@ -206,7 +206,8 @@ class MemdiCommandsTest {
   void questionForAnotherKeyspaceOfThatNameIsRefused() {
     assertRefused(new ChangesQuestion(0, 17, Bytes.EMPTY, 1));
     assertRefused(new ChangesQuestion(4, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 1));
-    assertRefused(new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.utf8("orders:".repeat(10_000)), 1));
+    assertRefused(
+        new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.utf8("orders:".repeat(10_000)), 1));
   }
 
   private void assertRefused(ChangesQuestion question) {
