@@ -1,7 +1,7 @@
 package dev.memdi;
 
 import dev.memdi.api.ClusterView;
-import dev.memdi.catalog.GenerationRules;
+import dev.memdi.catalog.rebuild.GenerationRules;
 import dev.memdi.cluster.ClusterMemory;
 import dev.memdi.cluster.Gatekeeper;
 import dev.memdi.config.LiveSettings;

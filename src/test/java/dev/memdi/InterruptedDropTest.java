@@ -12,7 +12,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Status;
-import dev.memdi.catalog.CreatedKeyspaces;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.routing.Administration;
 import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;

@@ -1,5 +1,8 @@
 package dev.memdi.catalog;
 
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -9,6 +9,8 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.List;
@@ -103,7 +105,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
    */
   private void ask() {
     if (!hasAnswered) {
-      submit(new Operation.Get(CatalogKeeper.CLUSTER), ClusterRead::new);
+      submit(new Operation.Get(CatalogFileWriter.CLUSTER), ClusterRead::new);
     } else {
       router.changes(0, Bytes.EMPTY, catalog.epoch(), changes -> self.tell(new Arrived(changes)));
     }
@@ -120,7 +122,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
     ClusterCatalog copy = kept.orElse(ClusterCatalog.NONE);
     kept = Optional.empty();
     hasAnswered = true;
-    ClusterCatalog.Stored cluster = copy.entries().get(CatalogKeeper.CLUSTER);
+    ClusterCatalog.Stored cluster = copy.entries().get(CatalogFileWriter.CLUSTER);
     if (cluster != null
         && present instanceof Result.Found found
         && found.revision().equals(cluster.revision())

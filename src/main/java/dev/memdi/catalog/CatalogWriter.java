@@ -12,7 +12,11 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import dev.memdi.catalog.Departures.Departure;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.catalog.entry.Departures;
+import dev.memdi.catalog.entry.Departures.Departure;
+import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -174,7 +178,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
       return;
     }
     writesWaiting = !waiting.isEmpty();
-    (writesWaiting ? Optional.of(CatalogUpkeep.record(waiting.getFirst())) : upkeep())
+    (writesWaiting ? Optional.of(CatalogReconciler.record(waiting.getFirst())) : upkeep())
         .ifPresent(this::write);
   }
 
@@ -189,8 +193,8 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
 
   private Optional<Operation.Write> upkeepOfNodes(long now) {
     return timers.isTimerActive(ViewSettled.class)
-        ? CatalogUpkeep.joined(catalog, view, node, now)
-        : CatalogUpkeep.next(catalog, view, departures(), node, now);
+        ? CatalogReconciler.joined(catalog, view, node, now)
+        : CatalogReconciler.next(catalog, view, departures(), node, now);
   }
 
   /** A node that was lost during its removal counts as removed. */

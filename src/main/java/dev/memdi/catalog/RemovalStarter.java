@@ -2,6 +2,9 @@ package dev.memdi.catalog;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
 import java.time.Duration;
 import java.util.Set;
 import java.util.SortedMap;

@@ -1,7 +1,7 @@
 package dev.memdi.metrics;
 
+import dev.memdi.admin.LeaderlessReport;
 import dev.memdi.api.Status;
-import dev.memdi.routing.LeaderlessReport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

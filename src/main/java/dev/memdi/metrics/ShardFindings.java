@@ -1,9 +1,9 @@
 package dev.memdi.metrics;
 
+import dev.memdi.admin.LeaderlessReport;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;
-import dev.memdi.routing.LeaderlessReport;
 import dev.memdi.store.DataMemory;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package dev.memdi.metrics;
 
+import dev.memdi.admin.LeaderlessReport;
+import dev.memdi.admin.NodeReport;
+import dev.memdi.admin.Readiness;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Finding;
@@ -24,9 +27,6 @@ import dev.memdi.raft.core.RemovedWrites;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.Latencies;
-import dev.memdi.routing.LeaderlessReport;
-import dev.memdi.routing.NodeReport;
-import dev.memdi.routing.Readiness;
 import dev.memdi.store.DataMemory;
 import dev.memdi.store.KeyspaceUse;
 import dev.memdi.store.StoreListener;

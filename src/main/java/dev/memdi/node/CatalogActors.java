@@ -1,21 +1,22 @@
 package dev.memdi.node;
 
+import dev.memdi.admin.NodeReport;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
-import dev.memdi.catalog.CatalogAdministration;
-import dev.memdi.catalog.CatalogCopy;
-import dev.memdi.catalog.CatalogFile;
-import dev.memdi.catalog.CatalogKeeper;
+import dev.memdi.catalog.CatalogFileWriter;
 import dev.memdi.catalog.CatalogWriter;
-import dev.memdi.catalog.ClusterCatalog;
-import dev.memdi.catalog.GenerationNote;
-import dev.memdi.catalog.Generations;
 import dev.memdi.catalog.RemovalStarter;
 import dev.memdi.catalog.SettingsFollower;
+import dev.memdi.catalog.command.CatalogAdministration;
+import dev.memdi.catalog.entry.CachedCatalog;
+import dev.memdi.catalog.entry.CatalogFile;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.rebuild.GenerationNote;
+import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.PlacementConfig;
@@ -25,7 +26,6 @@ import dev.memdi.placement.core.PlacementSettings;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClusterLimits;
-import dev.memdi.routing.NodeReport;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,10 +55,10 @@ public record CatalogActors(
     ActorRef<RemovalStarter.Command> removals,
     ActorRef<SettingsFollower.Command> follower,
     Optional<ActorRef<Balancer.Command>> balancer,
-    Optional<ActorRef<CatalogKeeper.Command>> keeper,
+    Optional<ActorRef<CatalogFileWriter.Command>> keeper,
     Router router,
     LiveSettings live,
-    CatalogCopy copy,
+    CachedCatalog copy,
     ClusterLimits limits,
     NodeReport board) {
 
@@ -72,7 +72,7 @@ public record CatalogActors(
       Administration administration) {
     ActorRef<NodeGuardian.Command> guardian = context.getSelf();
     Optional<ClusterCatalog> kept =
-        parts.catalogFiles().map(CatalogFiles::copy).flatMap(CatalogKeeper::read);
+        parts.catalogFiles().map(CatalogFiles::copy).flatMap(CatalogFileWriter::read);
     ClusterCatalog copy = kept.orElse(ClusterCatalog.NONE);
     Optional<CatalogFile> noted = parts.catalogFiles().map(CatalogFiles::generation);
     GenerationNote note =
@@ -121,7 +121,7 @@ public record CatalogActors(
         keeper(context, parts, router),
         router,
         parts.live(),
-        new CatalogCopy(copy),
+        new CachedCatalog(copy),
         parts.limits(),
         parts.board());
   }
@@ -135,13 +135,13 @@ public record CatalogActors(
                 Balancer.create(balancerParts(parts, description, router)), Balancer.NAME));
   }
 
-  private static Optional<ActorRef<CatalogKeeper.Command>> keeper(
+  private static Optional<ActorRef<CatalogFileWriter.Command>> keeper(
       ActorContext<NodeGuardian.Command> context, NodeParts parts, Router router) {
     return parts
         .catalogFiles()
         .map(files ->
             context.spawn(
-                CatalogKeeper.create(files.copy(), router, parts.self().id()),
+                CatalogFileWriter.create(files.copy(), router, parts.self().id()),
                 "catalog-keeper",
                 DispatcherSelector.blocking()));
   }
@@ -177,7 +177,7 @@ public record CatalogActors(
     writer.tell(new CatalogWriter.CatalogChanged(catalog));
     removals.tell(new RemovalStarter.CatalogChanged(catalog));
     follower.tell(new SettingsFollower.CatalogChanged(catalog));
-    keeper.ifPresent(disk -> disk.tell(new CatalogKeeper.CatalogChanged(catalog)));
+    keeper.ifPresent(disk -> disk.tell(new CatalogFileWriter.CatalogChanged(catalog)));
     balancer.ifPresent(present -> present.tell(new Balancer.CatalogChanged(catalog)));
   }
 

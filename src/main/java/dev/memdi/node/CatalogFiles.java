@@ -1,6 +1,6 @@
 package dev.memdi.node;
 
-import dev.memdi.catalog.CatalogFile;
+import dev.memdi.catalog.entry.CatalogFile;
 
 /**
  * What a node with a disk keeps of the catalog besides its replica.

@@ -1,7 +1,7 @@
 package dev.memdi.node;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.catalog.CatalogFile;
+import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.durable.Note;
 import java.io.IOException;
 import java.util.Base64;

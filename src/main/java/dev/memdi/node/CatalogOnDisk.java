@@ -1,7 +1,7 @@
 package dev.memdi.node;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.catalog.CatalogFile;
+import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DurableLog;

@@ -1,6 +1,7 @@
 package dev.memdi.node;
 
 import com.typesafe.config.Config;
+import dev.memdi.admin.MembershipActions;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Findings;
@@ -24,7 +25,6 @@ import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.link.LinkRegistry;
 import dev.memdi.link.PeerLinks;
-import dev.memdi.routing.MembershipActions;
 import dev.memdi.tls.Tls;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;

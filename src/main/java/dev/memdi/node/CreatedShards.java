@@ -1,8 +1,8 @@
 package dev.memdi.node;
 
 import dev.memdi.api.Keyspace;
-import dev.memdi.catalog.CreatedKeyspace;
-import dev.memdi.catalog.CreatedKeyspaces;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.routing.CreatedRouter;

@@ -1,6 +1,6 @@
 package dev.memdi.node;
 
-import dev.memdi.catalog.CreatedKeyspaces;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

@@ -2,8 +2,8 @@ package dev.memdi.node;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.LeaderlessKeyspace;
-import dev.memdi.catalog.ClusterCatalog;
-import dev.memdi.catalog.NodeEntries;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.cluster.MessageSender;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionLogMessage;

@@ -1,5 +1,8 @@
 package dev.memdi.node;
 
+import dev.memdi.admin.Administrator;
+import dev.memdi.admin.AdministratorClient;
+import dev.memdi.admin.NodeRefs;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
@@ -7,16 +10,13 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Seats;
 import dev.memdi.catalog.CatalogWriter;
-import dev.memdi.catalog.CreatedKeyspaces;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.cluster.LargeMessageReceiver;
 import dev.memdi.cluster.MessageSender;
+import dev.memdi.pubsub.Broadcaster;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.ShardReplica;
-import dev.memdi.routing.Administrator;
-import dev.memdi.routing.AdministratorClient;
-import dev.memdi.routing.Broadcaster;
 import dev.memdi.routing.LeaderDirectory;
-import dev.memdi.routing.NodeRefs;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.store.KeyspaceUse;

@@ -1,9 +1,11 @@
 package dev.memdi.node;
 
+import dev.memdi.admin.MembershipActions;
+import dev.memdi.admin.NodeReport;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Status;
-import dev.memdi.catalog.GenerationRules;
+import dev.memdi.catalog.rebuild.GenerationRules;
 import dev.memdi.cluster.DirectTransport;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
@@ -12,8 +14,6 @@ import dev.memdi.raft.ReplicaListener;
 import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.routing.ClusterLimits;
-import dev.memdi.routing.MembershipActions;
-import dev.memdi.routing.NodeReport;
 import dev.memdi.store.DataMemory;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.StoreRules;

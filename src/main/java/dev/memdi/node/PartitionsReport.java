@@ -1,5 +1,6 @@
 package dev.memdi.node;
 
+import dev.memdi.admin.LeaderlessReport;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
@@ -9,7 +10,6 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.durable.LogHealth;
 import dev.memdi.leaderless.core.ReadQuorum;
-import dev.memdi.routing.LeaderlessReport;
 import dev.memdi.store.DataMemory;
 import java.util.ArrayList;
 import java.util.List;

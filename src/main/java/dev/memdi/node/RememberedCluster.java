@@ -2,10 +2,10 @@ package dev.memdi.node;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
-import dev.memdi.catalog.CatalogKeeper;
-import dev.memdi.catalog.ClusterCatalog;
-import dev.memdi.catalog.CreatedKeyspace;
-import dev.memdi.catalog.GenerationNote;
+import dev.memdi.catalog.CatalogFileWriter;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.catalog.rebuild.GenerationNote;
 import dev.memdi.cluster.CatalogLog;
 import dev.memdi.cluster.CatalogLog.Content;
 import dev.memdi.cluster.ClusterMemory;
@@ -41,7 +41,7 @@ public final class RememberedCluster implements ClusterMemory {
     this.system = system;
     this.self = self;
     this.settings = settings;
-    this.copy = CatalogKeeper.read(files.copy()).orElse(ClusterCatalog.NONE);
+    this.copy = CatalogFileWriter.read(files.copy()).orElse(ClusterCatalog.NONE);
     this.note = GenerationNote.read(files.generation(), copy);
     this.begun = Optional.of(begin());
   }

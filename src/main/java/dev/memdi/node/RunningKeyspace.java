@@ -1,7 +1,7 @@
 package dev.memdi.node;
 
 import dev.memdi.api.LeaderlessKeyspace;
-import dev.memdi.catalog.CreatedKeyspace;
+import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.routing.CreatedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;

@@ -1,7 +1,7 @@
 package dev.memdi.node;
 
 import dev.memdi.api.Keyspace;
-import dev.memdi.catalog.CreatedKeyspace;
+import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.cluster.MessageSender;
 import dev.memdi.config.Limits;
 import dev.memdi.config.NodeSettings;

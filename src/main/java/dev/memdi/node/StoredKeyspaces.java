@@ -1,7 +1,7 @@
 package dev.memdi.node;
 
 import dev.memdi.api.Keyspace;
-import dev.memdi.catalog.CreatedKeyspaces;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.durable.DataDirectory;
 import dev.memdi.routing.StoredData;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
-import dev.memdi.catalog.ClusterCatalog;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.cluster.ActorLocator;
 import dev.memdi.cluster.MessageSender;
 import dev.memdi.placement.core.PlacementSettings;

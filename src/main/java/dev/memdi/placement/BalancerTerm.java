@@ -5,14 +5,14 @@ import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Revision;
-import dev.memdi.catalog.ClusterCatalog;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.placement.core.Decision;
 import dev.memdi.placement.core.PlacementCatalog;
 import dev.memdi.placement.core.PlacementPlan;
 import dev.memdi.placement.core.PlacementReports;
 import dev.memdi.placement.core.PlacementSettings;
-import dev.memdi.placement.core.ShardSeats;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -143,8 +143,8 @@ final class BalancerTerm {
 
   /** Seats that are as the replicas are, and changes of leaders, are not worth a record. */
   private Optional<ClusterOperation> operation(Decision.NewSeats decision) {
-    ShardSeats before = decision.before();
-    ShardSeats after = decision.after();
+    ShardAssignment before = decision.before();
+    ShardAssignment after = decision.after();
     if (after.why() == Reason.ADOPTED || after.why().isOfLeader()) {
       return Optional.empty();
     }

@@ -1,7 +1,7 @@
 package dev.memdi.placement;
 
 import dev.memdi.api.Key;
-import dev.memdi.catalog.ClusterCatalog;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -6,18 +6,18 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Seats;
-import dev.memdi.catalog.CatalogEntry;
-import dev.memdi.catalog.ClusterCatalog;
-import dev.memdi.catalog.NodeEntries;
-import dev.memdi.catalog.SeatEntries;
+import dev.memdi.catalog.entry.AssignmentEntries;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.placement.core.CatalogNode;
 import dev.memdi.placement.core.CatalogShard;
 import dev.memdi.placement.core.Decision;
 import dev.memdi.placement.core.PlacementCatalog;
 import dev.memdi.placement.core.PlacementReports;
 import dev.memdi.placement.core.PlacementSettings;
-import dev.memdi.placement.core.ShardSeats;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import dev.memdi.placement.core.Space;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,9 +61,9 @@ final class PlacementEntries {
       for (int shard = keyspace.first(); shard < keyspace.end(); shard++) {
         CatalogEntry entry = entries.get(shard);
         Key key = ClusterCatalog.keyOfShard(shard);
-        ShardSeats seats =
+        ShardAssignment seats =
             entry == null
-                ? ShardSeats.undecided(now)
+                ? ShardAssignment.undecided(now)
                 : shardSeats(entry, times.of(key, entry.number(SINCE), now));
         shards.add(new CatalogShard(shard, copies, keyspace.isOnDisk(), seats));
       }
@@ -199,12 +199,12 @@ final class PlacementEntries {
     };
   }
 
-  private static ShardSeats shardSeats(CatalogEntry shard, long since) {
-    Seats seats = SeatEntries.seats(shard);
-    return new ShardSeats(
+  private static ShardAssignment shardSeats(CatalogEntry shard, long since) {
+    Seats seats = AssignmentEntries.seats(shard);
+    return new ShardAssignment(
         List.copyOf(seats.nodes()),
         seats.lead(),
-        List.copyOf(SeatEntries.before(shard)),
+        List.copyOf(AssignmentEntries.before(shard)),
         why(shard.field("why")),
         since);
   }
@@ -219,8 +219,8 @@ final class PlacementEntries {
     return Reason.OPERATOR;
   }
 
-  private static CatalogEntry entry(CatalogEntry before, ShardSeats seats) {
-    return SeatEntries.with(
+  private static CatalogEntry entry(CatalogEntry before, ShardAssignment seats) {
+    return AssignmentEntries.with(
         before,
         new Seats(new TreeSet<>(seats.seats()), seats.lead()),
         new TreeSet<>(seats.was()),

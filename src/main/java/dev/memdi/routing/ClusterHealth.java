@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.admin.ClusterDiagnosis;
 import dev.memdi.api.Status;
 import java.util.List;
 
@@ -36,6 +37,6 @@ public record ClusterHealth(
    * @param replicas how many copies each shard should have
    */
   public static ClusterHealth of(Status.Cluster cluster, int replicas) {
-    return new Diagnosis(cluster, Diagnosis.Evidence.NONE, replicas).health();
+    return new ClusterDiagnosis(cluster, ClusterDiagnosis.Evidence.NONE, replicas).health();
   }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 
 /** Collects the outcomes of an operation's parts and joins them into one. */
-final class OutcomeCollector {
+public final class OutcomeCollector {
   private final Operation operation;
   private final List<ShardRouter.Part> parts;
   private final long answerBytes;
@@ -40,7 +40,7 @@ final class OutcomeCollector {
   }
 
   /** Refuses a result of more than {@code answerBytes}; pages end before. */
-  static OutcomeCollector of(
+  public static OutcomeCollector of(
       Operation operation,
       List<ShardRouter.Part> parts,
       long answerBytes,
@@ -49,7 +49,7 @@ final class OutcomeCollector {
   }
 
   /** Called once for each part, on the thread of that part's session. */
-  void arrived(int part, Outcome outcome) {
+  public void arrived(int part, Outcome outcome) {
     outcomes.set(part, outcome);
     if (missing.decrementAndGet() == 0) {
       List<Outcome> all = new ArrayList<>();

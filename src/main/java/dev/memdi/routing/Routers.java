@@ -100,17 +100,17 @@ public record Routers(
   }
 
   /** Wraps each of these routers, also those that come later. */
-  <T extends Router> Supplier<List<T>> wrapped(Function<Router, T> wrapper) {
+  public <T extends Router> Supplier<List<T>> wrapped(Function<Router, T> wrapper) {
     return new DerivedList<>(this::inOrder, routers -> routers.stream().map(wrapper).toList());
   }
 
   /** The same for those of keyspaces without leaders. */
-  <T extends Router> Supplier<List<T>> leaderlessWrapped(Function<Router, T> wrapper) {
+  public <T extends Router> Supplier<List<T>> leaderlessWrapped(Function<Router, T> wrapper) {
     return new DerivedList<>(this::leaderless, routers -> routers.stream().map(wrapper).toList());
   }
 
   /** The same routers, with a wrapper around each. */
-  Routers with(Function<Router, Router> wrapper) {
+  public Routers with(Function<Router, Router> wrapper) {
     return new Routers(
         new Present(wrapped(wrapper)), new Present(leaderlessWrapped(wrapper)), internal);
   }

@@ -129,7 +129,8 @@ public final class ShardRouter implements Router {
   @Override
   public void copies(
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
-    CopiesPoll.Question question = new CopiesPoll.Question(key, voters, needed, timeout, whenDone);
+    ReplicaReads.Question question =
+        new ReplicaReads.Question(key, voters, needed, timeout, whenDone);
     sessions.get(shardOf(key)).tell(new ShardSession.AskCopies(question));
   }
 
@@ -278,5 +279,5 @@ public final class ShardRouter implements Router {
    *
    * @param positions where the keys of this part stand in the whole operation
    */
-  record Part(int shard, Operation operation, List<Integer> positions) {}
+  public record Part(int shard, Operation operation, List<Integer> positions) {}
 }

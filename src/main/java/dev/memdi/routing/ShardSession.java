@@ -48,7 +48,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   public record OpenCopy(Consumer<ShardCopy.Opening> whenDone) implements Command {}
 
   /** See {@link Router#copies}. */
-  record AskCopies(CopiesPoll.Question question) implements Command {}
+  public record AskCopies(ReplicaReads.Question question) implements Command {}
 
   /** See {@link Router#raise}. */
   record Raise(RevisionRaise.Order order) implements Command {}
@@ -141,13 +141,13 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     switch (command) {
       case Submit submit -> submit(submit);
       case Poll poll -> {
-        ChangesPoll.Question question =
-            new ChangesPoll.Question(shard, poll.prefix(), poll.from(), poll.whenDone());
+        ChangesQuery.Question question =
+            new ChangesQuery.Question(shard, poll.prefix(), poll.from(), poll.whenDone());
         List<ActorRef<ShardReplica.Command>> replicas =
             search.toBeWatched().stream().map(refs::replica).toList();
         getContext()
             .spawnAnonymous(
-                ChangesPoll.create(
+                ChangesQuery.create(
                     question, replicas, search.leaderOfReplica().map(refs::replica)));
       }
       case OpenCopy copy ->
@@ -158,10 +158,10 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
                       new ReplicaRefs(getContext().getSystem(), shard),
                       search.possibleLeaders(),
                       copy.whenDone()));
-      case AskCopies(CopiesPoll.Question question) ->
+      case AskCopies(ReplicaReads.Question question) ->
           getContext()
               .spawnAnonymous(
-                  CopiesPoll.create(
+                  ReplicaReads.create(
                       question,
                       new ReplicaRefs(getContext().getSystem(), shard),
                       search.possibleLeaders().stream()
@@ -198,7 +198,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   }
 
   /** What is left of a session for a while when its keyspace was dropped. */
-  static Behavior<Command> refusing(int shard, Refusal refusal) {
+  public static Behavior<Command> refusing(int shard, Refusal refusal) {
     return Behaviors.withTimers(timers -> {
       timers.startSingleTimer(Ended.class, new Ended(), LATEST);
       return Behaviors.receiveMessage(command -> {
@@ -208,7 +208,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
               poll.whenDone()
                   .accept(new Changes(shard, poll.from(), poll.from(), false, List.of()));
           case OpenCopy copy -> copy.whenDone().accept(new ShardCopy.Opening.Refused(refusal));
-          case AskCopies(CopiesPoll.Question question) ->
+          case AskCopies(ReplicaReads.Question question) ->
               question.whenDone().accept(new Copies(question.voters().size(), List.of()));
           case Raise(RevisionRaise.Order order) -> order.whenDone().accept(Optional.of(refusal));
           case Ended ended -> {

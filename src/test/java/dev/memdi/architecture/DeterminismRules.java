@@ -123,6 +123,8 @@ final class DeterminismRules {
               "dev.memdi.placement..",
               "dev.memdi.store..",
               "dev.memdi.table..",
+              "dev.memdi.admin..",
+              "dev.memdi.pubsub..",
               "dev.memdi.routing..")
           .should()
           .dependOnClassesThat(
@@ -148,6 +150,8 @@ final class DeterminismRules {
             "dev.memdi.store..",
             "dev.memdi.table..",
             "dev.memdi.cluster..",
+            "dev.memdi.admin..",
+            "dev.memdi.pubsub..",
             "dev.memdi.routing..");
   }
 

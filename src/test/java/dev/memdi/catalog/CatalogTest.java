@@ -6,6 +6,8 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.catalog.command.OneShardRouter;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;

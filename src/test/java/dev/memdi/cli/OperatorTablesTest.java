@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.memdi.cli.backup.Part;
-import dev.memdi.placement.core.ShardSeats;
+import dev.memdi.placement.core.ShardAssignment;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -64,11 +64,11 @@ class OperatorTablesTest {
 
   @Test
   void everyReasonOfTheBalancerHasWords() {
-    for (ShardSeats.Reason reason : ShardSeats.Reason.values()) {
+    for (ShardAssignment.Reason reason : ShardAssignment.Reason.values()) {
       String word = reason.name().toLowerCase(Locale.ROOT);
       assertThat(PlacementAnswer.reason(new TextNode(word)).equals(word))
           .as(word)
-          .isEqualTo(reason == ShardSeats.Reason.OPERATOR);
+          .isEqualTo(reason == ShardAssignment.Reason.OPERATOR);
     }
   }
 

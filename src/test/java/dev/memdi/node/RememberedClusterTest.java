@@ -3,8 +3,8 @@ package dev.memdi.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.NodeId;
-import dev.memdi.catalog.CreatedKeyspace;
-import dev.memdi.catalog.GenerationNote;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.catalog.rebuild.GenerationNote;
 import dev.memdi.cluster.CatalogLog;
 import dev.memdi.cluster.CatalogLog.Content;
 import dev.memdi.raft.core.DurableChange;

@@ -3,7 +3,7 @@ package dev.memdi.placement;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
-import dev.memdi.catalog.ClusterCatalog;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.placement.core.PlacementSettings;
 import java.util.Optional;
 

@@ -1,13 +1,17 @@
 package dev.memdi.routing;
 
-import static dev.memdi.routing.Reports.follower;
-import static dev.memdi.routing.Reports.id;
-import static dev.memdi.routing.Reports.leader;
-import static dev.memdi.routing.Reports.node;
-import static dev.memdi.routing.Reports.unborn;
-import static dev.memdi.routing.Reports.view;
+import static dev.memdi.admin.Reports.follower;
+import static dev.memdi.admin.Reports.id;
+import static dev.memdi.admin.Reports.leader;
+import static dev.memdi.admin.Reports.node;
+import static dev.memdi.admin.Reports.unborn;
+import static dev.memdi.admin.Reports.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.admin.ClusterDiagnosis;
+import dev.memdi.admin.ClusterReport;
+import dev.memdi.admin.NodeHealth;
+import dev.memdi.admin.Reports;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Finding.Kind;
@@ -54,15 +58,16 @@ class ClusterHealthTest {
 
   private ClusterHealth health() {
     ClusterReport report = new ClusterReport(3, view, reports);
-    Diagnosis.Evidence evidence =
-        new Diagnosis.Evidence(
+    ClusterDiagnosis.Evidence evidence =
+        new ClusterDiagnosis.Evidence(
             Optional.of(report),
             findings,
             Reports.TWO_KEYSPACES.keyspaces()::of,
             List.of("default", "cache", "presence"),
             List.of("presence"),
             startsAlone);
-    return new Diagnosis(NodeHealth.cluster(view, new TreeSet<>(), report), evidence, 3).health();
+    return new ClusterDiagnosis(NodeHealth.cluster(view, new TreeSet<>(), report), evidence, 3)
+        .health();
   }
 
   @Test

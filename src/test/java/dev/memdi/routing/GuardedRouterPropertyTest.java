@@ -21,6 +21,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

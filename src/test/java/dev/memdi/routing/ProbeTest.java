@@ -1,12 +1,16 @@
 package dev.memdi.routing;
 
-import static dev.memdi.routing.Reports.follower;
-import static dev.memdi.routing.Reports.id;
-import static dev.memdi.routing.Reports.leader;
-import static dev.memdi.routing.Reports.unborn;
+import static dev.memdi.admin.Reports.follower;
+import static dev.memdi.admin.Reports.id;
+import static dev.memdi.admin.Reports.leader;
+import static dev.memdi.admin.Reports.unborn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.MachineClock;
+import dev.memdi.admin.ClusterReport;
+import dev.memdi.admin.NodeHealth;
+import dev.memdi.admin.NodeReport;
+import dev.memdi.admin.Reports;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;

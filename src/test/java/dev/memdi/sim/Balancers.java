@@ -6,10 +6,10 @@ import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Seats;
-import dev.memdi.catalog.CatalogCopies;
-import dev.memdi.catalog.CatalogEntry;
-import dev.memdi.catalog.ClusterCatalog;
-import dev.memdi.catalog.SeatEntries;
+import dev.memdi.catalog.entry.AssignmentEntries;
+import dev.memdi.catalog.entry.CatalogCopies;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.metrics.SimulatedReports;
 import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.SimulatedBalancer;
@@ -198,11 +198,11 @@ final class Balancers {
     Key key = ClusterCatalog.keyOfShard(shard);
     CatalogEntry before = catalog.entry(key);
     CatalogEntry after =
-        SeatEntries.with(
+        AssignmentEntries.with(
             before,
             new Seats(seats, seats.first()),
-            SeatEntries.seats(before).nodes(),
-            SeatEntries.OPERATOR,
+            AssignmentEntries.seats(before).nodes(),
+            AssignmentEntries.OPERATOR,
             clock(0).epochMillis());
     write(new Operation.Set(key, after.toBytes(), Expiry.NEVER, catalog.unchanged(key)));
   }

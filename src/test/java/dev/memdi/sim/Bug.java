@@ -1,6 +1,6 @@
 package dev.memdi.sim;
 
-import dev.memdi.catalog.GenerationRules;
+import dev.memdi.catalog.rebuild.GenerationRules;
 import dev.memdi.raft.core.RemovedWriteRules;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.store.StoreRules;

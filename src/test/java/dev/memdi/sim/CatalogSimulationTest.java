@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.catalog.CatalogWriter;
-import dev.memdi.catalog.ClusterCatalog;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.sim.engine.FaultKind;
 import dev.memdi.sim.engine.FaultPlan;
 import dev.memdi.sim.engine.FaultScript;

@@ -1,5 +1,6 @@
 package dev.memdi.edge.http;
 
+import dev.memdi.admin.GuardedAdministration.DeniedException;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
@@ -12,7 +13,6 @@ import dev.memdi.api.Request;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
-import dev.memdi.routing.GuardedAdministration.DeniedException;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.Collections;

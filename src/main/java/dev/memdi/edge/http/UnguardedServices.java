@@ -2,10 +2,10 @@ package dev.memdi.edge.http;
 
 import dev.memdi.access.Access;
 import dev.memdi.access.Caller;
+import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.routing.Administration;
-import dev.memdi.routing.GuardedAdministration;
-import dev.memdi.routing.GuardedRouter;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.guard.GuardedRouter;
 
 /**
  * All that the node can do. Routes don't get it: they reach the node through a {@link

@@ -7,7 +7,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.edge.resp.ClientStats.Mark;
-import dev.memdi.routing.GuardedRouter;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

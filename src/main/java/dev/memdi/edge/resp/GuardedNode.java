@@ -9,14 +9,14 @@ import dev.memdi.access.Prefixes;
 import dev.memdi.access.SessionSeal;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
+import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.routing.Administration;
-import dev.memdi.routing.GuardedAdministration;
-import dev.memdi.routing.GuardedRouter;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -203,7 +203,7 @@ public final class GuardedNode {
     return user.isAnonymous() && user.grants().list().isEmpty();
   }
 
-  /** Returns the number of receivers at this node; see {@link dev.memdi.routing.Channels}. */
+  /** Returns the number of receivers at this node; see {@link dev.memdi.pubsub.Channels}. */
   public long publish(boolean sharded, Bytes channel, Bytes message) {
     checkPublish(channel);
     return node.channels().publish(sharded, channel, message);

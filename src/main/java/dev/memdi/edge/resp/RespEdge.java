@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp;
 
 import dev.memdi.access.Access;
+import dev.memdi.admin.EdgeFindings;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.LiveSettings;
@@ -8,9 +9,8 @@ import dev.memdi.config.NodeSettings;
 import dev.memdi.config.OpenFiles;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.resp.command.StandardCommands;
+import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
-import dev.memdi.routing.Channels;
-import dev.memdi.routing.EdgeFindings;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
 import dev.memdi.tls.ClientTls;

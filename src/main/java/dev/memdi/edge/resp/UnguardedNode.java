@@ -1,8 +1,8 @@
 package dev.memdi.edge.resp;
 
 import dev.memdi.access.Access;
+import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
-import dev.memdi.routing.Channels;
 import dev.memdi.routing.Routers;
 
 /**

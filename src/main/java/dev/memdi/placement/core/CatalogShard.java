@@ -6,7 +6,7 @@ package dev.memdi.placement.core;
  * @param copies how many replicas there should be; if it falls, the seats that there are stay
  * @param onDisk whether a node that restarts still has its replica
  */
-public record CatalogShard(int number, int copies, boolean onDisk, ShardSeats seats) {
+public record CatalogShard(int number, int copies, boolean onDisk, ShardAssignment seats) {
   public CatalogShard {
     if (copies < 1) {
       throw new IllegalArgumentException("shard %d with %d copies".formatted(number, copies));

@@ -2,7 +2,7 @@ package dev.memdi.placement.core;
 
 import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.NewSeats;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -93,7 +93,7 @@ final class LeaderBalance {
   }
 
   private NewSeats change(PlacedShard shard, PlacedNode receiver) {
-    ShardSeats before = shard.placement();
+    ShardAssignment before = shard.placement();
     Reason why = draw(shard, receiver) > 0 ? Reason.REQUESTS : Reason.LEADERS;
     return new NewSeats(
         shard.number(),

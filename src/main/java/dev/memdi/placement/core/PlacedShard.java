@@ -1,6 +1,6 @@
 package dev.memdi.placement.core;
 
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,7 +26,7 @@ record PlacedShard(
     return shard.number();
   }
 
-  ShardSeats placement() {
+  ShardAssignment placement() {
     return shard.seats();
   }
 
@@ -101,7 +101,7 @@ record PlacedShard(
 
   /** Whether a move to that node was taken back within the last hour. */
   boolean hasStalledOn(String node) {
-    ShardSeats placement = placement();
+    ShardAssignment placement = placement();
     return placement.why() == Reason.STALLED
         && placement.was().contains(node)
         && !placement.seats().contains(node)

@@ -3,7 +3,7 @@ package dev.memdi.placement.core;
 import dev.memdi.placement.core.Decision.Cause;
 import dev.memdi.placement.core.Decision.Hold;
 import dev.memdi.placement.core.Decision.NewSeats;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +129,7 @@ public final class PlacementPlan {
           && voters.size() >= shard.shard().copies()
           && !known.isEmpty()
           && !isNodeAwaited) {
-        ShardSeats before = shard.placement();
+        ShardAssignment before = shard.placement();
         String lead = known.get(shard.number() % known.size()); // as without seats
         return Optional.of(
             new NewSeats(

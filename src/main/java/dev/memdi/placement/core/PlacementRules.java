@@ -11,7 +11,7 @@ public interface PlacementRules {
   PlacementRules SOUND = new PlacementRules() {};
 
   /** Moves under way count as done: a node takes the space of its seats, not of its replicas. */
-  default List<String> holders(ShardSeats seats, List<String> voters) {
+  default List<String> holders(ShardAssignment seats, List<String> voters) {
     return seats.seats();
   }
 

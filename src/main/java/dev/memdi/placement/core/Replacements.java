@@ -2,7 +2,7 @@ package dev.memdi.placement.core;
 
 import dev.memdi.placement.core.Decision.NewSeats;
 import dev.memdi.placement.core.Obstacle.Cause;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -166,7 +166,7 @@ final class Replacements {
     }
     if (best.isPresent()) {
       give(need, best.get());
-      return ShardSeats.replace(need.seats, need.leaving, best.get().name());
+      return ShardAssignment.replace(need.seats, need.leaving, best.get().name());
     }
     report(need, cause);
     giveUp(need);
@@ -200,7 +200,7 @@ final class Replacements {
   }
 
   private void giveUp(Need need) {
-    ShardSeats before = need.shard.placement();
+    ShardAssignment before = need.shard.placement();
     if (situation.rules.keepsSeatWithoutSuccessor() || before.seats().size() < 2) {
       return;
     }

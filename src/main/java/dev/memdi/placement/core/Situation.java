@@ -1,6 +1,6 @@
 package dev.memdi.placement.core;
 
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -137,8 +137,8 @@ final class Situation {
    * even as they were. A dead one is followed by the node that leads already.
    */
   Decision.NewSeats move(PlacedShard shard, String from, String to, Reason why) {
-    ShardSeats before = shard.placement();
-    List<String> seats = ShardSeats.replace(before.seats(), from, to);
+    ShardAssignment before = shard.placement();
+    List<String> seats = ShardAssignment.replace(before.seats(), from, to);
     String lead = before.lead();
     if (!seats.contains(lead)) {
       lead = !answers(from) && seats.contains(shard.leader()) ? shard.leader() : to;

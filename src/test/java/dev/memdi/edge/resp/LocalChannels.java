@@ -1,7 +1,7 @@
 package dev.memdi.edge.resp;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.routing.Channels;
+import dev.memdi.pubsub.Channels;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.Cause;
 import dev.memdi.placement.core.Decision.Drained;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.memdi.placement.core;
 
 import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.Hold;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.memdi.placement.core;
 
 import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.NewSeats;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,7 +17,7 @@ final class Order {
   void give() {
     List<Integer> shards = List.copyOf(world.shards.keySet());
     int shard = shards.get(world.random.nextInt(shards.size()));
-    ShardSeats before = world.catalogShards.get(shard).seats();
+    ShardAssignment before = world.catalogShards.get(shard).seats();
     Optional<ModelNode> emptiest =
         world.nodes.values().stream()
             .filter(node -> node.alive && !before.seats().contains(node.name))
@@ -29,8 +29,8 @@ final class Order {
   }
 
   void move(int shard, String from, String to) {
-    ShardSeats before = world.catalogShards.get(shard).seats();
-    List<String> seats = ShardSeats.replace(before.seats(), from, to);
+    ShardAssignment before = world.catalogShards.get(shard).seats();
+    List<String> seats = ShardAssignment.replace(before.seats(), from, to);
     String lead = seats.contains(before.lead()) ? before.lead() : seats.getFirst();
     world.write(new NewSeats(shard, before, before.changed(seats, lead, Reason.SPACE, world.now)));
   }

@@ -10,7 +10,7 @@ final class PlacementBugs {
           "does not count moves under way",
           new PlacementRules() {
             @Override
-            public List<String> holders(ShardSeats seats, List<String> voters) {
+            public List<String> holders(ShardAssignment seats, List<String> voters) {
               return voters;
             }
 

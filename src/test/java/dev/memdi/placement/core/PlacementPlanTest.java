@@ -6,7 +6,7 @@ import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.Cause;
 import dev.memdi.placement.core.Decision.Hold;
 import dev.memdi.placement.core.Decision.NewSeats;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +16,7 @@ class PlacementPlanTest extends PlannedCluster {
   void shardWithoutSeatsGetsThoseOfItsVoters() {
     nodes("a", "b", "c");
     shard(0, true, "a", "b", "c");
-    shards.put(0, new CatalogShard(0, 3, true, ShardSeats.undecided(0)));
+    shards.put(0, new CatalogShard(0, 3, true, ShardAssignment.undecided(0)));
 
     assertMove(next(), 0, Reason.ADOPTED, "a", "b", "c");
   }
@@ -25,7 +25,7 @@ class PlacementPlanTest extends PlannedCluster {
   void voterOnANodeThatIsGoneGetsNoSeat() {
     nodes("a", "b", "c", "d");
     shard(0, true, "a", "b", "c");
-    shards.put(0, new CatalogShard(0, 3, true, ShardSeats.undecided(0)));
+    shards.put(0, new CatalogShard(0, 3, true, ShardAssignment.undecided(0)));
     nodes.remove("c");
 
     assertMove(next(), 0, Reason.ADOPTED, "a", "b");
@@ -35,7 +35,7 @@ class PlacementPlanTest extends PlannedCluster {
   void shardIsNotAdoptedBeforeTheCatalogHasTheNodesThatReport() {
     nodes("a", "b", "c", "d");
     shard(0, true, "a", "b", "c");
-    shards.put(0, new CatalogShard(0, 3, true, ShardSeats.undecided(0)));
+    shards.put(0, new CatalogShard(0, 3, true, ShardAssignment.undecided(0)));
     PlacementReports reports = reports();
     nodes.remove("c");
 
@@ -114,10 +114,13 @@ class PlacementPlanTest extends PlannedCluster {
 
   private void allSeatsChanged(Reason why, long secondsAgo) {
     shards.replaceAll((number, shard) -> {
-      ShardSeats seats = shard.seats();
+      ShardAssignment seats = shard.seats();
       long since = NOW - 1_000 * secondsAgo;
       return new CatalogShard(
-          number, 3, true, new ShardSeats(seats.seats(), seats.lead(), seats.was(), why, since));
+          number,
+          3,
+          true,
+          new ShardAssignment(seats.seats(), seats.lead(), seats.was(), why, since));
     });
   }
 

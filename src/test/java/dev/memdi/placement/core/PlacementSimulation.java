@@ -2,7 +2,7 @@ package dev.memdi.placement.core;
 
 import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.NewSeats;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -69,7 +69,7 @@ final class PlacementSimulation {
     voters.forEach(voter -> nodes.get(voter).held.put(number, size));
     shards.put(number, shard);
     catalogShards.put(
-        number, new CatalogShard(number, voters.size(), onDisk, ShardSeats.undecided(now)));
+        number, new CatalogShard(number, voters.size(), onDisk, ShardAssignment.undecided(now)));
   }
 
   /** Gives every shard the seats that its voters have, as the first balancer would. */
@@ -81,7 +81,7 @@ final class PlacementSimulation {
           number,
           entry.copies(),
           entry.onDisk(),
-          new ShardSeats(voters, lead, List.of(), Reason.ADOPTED, 0));
+          new ShardAssignment(voters, lead, List.of(), Reason.ADOPTED, 0));
     });
   }
 
@@ -226,7 +226,7 @@ final class PlacementSimulation {
   }
 
   private void step(ModelShard shard) {
-    ShardSeats placement = catalogShards.get(shard.number).seats();
+    ShardAssignment placement = catalogShards.get(shard.number).seats();
     shard.elect(nodes, placement.lead());
     List<String> seats = placement.seats();
     boolean stepped =

@@ -6,7 +6,7 @@ import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.Cause;
 import dev.memdi.placement.core.Decision.Hold;
 import dev.memdi.placement.core.Decision.NewSeats;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +38,8 @@ class PlannedCluster {
 
   void shard(int number, boolean onDisk, String... seats) {
     List<String> names = List.of(seats);
-    ShardSeats placement = new ShardSeats(names, seats[number % 3], names, Reason.SPACE, 0);
+    ShardAssignment placement =
+        new ShardAssignment(names, seats[number % 3], names, Reason.SPACE, 0);
     shards.put(number, new CatalogShard(number, 3, onDisk, placement));
     tell(number, names, 0);
   }

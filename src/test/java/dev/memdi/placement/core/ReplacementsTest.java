@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.Cause;
 import dev.memdi.placement.core.Decision.NewSeats;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -133,9 +133,9 @@ class ReplacementsTest extends PlannedCluster {
     Decision back = next();
     assertMove(back, 0, Reason.STALLED, "a", "b", "c");
 
-    ShardSeats after = ((NewSeats) back).after();
-    ShardSeats longAgo =
-        new ShardSeats(after.seats(), after.lead(), after.was(), after.why(), NOW - 3_599_000);
+    ShardAssignment after = ((NewSeats) back).after();
+    ShardAssignment longAgo =
+        new ShardAssignment(after.seats(), after.lead(), after.was(), after.why(), NOW - 3_599_000);
     shards.put(0, new CatalogShard(0, 3, true, longAgo));
     tell(0, List.of("a", "b", "c"), 0);
     assertHolds(next(), Cause.BALANCED);
@@ -216,7 +216,7 @@ class ReplacementsTest extends PlannedCluster {
     nodes("b", "c");
     node("a", "", State.DRAINING, NOW);
     shard(0, true, "a", "b", "c");
-    shards.put(0, new CatalogShard(0, 5, true, ShardSeats.undecided(0)));
+    shards.put(0, new CatalogShard(0, 5, true, ShardAssignment.undecided(0)));
 
     assertThat(PlacementPlan.obstacles(catalog(), reports(), NOW))
         .containsExactly(new Obstacle(0, "a", Obstacle.Cause.NO_OTHER_NODE));

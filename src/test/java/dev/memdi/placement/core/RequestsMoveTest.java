@@ -40,7 +40,7 @@ class RequestsMoveTest {
       followed +=
           (int)
               world.decisions.stream()
-                  .filter(change -> change.after().why() == ShardSeats.Reason.REQUESTS)
+                  .filter(change -> change.after().why() == ShardAssignment.Reason.REQUESTS)
                   .count();
     }
     assertThat(followed).isGreaterThan((int) SEEDS);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.Cause;
 import dev.memdi.placement.core.Decision.Hold;
-import dev.memdi.placement.core.ShardSeats.Reason;
+import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +31,9 @@ class ZonesTest extends PlannedCluster {
   }
 
   private void changed(Reason why) {
-    ShardSeats seats = shards.get(0).seats();
-    ShardSeats after = new ShardSeats(seats.seats(), seats.lead(), List.of(), why, NOW - 1_000);
+    ShardAssignment seats = shards.get(0).seats();
+    ShardAssignment after =
+        new ShardAssignment(seats.seats(), seats.lead(), List.of(), why, NOW - 1_000);
     shards.put(0, new CatalogShard(0, 3, true, after));
   }
 

@@ -11,7 +11,7 @@ import dev.memdi.client.protocol.ClientQuestion;
 import dev.memdi.client.protocol.NodeAnswer;
 import dev.memdi.edge.resp.Call;
 import dev.memdi.edge.resp.PushedAnswers;
-import dev.memdi.routing.GuardedRouter;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.Optional;
 

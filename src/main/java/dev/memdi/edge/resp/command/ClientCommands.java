@@ -16,7 +16,7 @@ import dev.memdi.edge.resp.Errors;
 import dev.memdi.edge.resp.Plan;
 import dev.memdi.edge.resp.Reply;
 import dev.memdi.edge.resp.WireRequest;
-import dev.memdi.routing.GuardedRouter;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.Locale;
 

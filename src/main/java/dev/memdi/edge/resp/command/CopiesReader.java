@@ -8,8 +8,8 @@ import dev.memdi.client.protocol.CopiesAnswer;
 import dev.memdi.client.protocol.CopiesRequest;
 import dev.memdi.edge.resp.Call;
 import dev.memdi.edge.resp.PushedAnswers;
-import dev.memdi.routing.GuardedRouter;
 import dev.memdi.routing.QuorumRead;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.util.Optional;
 
 /** Asks the copies of a key for a Java client. */

@@ -31,7 +31,7 @@ import dev.memdi.edge.resp.RedisNode;
 import dev.memdi.edge.resp.Reply;
 import dev.memdi.edge.resp.SlotMap;
 import dev.memdi.routing.CollectionUse;
-import dev.memdi.routing.GuardedRouter;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,0 +1,357 @@
+package dev.memdi.admin;
+
+import dev.memdi.api.Clock;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Finding;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Status;
+import dev.memdi.cluster.MessageSender;
+import dev.memdi.config.ClusterSettings;
+import dev.memdi.raft.core.Peer;
+import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.routing.ClusterHealth;
+import dev.memdi.routing.Probe;
+import dev.memdi.routing.StoredData;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Reports the state of this node and of the cluster, and carries out what operators ask for. No
+ * safety rule rests on it: it asks a shard's leader for every change of the shard.
+ *
+ * <p>Removing a node consists of steps that may be repeated, and that several administrators may
+ * take at once. All administrators learn that the incarnation is unwanted, and pass that on to each
+ * other and to their replicas. The leader of each shard then removes it from the shard. When it is
+ * in no shard, it leaves the cluster, or is marked as down if it does not answer.
+ */
+public final class Administrator extends AbstractBehavior<Administrator.Command> {
+  /** The administrator's name among its node's actors. */
+  public static final String NAME = "administrator";
+
+  static final String PATH = "/system/memdi/" + NAME;
+
+  /** Interval at which a removal is continued. */
+  static final Duration TICK = Duration.ofSeconds(1);
+
+  public sealed interface Command {}
+
+  /** A message between administrators: {@link AdministratorSerializer} has its codec. */
+  public sealed interface Remote extends Command {}
+
+  /** A question to all nodes, an answer, or the end of the time for answers. */
+  sealed interface SurveyMessage extends Command {}
+
+  /**
+   * Asks for the state of the receiver's node.
+   *
+   * @param survey the sender's number for this question
+   * @param findings whether the answer may have findings; earlier versions know none
+   */
+  record Describe(long survey, ActorRef<Command> replyTo, boolean findings)
+      implements Remote, SurveyMessage {}
+
+  record Report(long survey, Status.Node node, List<Finding> findings)
+      implements Remote, SurveyMessage {
+    Report {
+      findings = List.copyOf(findings);
+    }
+  }
+
+  /** Asks for the lost writes that the receiver's node has noted. */
+  record DescribeLosses(long survey, ActorRef<Command> replyTo) implements Remote, SurveyMessage {}
+
+  record LossReport(long survey, Status.NodeLosses losses) implements Remote, SurveyMessage {}
+
+  /** Asks what the data of the receiver's node takes. */
+  record DescribeUsage(long survey, ActorRef<Command> replyTo) implements Remote, SurveyMessage {}
+
+  record UsageReport(long survey, NodeUsage usage) implements Remote, SurveyMessage {}
+
+  /**
+   * Asks of which configured keyspaces the receiver's node has data on disk.
+   *
+   * @param drop a keyspace whose unused data the node has to delete, or empty
+   */
+  record DescribeStored(long survey, ActorRef<Command> replyTo, String drop)
+      implements Remote, SurveyMessage {}
+
+  record StoredReport(long survey, NodeId node, StoredData data) implements Remote, SurveyMessage {}
+
+  /** Operators want these incarnations removed. */
+  record Unwant(SortedSet<NodeId> nodes) implements Remote {
+    Unwant {
+      nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
+    }
+  }
+
+  /** An operator wants the receiver's node to stop. */
+  record Leave(NodeId node) implements Remote {}
+
+  /**
+   * The sender's data has reached its limit. Earlier versions don't know this message.
+   *
+   * @param bytes what each of its shards takes
+   */
+  record MemoryFull(NodeId node, Map<Integer, Long> bytes) implements Remote {
+    MemoryFull {
+      bytes = Collections.unmodifiableMap(new TreeMap<>(bytes));
+    }
+  }
+
+  public record ViewChanged(ClusterView view) implements Command {}
+
+  /** See {@code Administration.node}; {@code whenDone} runs on this actor's thread. */
+  record TellNode(Consumer<Status.Node> whenDone) implements Command {}
+
+  /** Asks all nodes for their state. */
+  record TellCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) implements Command {}
+
+  record TellHealth(int replicas, Consumer<ClusterHealth> whenDone) implements Command {}
+
+  /** {@code whenDone} gets the reason why the node fails the probe, if it does. */
+  record TellProbe(Probe probe, Consumer<Optional<String>> whenDone) implements Command {}
+
+  record TellLosses(Consumer<Status.Losses> whenDone) implements Command {}
+
+  record TellUsage(Consumer<List<NodeUsage>> whenDone) implements Command {}
+
+  record TellStored(String drop, Consumer<Map<String, StoredData>> whenDone) implements Command {}
+
+  record TransferLeadership(int shard, String node, Consumer<Verdict> whenDone)
+      implements Command {}
+
+  /** {@code gone}: the operator knows that the node's process has ended for good. */
+  record RemoveNode(String node, boolean gone, Consumer<Verdict> whenDone) implements Command {}
+
+  record StopNode(String node, Consumer<Verdict> whenDone) implements Command {}
+
+  record SurveyOver(long survey) implements SurveyMessage {}
+
+  record LossSurveyOver(long survey) implements SurveyMessage {}
+
+  record UsageSurveyOver(long survey) implements SurveyMessage {}
+
+  record StoredSurveyOver(long survey) implements SurveyMessage {}
+
+  private record Tick() implements Command {}
+
+  /**
+   * What an administrator needs.
+   *
+   * @param board reports this node's replicas
+   * @param losses reports the writes that this node's replicas had to remove from their logs
+   * @param unwanted receives the incarnations that operators want removed, whenever they change
+   */
+  public record Parts(
+      Peer self,
+      Clock clock,
+      ClusterSettings settings,
+      NodeReport board,
+      Supplier<Status.NodeLosses> losses,
+      StoredData.Source stored,
+      Consumer<SortedSet<NodeId>> unwanted,
+      MembershipActions membership,
+      NodeRefs refs) {}
+
+  private final TimerScheduler<Command> timers;
+  private final Parts parts;
+  private final NodeId self;
+  private final RemovalPlan removalPlan;
+  private final RemovalExecutor removalExecutor;
+  private final NodeHealth health;
+  private final StatusQueries surveys;
+  private final FullNodes fullNodes;
+  private ClusterView view = ClusterView.EMPTY;
+
+  private Administrator(
+      ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
+    super(context);
+    this.timers = timers;
+    this.parts = parts;
+    this.self = parts.self().id();
+    this.removalPlan = new RemovalPlan();
+    this.removalExecutor =
+        new RemovalExecutor(removalPlan, parts, context.getSelf(), context.getLog());
+    this.health = new NodeHealth(self, parts.clock(), parts.settings(), parts.board());
+    this.fullNodes = new FullNodes(self, parts.board(), parts.refs());
+    this.surveys =
+        new StatusQueries(
+            parts,
+            this::ownReport,
+            context.getSelf(),
+            timers,
+            new MessageSender(context.getSystem()));
+  }
+
+  public static Behavior<Command> create(Parts parts) {
+    return Behaviors.withTimers(
+        timers -> Behaviors.setup(context -> new Administrator(context, timers, parts)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder().onAnyMessage(this::on).build();
+  }
+
+  private Behavior<Command> on(Command command) {
+    switch (command) {
+      case SurveyMessage message -> surveys.on(message);
+      case TellLosses(Consumer<Status.Losses> whenDone) -> surveys.losses(view, whenDone);
+      case TellUsage(Consumer<List<NodeUsage>> whenDone) -> surveys.usage(view, whenDone);
+      case TellStored tell -> surveys.stored(view, tell.drop(), tell.whenDone());
+      case Unwant unwant ->
+          removalExecutor.tellUnwanted(removalPlan.learn(unwant.nodes(), view, parts.board()));
+      case Leave(NodeId node) -> {
+        if (node.equals(self) && removalPlan.unwanted().contains(self)) {
+          getContext().getLog().info("leaving the cluster: an operator removed this node");
+          parts.membership().leave();
+        } else if (node.equals(self)) {
+          getContext().getLog().info("stopping: an operator asked for it");
+          parts.membership().stop();
+        }
+      }
+      case ViewChanged(ClusterView changed) -> {
+        view = changed;
+        health.viewChanged(view);
+        forgetGone();
+        if (health.isIncomplete(view)) {
+          survey(clusterReport -> {}); // at once, since the node is not ready before
+        }
+      }
+      case TellNode(Consumer<Status.Node> whenDone) -> whenDone.accept(ownReport());
+      case TellCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) ->
+          survey(report ->
+              whenDone.accept(NodeHealth.cluster(view, removalPlan.unwanted(), report), report));
+      case TellHealth(int replicas, Consumer<ClusterHealth> whenDone) ->
+          survey(report ->
+              whenDone.accept(health.ofCluster(view, removalPlan.unwanted(), report, replicas)));
+      case TellProbe(Probe probe, Consumer<Optional<String>> whenDone) ->
+          whenDone.accept(health.obstacle(probe, view, removalPlan.unwanted()));
+      case MemoryFull report -> fullNodes.reported(report);
+      case TransferLeadership transfer -> transfer(transfer);
+      case RemoveNode remove -> remove(remove);
+      case StopNode stop -> stop(stop);
+      case Tick() -> tick();
+    }
+    setTimer();
+    return this;
+  }
+
+  /** Ticks only while there may be something to do, since a timer wakes an idle node. */
+  private void setTimer() {
+    boolean needed =
+        !removalPlan.unwanted().isEmpty()
+            || health.mayDependOnOthers(view)
+            || health.needsTicks(view)
+            || fullNodes.needsTicks();
+    if (!needed) {
+      timers.cancel(Tick.class);
+    } else if (!timers.isTimerActive(Tick.class)) {
+      timers.startTimerWithFixedDelay(Tick.class, new Tick(), TICK, TICK);
+    }
+  }
+
+  private Status.Node ownReport() {
+    return health.node(view, removalPlan.unwanted());
+  }
+
+  private void survey(Consumer<ClusterReport> whenDone) {
+    ClusterView asked = view;
+    surveys.states(
+        view,
+        reports -> {
+          reports.keySet().removeIf(id -> !id.equals(self) && view.node(id).isEmpty());
+          ClusterReport clusterReport =
+              ClusterReport.of(parts.settings().keyspaces().shards(), view, reports.values());
+          health.found(clusterReport, asked);
+          whenDone.accept(clusterReport);
+        });
+  }
+
+  // ---- leadership
+
+  private void transfer(TransferLeadership command) {
+    int shard = command.shard();
+    Optional<ClusterView.Node> target = view.named(command.node());
+    if (!isShard(shard)) {
+      command.whenDone().accept(new Verdict.NotFound("there is no shard " + shard));
+    } else if (target.isEmpty()) {
+      command.whenDone().accept(noSuchNode(command.node()));
+    } else {
+      NodeId node = target.get().id();
+      survey(clusterReport ->
+          command
+              .whenDone()
+              .accept(
+                  LeadershipTransfer.of(shard, node, view, clusterReport)
+                      .order(shard, node, parts.refs())));
+    }
+  }
+
+  private boolean isShard(int shard) {
+    return (shard >= 0 && shard < parts.settings().keyspaces().shards())
+        || ClusterReport.replica(parts.board().node(), shard).isPresent();
+  }
+
+  private static Verdict noSuchNode(String name) {
+    return new Verdict.NotFound("there is no node " + name);
+  }
+
+  // ---- removal
+
+  private void remove(RemoveNode command) {
+    Optional<NodeId> there = view.named(command.node()).map(ClusterView.Node::id);
+    survey(clusterReport ->
+        command
+            .whenDone()
+            .accept(
+                there
+                    .or(() -> clusterReport.memberOn(command.node()))
+                    .map(node -> removalExecutor.remove(node, command.gone(), view, clusterReport))
+                    .orElseGet(() -> noSuchNode(command.node()))));
+  }
+
+  private void stop(StopNode command) {
+    Optional<ClusterView.Node> there = view.named(command.node());
+    if (there.isEmpty()) {
+      command.whenDone().accept(noSuchNode(command.node()));
+    } else {
+      survey(clusterReport ->
+          command.whenDone().accept(removalExecutor.stop(there.get(), view, clusterReport)));
+    }
+  }
+
+  private void forgetGone() {
+    removalExecutor.tellUnwanted(removalPlan.forgetGone(view, parts.board()));
+  }
+
+  private void tick() {
+    fullNodes.tick(view);
+    removalPlan.tick(view);
+    forgetGone();
+    removalExecutor.tellOthers(view);
+    if (!removalPlan.seenOutBy(self, view).isEmpty() || health.needsReports(view)) {
+      survey(clusterReport ->
+          removalPlan
+              .seenOutBy(self, view)
+              .forEach(node -> removalExecutor.release(node, view, clusterReport)));
+    }
+  }
+}

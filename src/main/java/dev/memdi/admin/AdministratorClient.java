@@ -1,0 +1,108 @@
+package dev.memdi.admin;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Status;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClusterHealth;
+import dev.memdi.routing.Probe;
+import dev.memdi.routing.StoredData;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Forwards an operator's requests to this node's {@link Administrator}. Stages complete on its
+ * thread and never fail. If the node stops first, they never complete, so callers need a timeout of
+ * their own.
+ */
+public final class AdministratorClient implements Administration {
+  private final ActorRef<Administrator.Command> administrator;
+
+  public AdministratorClient(ActorRef<Administrator.Command> administrator) {
+    this.administrator = administrator;
+  }
+
+  @Override
+  public CompletionStage<Status.Node> node() {
+    return tell(Administrator.TellNode::new);
+  }
+
+  @Override
+  public CompletionStage<Status.Cluster> cluster() {
+    return survey((cluster, _) -> cluster);
+  }
+
+  @Override
+  public CompletionStage<ClusterHealth> health(int replicas) {
+    return tell(whenDone -> new Administrator.TellHealth(replicas, whenDone));
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> probe(Probe probe) {
+    return tell(whenDone -> new Administrator.TellProbe(probe, whenDone));
+  }
+
+  @Override
+  public CompletionStage<Boolean> isServing(Keyspace keyspace) {
+    return survey((_, report) -> report.isServing(keyspace));
+  }
+
+  @Override
+  public CompletionStage<Status.Losses> losses() {
+    return tell(Administrator.TellLosses::new);
+  }
+
+  @Override
+  public CompletionStage<List<NodeUsage>> usage() {
+    return tell(Administrator.TellUsage::new);
+  }
+
+  @Override
+  public CompletionStage<Map<String, StoredData>> storedData() {
+    return tell(whenDone -> new Administrator.TellStored("", whenDone));
+  }
+
+  @Override
+  public CompletionStage<Map<String, StoredData>> dropUnusedData(String keyspace) {
+    return tell(whenDone -> new Administrator.TellStored(keyspace, whenDone));
+  }
+
+  @Override
+  public CompletionStage<Verdict> transferLeadership(int shard, String node) {
+    return tell(whenDone -> new Administrator.TransferLeadership(shard, node, whenDone));
+  }
+
+  @Override
+  public CompletionStage<Verdict> removeNode(String node) {
+    return tell(whenDone -> new Administrator.RemoveNode(node, false, whenDone));
+  }
+
+  @Override
+  public CompletionStage<Verdict> removeGoneNode(String node) {
+    return tell(whenDone -> new Administrator.RemoveNode(node, true, whenDone));
+  }
+
+  @Override
+  public CompletionStage<Verdict> stopNode(String node) {
+    return tell(whenDone -> new Administrator.StopNode(node, whenDone));
+  }
+
+  private <T> CompletionStage<T> survey(BiFunction<Status.Cluster, ClusterReport, T> result) {
+    return tell(whenDone ->
+        new Administrator.TellCluster(
+            (cluster, report) -> whenDone.accept(result.apply(cluster, report))));
+  }
+
+  private <T> CompletionStage<T> tell(Function<Consumer<T>, Administrator.Command> command) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    administrator.tell(command.apply(answer::complete));
+    return answer;
+  }
+}

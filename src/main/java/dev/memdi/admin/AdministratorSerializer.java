@@ -1,0 +1,207 @@
+package dev.memdi.admin;
+
+import dev.memdi.api.Finding;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Status;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.FindingCodec;
+import dev.memdi.api.codec.StatusCodec;
+import dev.memdi.cluster.ActorMessageSerializer;
+import dev.memdi.cluster.RefCodec;
+import dev.memdi.routing.StoredData;
+import java.io.NotSerializableException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ExtendedActorSystem;
+
+/** Serializes {@link Administrator.Remote} messages. Registered in {@code reference.conf}. */
+public final class AdministratorSerializer extends ActorMessageSerializer<Administrator.Remote> {
+  /** Every node knows this number: it must never change. */
+  public static final int IDENTIFIER = 4102;
+
+  private static final String DESCRIBE = "d1";
+  private static final String REPORT = "r1";
+  private static final String DESCRIBE_WITH_FINDINGS = "d2";
+  private static final String REPORT_WITH_FINDINGS = "r2";
+  private static final String DESCRIBE_LOSSES = "e1";
+  private static final String LOSS_REPORT = "s1";
+  private static final String DESCRIBE_USAGE = "f1";
+  private static final String USAGE_REPORT = "t1";
+  private static final String DESCRIBE_STORED = "g1";
+  private static final String STORED_REPORT = "v1";
+  private static final String UNWANT = "u1";
+  private static final String LEAVE = "l1";
+  private static final String MEMORY_FULL = "m1";
+
+  private final RefCodec refs;
+
+  public AdministratorSerializer(ExtendedActorSystem system) {
+    super(IDENTIFIER, Administrator.Remote.class, "message between administrators");
+    this.refs = new RefCodec(system);
+  }
+
+  /** Approximate size of a report in bytes. */
+  static int sizeEstimate(Administrator.Report report) {
+    Status.Node node = report.node();
+    int name = node.id().name().length() + 16; // the names of other nodes are about as long
+    int bytes = 256;
+    for (Status.Replica replica : node.replicas()) {
+      bytes += 64 + name * (replica.peers().size() + 2);
+    }
+    for (Finding finding : report.findings()) {
+      bytes += 32 + finding.text().length() + 64 * finding.keyspaces().size();
+    }
+    return bytes;
+  }
+
+  static int sizeEstimate(Status.NodeLosses losses) {
+    int bytes = 256;
+    for (Status.Loss loss : losses.losses()) {
+      bytes += 64 + loss.key().bytes().length() + loss.why().length();
+    }
+    return bytes;
+  }
+
+  static int sizeEstimate(NodeUsage usage) {
+    return 256 + 32 * usage.leads().size() + 64 * usage.copies().size();
+  }
+
+  @Override
+  protected String nameOf(Administrator.Remote message) {
+    return switch (message) {
+      case Administrator.Describe describe ->
+          describe.findings() ? DESCRIBE_WITH_FINDINGS : DESCRIBE;
+      case Administrator.Report report ->
+          report.findings().isEmpty() ? REPORT : REPORT_WITH_FINDINGS;
+      case Administrator.DescribeLosses _ -> DESCRIBE_LOSSES;
+      case Administrator.LossReport _ -> LOSS_REPORT;
+      case Administrator.DescribeUsage _ -> DESCRIBE_USAGE;
+      case Administrator.UsageReport _ -> USAGE_REPORT;
+      case Administrator.DescribeStored _ -> DESCRIBE_STORED;
+      case Administrator.StoredReport _ -> STORED_REPORT;
+      case Administrator.Unwant _ -> UNWANT;
+      case Administrator.Leave _ -> LEAVE;
+      case Administrator.MemoryFull _ -> MEMORY_FULL;
+    };
+  }
+
+  @Override
+  protected void write(Administrator.Remote message, ByteWriter out) {
+    switch (message) {
+      case Administrator.Describe describe -> {
+        out.putVarint(describe.survey());
+        refs.write(describe.replyTo(), out);
+      }
+      case Administrator.Report report -> {
+        out.putVarint(report.survey());
+        StatusCodec.writeNode(report.node(), out);
+        if (!report.findings().isEmpty()) {
+          FindingCodec.write(report.findings(), out);
+        }
+      }
+      case Administrator.DescribeLosses describe -> {
+        out.putVarint(describe.survey());
+        refs.write(describe.replyTo(), out);
+      }
+      case Administrator.LossReport report -> {
+        out.putVarint(report.survey());
+        StatusCodec.writeLosses(report.losses(), out);
+      }
+      case Administrator.DescribeUsage describe -> {
+        out.putVarint(describe.survey());
+        refs.write(describe.replyTo(), out);
+      }
+      case Administrator.UsageReport report -> {
+        out.putVarint(report.survey());
+        StatusCodec.writeUsage(report.usage(), out);
+      }
+      case Administrator.DescribeStored describe -> {
+        out.putVarint(describe.survey());
+        refs.write(describe.replyTo(), out);
+        out.putText(describe.drop());
+      }
+      case Administrator.StoredReport report -> {
+        out.putVarint(report.survey());
+        StatusCodec.writeNodeId(report.node(), out);
+        writeNames(report.data().used(), out);
+        writeNames(report.data().unused(), out);
+      }
+      case Administrator.Unwant unwant -> {
+        out.putVarint(unwant.nodes().size());
+        unwant.nodes().forEach(node -> StatusCodec.writeNodeId(node, out));
+      }
+      case Administrator.Leave leave -> StatusCodec.writeNodeId(leave.node(), out);
+      case Administrator.MemoryFull full -> {
+        StatusCodec.writeNodeId(full.node(), out);
+        out.putVarint(full.bytes().size());
+        full.bytes()
+            .forEach((shard, bytes) -> {
+              out.putVarint(shard);
+              out.putSigned(bytes);
+            });
+      }
+    }
+  }
+
+  @Override
+  protected Administrator.Remote read(String name, ByteReader in) throws NotSerializableException {
+    return switch (name) {
+      case DESCRIBE -> new Administrator.Describe(in.takeVarint(), refs.read(in), false);
+      case DESCRIBE_WITH_FINDINGS ->
+          new Administrator.Describe(in.takeVarint(), refs.read(in), true);
+      case REPORT -> new Administrator.Report(in.takeVarint(), StatusCodec.readNode(in), List.of());
+      case REPORT_WITH_FINDINGS ->
+          new Administrator.Report(
+              in.takeVarint(), StatusCodec.readNode(in), FindingCodec.read(in));
+      case DESCRIBE_LOSSES -> new Administrator.DescribeLosses(in.takeVarint(), refs.read(in));
+      case LOSS_REPORT -> new Administrator.LossReport(in.takeVarint(), StatusCodec.readLosses(in));
+      case DESCRIBE_USAGE -> new Administrator.DescribeUsage(in.takeVarint(), refs.read(in));
+      case USAGE_REPORT ->
+          new Administrator.UsageReport(in.takeVarint(), StatusCodec.readUsage(in));
+      case DESCRIBE_STORED ->
+          new Administrator.DescribeStored(in.takeVarint(), refs.read(in), in.takeText());
+      case STORED_REPORT ->
+          new Administrator.StoredReport(
+              in.takeVarint(),
+              StatusCodec.readNodeId(in),
+              new StoredData(readNames(in), readNames(in)));
+      case UNWANT -> new Administrator.Unwant(readNodes(in));
+      case LEAVE -> new Administrator.Leave(StatusCodec.readNodeId(in));
+      case MEMORY_FULL -> new Administrator.MemoryFull(StatusCodec.readNodeId(in), readBytes(in));
+      default -> throw unknown(name);
+    };
+  }
+
+  private static void writeNames(List<String> names, ByteWriter out) {
+    out.putVarint(names.size());
+    names.forEach(out::putText);
+  }
+
+  private static List<String> readNames(ByteReader in) {
+    return Stream.generate(in::takeText).limit(in.takeCount("keyspaces")).toList();
+  }
+
+  private static Map<Integer, Long> readBytes(ByteReader in) {
+    int count = in.takeCount("shards");
+    Map<Integer, Long> bytes = new TreeMap<>();
+    for (int i = 0; i < count; i++) {
+      bytes.put((int) in.takeUpTo(Integer.MAX_VALUE, "a shard"), in.takeSigned());
+    }
+    return bytes;
+  }
+
+  private static SortedSet<NodeId> readNodes(ByteReader in) {
+    int count = in.takeCount("nodes");
+    TreeSet<NodeId> nodes = new TreeSet<>();
+    for (int i = 0; i < count; i++) {
+      nodes.add(StatusCodec.readNodeId(in));
+    }
+    return nodes;
+  }
+}

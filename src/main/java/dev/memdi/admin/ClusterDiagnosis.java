@@ -1,0 +1,249 @@
+package dev.memdi.admin;
+
+import dev.memdi.api.Finding;
+import dev.memdi.api.Findings;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Status;
+import dev.memdi.routing.ClusterHealth;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Works out the {@link ClusterHealth} from the reports of the nodes. One cause is one problem: the
+ * copies that a dead node takes with it get no line of their own.
+ */
+public final class ClusterDiagnosis {
+  /** A copy that lacks more entries of the log does not count: a busy one lacks a few. */
+  private static final long FAR_BEHIND = 100_000;
+
+  private static final int MOST_NAMED = 10;
+
+  /** These are about the cluster, so it does not matter which nodes report them. */
+  private static final Set<Finding.Kind> OF_THE_CLUSTER =
+      EnumSet.of(
+          Finding.Kind.MEMORY_FULL,
+          Finding.Kind.QUOTA_FULL,
+          Finding.Kind.NO_CATALOG,
+          Finding.Kind.DUPLICATE_NODE);
+
+  /** These affect every keyspace. */
+  private static final Set<Finding.Kind> OF_ALL_KEYSPACES =
+      EnumSet.of(
+          Finding.Kind.DUPLICATE_NODE,
+          Finding.Kind.TOO_MANY_CLIENTS,
+          Finding.Kind.CERTIFICATE_EXPIRED);
+
+  /**
+   * What a survey has shown beyond members and shards.
+   *
+   * @param report empty if only the membership is known. It takes a crashed node for reachable for
+   *     many seconds
+   * @param keyspaces the names of all that clients can use
+   * @param leaderless the names of those without leaders
+   * @param startsAlone whether the cluster is set up to start with one node
+   */
+  public record Evidence(
+      Optional<ClusterReport> report,
+      Map<NodeId, List<Finding>> findings,
+      IntFunction<Optional<Keyspace>> keyspaceOf,
+      List<String> keyspaces,
+      List<String> leaderless,
+      boolean startsAlone) {
+    public static final Evidence NONE =
+        new Evidence(
+            Optional.empty(), Map.of(), _ -> Optional.empty(), List.of(), List.of(), false);
+  }
+
+  private final Status.Cluster cluster;
+  private final Evidence evidence;
+  private final int replicas;
+  private final List<Finding> findings;
+  private final SortedSet<String> answering = new TreeSet<>();
+  private final SortedSet<String> silent = new TreeSet<>();
+  private final List<String> problems = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final KeyspaceAvailability impact;
+
+  /**
+   * @param replicas how many copies each shard should have
+   */
+  public ClusterDiagnosis(Status.Cluster cluster, Evidence evidence, int replicas) {
+    this.cluster = cluster;
+    this.evidence = evidence;
+    this.replicas = replicas;
+    this.findings =
+        Findings.merged(
+            evidence.findings().values().stream()
+                .flatMap(List::stream)
+                .map(finding ->
+                    OF_ALL_KEYSPACES.contains(finding.kind())
+                        ? new Finding(finding.kind(), finding.text(), evidence.keyspaces())
+                        : finding)
+                .toList());
+    this.impact = new KeyspaceAvailability(evidence.keyspaces(), evidence.leaderless());
+    for (Status.Member node : cluster.nodes()) {
+      if (node.reachable() && evidence.report().map(r -> r.hasReported(node.id())).orElse(true)) {
+        answering.add(node.id().name());
+      } else if (!node.state().equals("leaving")) {
+        silent.add(node.id().name());
+      }
+    }
+  }
+
+  /** Call it once. */
+  public ClusterHealth health() {
+    List<Status.Shard> stuck = cluster.shards().stream().filter(s -> !serves(s)).toList();
+    addStuck(stuck);
+    findings.stream()
+        .filter(finding -> finding.kind() != Finding.Kind.NO_LEADER || stuck.isEmpty())
+        .filter(finding -> !finding.keyspaces().isEmpty())
+        .forEach(this::add);
+    if (!silent.isEmpty()) {
+      problems.add(listed(silent) + (silent.size() == 1 ? " does" : " do") + " not answer");
+    }
+    findings.stream().filter(finding -> finding.keyspaces().isEmpty()).forEach(this::add);
+    findings.forEach(finding -> impact.add(finding.kind().effect(), finding.keyspaces()));
+    addMissingNodes();
+    addMissingCopies();
+    List<String> away = silent.stream().filter(name -> !answering.contains(name)).toList();
+    return new ClusterHealth(summary(), problems, warnings, impact.affected(), away);
+  }
+
+  private String summary() {
+    if (problems.isEmpty()) {
+      int copies = Math.min(replicas, answering.size());
+      return "All is well: %s, %s; every shard has a leader and %s."
+          .formatted(
+              counted(cluster.nodes().size(), "node"),
+              counted(cluster.shards().size(), "shard"),
+              copies == 1 ? "1 copy" : copies + " copies");
+    }
+    String more =
+        problems.size() == 1 ? "" : ", and " + counted(problems.size() - 1, "more problem");
+    return "Not well: %s%s. %s".formatted(problems.getFirst(), more, impact.sentence());
+  }
+
+  /** A leader whose majority has just died still reports that it leads. */
+  private boolean serves(Status.Shard shard) {
+    List<Status.Peer> voters = shard.replicas().stream().filter(Status.Peer::voter).toList();
+    return shard.leader().isPresent()
+        && voters.stream().filter(voter -> works(shard, voter)).count() > voters.size() / 2;
+  }
+
+  /** A leader still lists a voter whose log has failed, or whose node has restarted empty. */
+  private boolean works(Status.Shard shard, Status.Peer peer) {
+    return answering.contains(peer.node().name())
+        && evidence.report().map(report -> report.holds(shard.shard(), peer.node())).orElse(true);
+  }
+
+  private void addStuck(List<Status.Shard> stuck) {
+    if (!stuck.isEmpty()) {
+      problems.add(shards(stuck, "no leader"));
+    }
+    for (Status.Shard shard : stuck) {
+      evidence
+          .keyspaceOf()
+          .apply(shard.shard())
+          .ifPresentOrElse(
+              keyspace -> impact.add(Finding.Effect.REQUESTS_FAIL, List.of(keyspace.name())),
+              impact::addUnknownKeyspace);
+    }
+  }
+
+  /** Nodes with the same finding share a line. */
+  private void add(Finding finding) {
+    String line =
+        OF_THE_CLUSTER.contains(finding.kind())
+            ? finding.text()
+            : listed(reporting(finding)) + ": " + finding.text();
+    (finding.kind().isProblem() ? problems : warnings).add(line);
+  }
+
+  private SortedSet<String> reporting(Finding finding) {
+    return evidence.findings().entrySet().stream()
+        .filter(node -> node.getValue().stream().anyMatch(finding::isLike))
+        .map(node -> node.getKey().name())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** A single node that is meant to start alone serves, whatever it may grow to. */
+  private void addMissingNodes() {
+    int there =
+        answering.size() + (int) silent.stream().filter(n -> !answering.contains(n)).count();
+    if (there >= replicas) {
+      return;
+    }
+    if (there == 1 && evidence.startsAlone()) {
+      warnings.add(
+          "there is 1 node for %d copies: add nodes, or set memdi.cluster.replicas to 1"
+              .formatted(replicas));
+    } else {
+      problems.add(
+          "%d of the %d nodes that are needed for %d copies %s there"
+              .formatted(there, replicas, replicas, there == 1 ? "is" : "are"));
+    }
+  }
+
+  /** Shards that miss the same number of copies share a line. */
+  private void addMissingCopies() {
+    SortedSet<String> named = new TreeSet<>(silent);
+    findings.stream()
+        .filter(finding ->
+            finding.kind() == Finding.Kind.LOG_FAILED
+                || finding.kind() == Finding.Kind.REPLICA_FAILED)
+        .forEach(finding -> named.addAll(reporting(finding)));
+    SortedMap<Long, List<Status.Shard>> byCopies = new TreeMap<>();
+    for (Status.Shard shard : cluster.shards()) {
+      long copies = shard.replicas().stream().filter(peer -> counts(shard, peer)).count();
+      long explained =
+          shard.replicas().stream()
+              .filter(peer -> !counts(shard, peer) && named.contains(peer.node().name()))
+              .count();
+      if (serves(shard) && copies + explained < Math.min(replicas, answering.size())) {
+        byCopies.computeIfAbsent(copies, _ -> new ArrayList<>()).add(shard);
+      }
+    }
+    byCopies.forEach((copies, shards) ->
+        problems.add(shards(shards, "%d of %d copies".formatted(copies, replicas))));
+  }
+
+  private boolean counts(Status.Shard shard, Status.Peer peer) {
+    return peer.voter() && works(shard, peer) && peer.lag().orElse(0L) <= FAR_BEHIND;
+  }
+
+  private String shards(List<Status.Shard> some, String have) {
+    return "%d of %d shards %s %s (%s)"
+        .formatted(
+            some.size(),
+            cluster.shards().size(),
+            some.size() == 1 ? "has" : "have",
+            have,
+            named("shard", some.stream().map(shard -> Integer.toString(shard.shard())).toList()));
+  }
+
+  private static String counted(int number, String what) {
+    return number + " " + what + (number == 1 ? "" : "s");
+  }
+
+  /** Such as "shard 1" or "shards 1, 2". */
+  static String named(String what, Collection<String> names) {
+    return what + (names.size() == 1 ? " " : "s ") + listed(names);
+  }
+
+  private static String listed(Collection<String> names) {
+    return names.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
+        + (names.size() > MOST_NAMED ? ", …" : "");
+  }
+}

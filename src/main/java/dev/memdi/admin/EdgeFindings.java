@@ -1,0 +1,44 @@
+package dev.memdi.admin;
+
+import dev.memdi.api.Finding;
+import dev.memdi.api.Findings;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/** The problems of the servers for clients in one actor system. They start after its node. */
+public final class EdgeFindings implements Extension {
+  private static final ExtensionId<EdgeFindings> ID =
+      new ExtensionId<>() {
+        @Override
+        public EdgeFindings createExtension(ActorSystem<?> system) {
+          return new EdgeFindings();
+        }
+      };
+
+  private final Findings findings = new Findings();
+
+  private EdgeFindings() {}
+
+  public static EdgeFindings of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /**
+   * Reports a server while it {@code isFull}.
+   *
+   * @param text what it rejects, and what to do
+   */
+  public void watchClients(BooleanSupplier isFull, String text) {
+    findings.watch(() ->
+        isFull.getAsBoolean()
+            ? List.of(new Finding(Finding.Kind.TOO_MANY_CLIENTS, text))
+            : List.of());
+  }
+
+  public List<Finding> current() {
+    return findings.current();
+  }
+}

@@ -1,0 +1,268 @@
+package dev.memdi.admin;
+
+import dev.memdi.access.AuditLog;
+import dev.memdi.access.AuditLog.Outcome;
+import dev.memdi.access.Caller;
+import dev.memdi.access.Grants;
+import dev.memdi.access.User;
+import dev.memdi.access.Verb;
+import dev.memdi.api.CatalogState;
+import dev.memdi.api.ClusterOperation;
+import dev.memdi.api.ClusterPlacement;
+import dev.memdi.api.ClusterSetting;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Quota;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplicaMove;
+import dev.memdi.api.Status;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClusterHealth;
+import dev.memdi.routing.Probe;
+import dev.memdi.routing.StoredData;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** An administration that does only what its caller may do, and records what operators do. */
+public final class GuardedAdministration implements Administration {
+  private final Administration administration;
+  private final Supplier<Keyspaces> keyspaces;
+  private final Caller caller;
+  private final AuditLog audit;
+
+  public GuardedAdministration(
+      Administration administration, Supplier<Keyspaces> keyspaces, Caller caller, AuditLog audit) {
+    this.administration = administration;
+    this.keyspaces = keyspaces;
+    this.caller = caller;
+    this.audit = audit;
+  }
+
+  /** The caller may not do this. The answers of this class fail with it. */
+  public static final class DeniedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient Refusal.Invalid refusal;
+
+    DeniedException(Refusal.Invalid refusal) {
+      super(refusal.message());
+      this.refusal = refusal;
+    }
+
+    public Refusal.Invalid refusal() {
+      return refusal;
+    }
+  }
+
+  private <T> CompletionStage<T> guarded(
+      Verb verb, String action, String target, Supplier<CompletionStage<T>> work) {
+    User user = caller.user();
+    if (!user.grants().allows(verb)) {
+      audit.record(caller, action, target, Outcome.DENIED);
+      return CompletableFuture.failedFuture(new DeniedException(user.denied(verb, "")));
+    }
+    return work.get();
+  }
+
+  private CompletionStage<Verdict> operation(
+      String action, String target, Supplier<CompletionStage<Verdict>> work) {
+    Caller operator = caller.asOfNow();
+    return guarded(
+        Verb.OPERATE,
+        action,
+        target,
+        () ->
+            work.get()
+                .whenComplete((verdict, failure) -> {
+                  boolean accepted = verdict instanceof Verdict.Accepted;
+                  Outcome refusedOrUnknown = failure == null ? Outcome.FAILED : Outcome.UNKNOWN;
+                  audit.record(
+                      operator, action, target, accepted ? Outcome.DONE : refusedOrUnknown);
+                  if (accepted) {
+                    administration.record(operator.user().name(), action, target);
+                  }
+                }));
+  }
+
+  @Override
+  public Administration within(Duration timeout) {
+    return new GuardedAdministration(administration.within(timeout), keyspaces, caller, audit);
+  }
+
+  @Override
+  public CompletionStage<List<ClusterOperation>> operations(long from) {
+    return guarded(Verb.OPERATE, "see-operations", "", () -> administration.operations(from));
+  }
+
+  @Override
+  public CompletionStage<CatalogState> catalogState() {
+    return guarded(Verb.STATUS, "see-catalog", "", administration::catalogState);
+  }
+
+  @Override
+  public CompletionStage<Verdict> rebuildCatalog() {
+    return operation("rebuild-catalog", "", administration::rebuildCatalog);
+  }
+
+  @Override
+  public CompletionStage<Status.Node> node() {
+    return guarded(Verb.STATUS, "see-node", "", administration::node);
+  }
+
+  @Override
+  public CompletionStage<Status.Cluster> cluster() {
+    return guarded(Verb.STATUS, "see-cluster", "", administration::cluster);
+  }
+
+  @Override
+  public CompletionStage<ClusterHealth> health(int replicas) {
+    return guarded(Verb.STATUS, "see-cluster", "", () -> administration.health(replicas));
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> probe(Probe probe) {
+    return guarded(Verb.STATUS, "see-node", "", () -> administration.probe(probe));
+  }
+
+  @Override
+  public CompletionStage<Boolean> isServing(Keyspace keyspace) {
+    return guarded(Verb.STATUS, "see-cluster", "", () -> administration.isServing(keyspace));
+  }
+
+  /** Counts all lost writes, but names only the keys that the caller may read or copy. */
+  @Override
+  public CompletionStage<Status.Losses> losses() {
+    return guarded(
+        Verb.STATUS, "see-losses", "", () -> administration.losses().thenApply(this::narrowed));
+  }
+
+  private Status.Losses narrowed(Status.Losses losses) {
+    Grants grants = caller.user().grants();
+    return grants.isUnlimited() || grants.allows(Verb.OPERATE)
+        ? losses
+        : new Status.Losses(
+            losses.nodes().stream()
+                .map(node ->
+                    new Status.NodeLosses(
+                        node.node(),
+                        node.lost(),
+                        node.dropped(),
+                        node.losses().stream().filter(loss -> reads(grants, loss)).toList()))
+                .toList(),
+            losses.silent());
+  }
+
+  private boolean reads(Grants grants, Status.Loss loss) {
+    return keyspaces
+        .get()
+        .of(loss.shard())
+        .filter(keyspace -> grants.keys(Verb.READ, keyspace.name()).contains(loss.key().bytes()))
+        .isPresent();
+  }
+
+  @Override
+  public CompletionStage<Verdict> transferLeadership(int shard, String node) {
+    return operation(
+        "transfer-leadership",
+        "shard " + shard + " to " + node,
+        () -> administration.transferLeadership(shard, node));
+  }
+
+  @Override
+  public CompletionStage<List<NodeUsage>> usage() {
+    return guarded(Verb.STATUS, "see-usage", "", administration::usage);
+  }
+
+  @Override
+  public CompletionStage<ClusterPlacement> placement() {
+    return guarded(Verb.STATUS, "see-placement", "", administration::placement);
+  }
+
+  @Override
+  public CompletionStage<List<ReplicaMove>> moves() {
+    return guarded(Verb.STATUS, "see-moves", "", administration::moves);
+  }
+
+  @Override
+  public CompletionStage<Verdict> moveReplica(int shard, String from, String to) {
+    return operation(
+        "move-replica",
+        "shard %d from %s to %s".formatted(shard, from, to),
+        () -> administration.moveReplica(shard, from, to));
+  }
+
+  @Override
+  public CompletionStage<Verdict> takeBackMove(int shard) {
+    return operation("take-back-move", "shard " + shard, () -> administration.takeBackMove(shard));
+  }
+
+  @Override
+  public CompletionStage<List<ClusterSetting>> settings() {
+    return guarded(Verb.STATUS, "see-settings", "", administration::settings);
+  }
+
+  @Override
+  public CompletionStage<Verdict> changeSetting(String key, Optional<String> value) {
+    return operation(
+        "change-setting",
+        value.map(given -> key + " = " + given).orElse(key + " to its default"),
+        () -> administration.changeSetting(key, value));
+  }
+
+  @Override
+  public CompletionStage<Verdict> createKeyspace(Keyspace wanted) {
+    return operation("create-keyspace", wanted.name(), () -> administration.createKeyspace(wanted));
+  }
+
+  @Override
+  public CompletionStage<Verdict> createKeyspace(LeaderlessKeyspace wanted) {
+    return operation("create-keyspace", wanted.name(), () -> administration.createKeyspace(wanted));
+  }
+
+  @Override
+  public CompletionStage<Verdict> limitKeyspace(String name, Quota quota) {
+    return operation("limit-keyspace", name, () -> administration.limitKeyspace(name, quota));
+  }
+
+  @Override
+  public CompletionStage<Map<String, StoredData>> storedData() {
+    return guarded(Verb.STATUS, "see-cluster", "", administration::storedData);
+  }
+
+  @Override
+  public CompletionStage<Verdict> dropKeyspace(String name) {
+    return operation("drop-keyspace", name, () -> administration.dropKeyspace(name));
+  }
+
+  @Override
+  public CompletionStage<Verdict> drainNode(String node) {
+    return operation("drain-node", node, () -> administration.drainNode(node));
+  }
+
+  @Override
+  public CompletionStage<Verdict> takeBackDrain(String node) {
+    return operation("take-back-drain", node, () -> administration.takeBackDrain(node));
+  }
+
+  @Override
+  public CompletionStage<Verdict> stopNode(String node) {
+    return operation("stop-node", node, () -> administration.stopNode(node));
+  }
+
+  @Override
+  public CompletionStage<Verdict> removeNode(String node) {
+    return operation("remove-node", node, () -> administration.removeNode(node));
+  }
+
+  @Override
+  public CompletionStage<Verdict> removeGoneNode(String node) {
+    return operation("remove-gone-node", node, () -> administration.removeGoneNode(node));
+  }
+}

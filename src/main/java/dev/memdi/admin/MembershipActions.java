@@ -1,0 +1,33 @@
+package dev.memdi.admin;
+
+/**
+ * Ways of removing a node from the cluster. Each only starts the removal; the view shows when it is
+ * complete.
+ */
+public interface MembershipActions {
+  /** For a node that is in no cluster. */
+  MembershipActions NONE =
+      new MembershipActions() {
+        @Override
+        public void leave() {}
+
+        @Override
+        public void remove(String address) {}
+      };
+
+  /** Makes this node leave the cluster and then stop; has no effect if it is leaving already. */
+  void leave();
+
+  /** Stops this node as its operating system would: it hands its leaderships over first. */
+  default void stop() {
+    leave();
+  }
+
+  /** Stops this node with a failure, because its configuration does not fit the cluster. */
+  default void stopAsUnfit(String why) {
+    stop();
+  }
+
+  /** Marks the node at {@code address} ({@code host:port}), which does not answer, as down. */
+  void remove(String address);
+}

@@ -1,0 +1,194 @@
+package dev.memdi.admin;
+
+import dev.memdi.api.Clock;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Finding;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Status;
+import dev.memdi.config.ClusterSettings;
+import dev.memdi.routing.ClusterHealth;
+import dev.memdi.routing.Probe;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Judges the state of this node, using the last reports of the others, and that of the cluster. */
+public final class NodeHealth {
+  /** How long reports of other nodes are used. */
+  private static final Duration FRESH = Duration.ofSeconds(60);
+
+  /**
+   * The interval between surveys by a node that is ready because of the reports of others. Each
+   * survey costs a message to every node and a full report from it.
+   */
+  static final Duration RENEWAL = Duration.ofSeconds(30);
+
+  private static final String REMOVED = "an operator is removing this node";
+
+  private final NodeId self;
+  private final Clock clock;
+  private final ClusterSettings settings;
+  private final NodeReport board;
+  private final CatalogWait catalogWait;
+  private final DuplicateNames twins;
+  private Optional<ClusterReport> latest = Optional.empty();
+  private ClusterView latestView = ClusterView.EMPTY;
+  private long latestAt;
+
+  /** Whether it has been seen that this node has all shards that were created at run time. */
+  private boolean complete;
+
+  public NodeHealth(NodeId self, Clock clock, ClusterSettings settings, NodeReport board) {
+    this.self = self;
+    this.clock = clock;
+    this.settings = settings;
+    this.board = board;
+    this.catalogWait = new CatalogWait(board, clock, settings.replicas());
+    this.twins = new DuplicateNames(board);
+    this.complete = board.knowsAllKeyspaces();
+  }
+
+  void viewChanged(ClusterView view) {
+    twins.viewChanged(view);
+  }
+
+  public void found(ClusterReport clusterReport, ClusterView view) {
+    latest = Optional.of(clusterReport);
+    latestView = view;
+    latestAt = clock.nanos();
+    twins.found(clusterReport, view);
+    // a survey from before the join has asked nobody
+    complete |= view.nodes().size() > 1 && clusterReport.showsAllCreatedShards(board.node());
+  }
+
+  /**
+   * The state of this node, where {@code unwanted} are the incarnations that operators want
+   * removed.
+   */
+  public Status.Node node(ClusterView view, SortedSet<NodeId> unwanted) {
+    return node(view, unwanted, _ -> true);
+  }
+
+  private Status.Node node(
+      ClusterView view, SortedSet<NodeId> unwanted, Predicate<Status.Replica> count) {
+    if (unwanted.contains(self)) {
+      return unready(board.node(), REMOVED);
+    }
+    Status.Node node = judged(view, count);
+    return node.ready() && catalogWait.goesOn(view)
+        ? unready(node, "waiting for the catalog")
+        : node;
+  }
+
+  /** Why this node fails the probe; empty if it passes. */
+  public Optional<String> obstacle(Probe probe, ClusterView view, SortedSet<NodeId> unwanted) {
+    return switch (probe) {
+      case Probe.Serving _ when unwanted.contains(self) -> Optional.of(REMOVED);
+      case Probe.Serving(Optional<String> keyspace) -> Serving.obstacle(board, fresh(), keyspace);
+      case Probe.ReadyButForLostMajority() ->
+          Optional.of(
+                  node(view, unwanted, replica -> replica.recall() != Status.Recall.MAJORITY_LOST))
+              .filter(node -> !node.ready())
+              .map(Status.Node::readiness);
+    };
+  }
+
+  private Optional<ClusterReport> fresh() {
+    return latest.filter(_ -> clock.nanos() - latestAt <= FRESH.toNanos());
+  }
+
+  /** An unusable log is reported first, since it causes whatever else this node waits for. */
+  private Status.Node judged(ClusterView view, Predicate<Status.Replica> count) {
+    Status.Node node = Readiness.judge(board, view, settings, fresh(), count);
+    if (node.ready() && isIncomplete(view)) {
+      return unready(node, "asking the other nodes for their keyspaces");
+    }
+    return node.ready() ? node : board.logFailure().map(why -> unready(node, why)).orElse(node);
+  }
+
+  /**
+   * Whether keyspaces may have been created while this node was away. If it were ready before it
+   * has them, a rolling restart could end the next node too early.
+   */
+  boolean isIncomplete(ClusterView view) {
+    return !complete && view.nodes().size() > 1;
+  }
+
+  /**
+   * Whether shards may have all their replicas on other nodes, or another node may not know a
+   * keyspace yet.
+   */
+  boolean mayDependOnOthers(ClusterView view) {
+    return view.nodes().size() > settings.replicas()
+        || settings.keyspaces().inOrder().size() > 1
+        || isIncomplete(view);
+  }
+
+  /** Whether two members have one name, or the nodes may hold different partitions. */
+  boolean needsTicks(ClusterView view) {
+    return twins.needsReports(view)
+        || board.leaderless().stream().anyMatch(LeaderlessReport::isSpread);
+  }
+
+  /**
+   * Whether to ask the other nodes now. Without their reports this node is not ready, and it has
+   * none that make it ready, or the cluster has changed since, or they expire soon.
+   */
+  boolean needsReports(ClusterView view) {
+    if (isIncomplete(view) || twins.needsReports(view)) {
+      return true;
+    }
+    return mayDependOnOthers(view)
+        && !Readiness.judge(board, view, settings, Optional.empty()).ready()
+        && (!view.equals(latestView)
+            || clock.nanos() - latestAt >= RENEWAL.toNanos()
+            || !judged(view, _ -> true).ready());
+  }
+
+  private static Status.Node unready(Status.Node node, String why) {
+    return new Status.Node(
+        node.id(), node.version(), node.uptime(), false, why, node.replicas(), node.memory());
+  }
+
+  /** Judges the cluster by a survey that has just ended. */
+  ClusterHealth ofCluster(
+      ClusterView view, SortedSet<NodeId> unwanted, ClusterReport report, int replicas) {
+    List<Finding> own = new ArrayList<>(board.findings().current());
+    Predicate<String> answers =
+        name -> report.findings().keySet().stream().anyMatch(node -> node.name().equals(name));
+    board.leaderless().forEach(keyspace -> own.addAll(keyspace.findings(answers)));
+    SortedMap<NodeId, List<Finding>> findings = new TreeMap<>(report.findings());
+    findings.put(self, own);
+    ClusterDiagnosis.Evidence evidence =
+        new ClusterDiagnosis.Evidence(
+            Optional.of(report),
+            findings,
+            board::keyspaceOf,
+            board.keyspaces(),
+            board.leaderless().stream().map(LeaderlessReport::keyspace).toList(),
+            settings.expect() == 1);
+    return new ClusterDiagnosis(cluster(view, unwanted, report), evidence, replicas).health();
+  }
+
+  public static Status.Cluster cluster(
+      ClusterView view, SortedSet<NodeId> unwanted, ClusterReport clusterReport) {
+    List<Status.Member> members =
+        view.nodes().stream()
+            .map(n ->
+                new Status.Member(n.id(), n.address(), n.http(), state(n, unwanted), n.reachable()))
+            .toList();
+    return new Status.Cluster(members, clusterReport.allShards());
+  }
+
+  private static String state(ClusterView.Node node, SortedSet<NodeId> unwanted) {
+    if (node.leaving()) {
+      return "leaving";
+    }
+    return unwanted.contains(node.id()) ? "removing" : "up";
+  }
+}

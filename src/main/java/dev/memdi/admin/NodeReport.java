@@ -1,0 +1,113 @@
+package dev.memdi.admin;
+
+import dev.memdi.api.Findings;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Status;
+import dev.memdi.routing.Latencies;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reports this node's replicas without asking any other node. */
+@FunctionalInterface
+public interface NodeReport {
+  Status.Node node();
+
+  /** The problems and warnings of this node. Any part of the node may add some. */
+  default Findings findings() {
+    return new Findings();
+  }
+
+  /** The keyspace of a shard that this node knows. */
+  default Optional<Keyspace> keyspaceOf(int shard) {
+    return Optional.empty();
+  }
+
+  /** The names of all keyspaces that clients can use. */
+  default List<String> keyspaces() {
+    Stream<String> led =
+        node().replicas().stream()
+            .flatMap(replica -> keyspaceOf(replica.shard()).stream())
+            .map(Keyspace::name)
+            .filter(name -> !name.equals(Keyspace.REFEREE));
+    return Stream.concat(led, leaderless().stream().map(LeaderlessReport::keyspace))
+        .distinct()
+        .toList();
+  }
+
+  /** The leaderless keyspaces that have {@link #started} and were not {@link #dropped}. */
+  default List<LeaderlessReport> leaderless() {
+    return List.of();
+  }
+
+  default void started(LeaderlessReport keyspace) {}
+
+  default void dropped(LeaderlessReport keyspace) {}
+
+  /** The bytes of each shard on this node, while the node is at its limit; otherwise empty. */
+  default Map<Integer, Long> sharesIfFull() {
+    return Map.of();
+  }
+
+  /** What the other nodes that are full have reported lately: see {@link #sharesIfFull}. */
+  default void fullNodes(Map<String, Map<Integer, Long>> byNode) {}
+
+  /** What the data of this node takes. */
+  default NodeUsage usage() {
+    return new NodeUsage(node().id(), node().memory(), 0, List.of());
+  }
+
+  /** Counts how long this node's clients wait for shards' leaders. */
+  default Latencies latencies() {
+    return new Latencies();
+  }
+
+  /**
+   * Whether this node knows all keyspaces from the start. Otherwise some may have been created
+   * while it was away.
+   */
+  default boolean knowsAllKeyspaces() {
+    return true;
+  }
+
+  /** The node has got a copy of the catalog that lists its present incarnation. */
+  default void catalogCopied() {}
+
+  /** Whether {@link #catalogCopied} has happened, or the node takes no part in a catalog. */
+  default boolean hasCatalog() {
+    return true;
+  }
+
+  /** Whether the node is a voter of the catalog's shard, or takes no part in a catalog. */
+  default boolean votesInCatalog() {
+    return true;
+  }
+
+  /** A partition of a leaderless keyspace begins to get data that it lacks, or has all. */
+  default void catchesUp(String keyspace, boolean catchesUp) {}
+
+  /** A write of this node was replaced by another one of the same time. */
+  default void replaced(Status.Loss write) {}
+
+  /** A leaderless keyspace of which this node still lacks data that others have. */
+  default Optional<String> catchingUp() {
+    return Optional.empty();
+  }
+
+  /** Whether the replica of that shard has still to apply the long log that it started with. */
+  default boolean isReplaying(int shard) {
+    return false;
+  }
+
+  /** Why a replica's log is unusable, such as a full disk, as a text. */
+  default Optional<String> logFailure() {
+    return Optional.empty();
+  }
+
+  /** Why a shard has had no leader for long, as its replica here knows it, as a text. */
+  default Optional<String> leaderMissing(int shard) {
+    return Optional.empty();
+  }
+}

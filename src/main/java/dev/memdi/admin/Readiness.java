@@ -1,0 +1,184 @@
+package dev.memdi.admin;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.Status;
+import dev.memdi.config.ClusterSettings;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+
+/**
+ * Decides whether a node is ready. It is if, of every shard, it holds a voter that knows its
+ * leader, or the shard has enough members without it. If it is not ready, gives the reason as a
+ * text.
+ */
+public final class Readiness {
+  private static final String SERVING = "serving";
+
+  private final Status.Node node;
+  private final ClusterView view;
+  private final ClusterSettings settings;
+  private final Optional<ClusterReport> clusterReport;
+  private final IntFunction<Optional<String>> leaderMissing;
+
+  private Readiness(
+      Status.Node node,
+      ClusterView view,
+      ClusterSettings settings,
+      Optional<ClusterReport> clusterReport,
+      IntFunction<Optional<String>> leaderMissing) {
+    this.node = node;
+    this.view = view;
+    this.settings = settings;
+    this.clusterReport = clusterReport;
+    this.leaderMissing = leaderMissing;
+  }
+
+  /** Judges a node by its own report alone. */
+  public static Status.Node judge(Status.Node node, ClusterSettings settings) {
+    return judge(() -> node, ClusterView.EMPTY, settings, Optional.empty());
+  }
+
+  /** Judges a node by its own report and by what is known of the cluster. */
+  static Status.Node judge(
+      NodeReport report,
+      ClusterView view,
+      ClusterSettings settings,
+      Optional<ClusterReport> clusterReport) {
+    return judge(report, view, settings, clusterReport, _ -> true);
+  }
+
+  /** Judges a node by those of its replicas that {@code count}. */
+  static Status.Node judge(
+      NodeReport report,
+      ClusterView view,
+      ClusterSettings settings,
+      Optional<ClusterReport> clusterReport,
+      Predicate<Status.Replica> count) {
+    Status.Node node = report.node();
+    Optional<String> trouble =
+        new Readiness(node, view, settings, clusterReport, report::leaderMissing)
+            .trouble(count)
+            .or(() -> replaying(node, report))
+            .or(() -> report.catchingUp().map("catching up with keyspace "::concat));
+    return new Status.Node(
+        node.id(),
+        node.version(),
+        node.uptime(),
+        trouble.isEmpty(),
+        trouble.orElse(SERVING),
+        node.replicas(),
+        node.memory());
+  }
+
+  private static Optional<String> replaying(Status.Node node, NodeReport report) {
+    return node.replicas().stream()
+        .map(Status.Replica::shard)
+        .filter(report::isReplaying)
+        .findFirst()
+        .map(shard -> "replaying the log of shard " + shard);
+  }
+
+  private Optional<String> trouble(Predicate<Status.Replica> count) {
+    for (int shard = 0; shard < settings.keyspaces().shards(); shard++) {
+      if (ClusterReport.replica(node, shard).isEmpty()) {
+        return Optional.of("the replica of shard %d has failed: restart the node".formatted(shard));
+      }
+    }
+    for (Status.Replica replica : node.replicas()) {
+      Optional<String> trouble = troubleWith(replica).map(text -> withDamage(text, replica));
+      if (trouble.isPresent() && count.test(replica)) {
+        return trouble;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> troubleWith(Status.Replica replica) {
+    int shard = replica.shard();
+    // a replica names its last leader until it hears of a later term
+    boolean led = replica.leader().isPresent() && leaderMissing.apply(shard).isEmpty();
+    return switch (replica.role()) {
+      case LEADER -> Optional.empty();
+      case FOLLOWER, CANDIDATE ->
+          led || isJustCreated(replica) ? Optional.empty() : Optional.of(leaderless(replica));
+      case LEARNER -> Optional.of(led ? "catching up with shard " + shard : leaderless(replica));
+      case UNBORN ->
+          isSpare(shard) || isYetToBeKnown(shard) || isBeingCreated(shard)
+              ? Optional.empty()
+              : Optional.of(absence(replica));
+    };
+  }
+
+  private static String withDamage(String trouble, Status.Replica replica) {
+    return replica.recall() == Status.Recall.DAMAGED
+        ? trouble + "; its damaged log is in quarantine"
+        : trouble;
+  }
+
+  private String leaderless(Status.Replica replica) {
+    return "shard %d has %s"
+        .formatted(
+            replica.shard(),
+            replica.recall() == Status.Recall.MAJORITY_LOST
+                ? "lost its majority, and acknowledged writes may be missing"
+                : "no leader"
+                    + leaderMissing.apply(replica.shard()).map(why -> ": " + why).orElse(""));
+  }
+
+  /**
+   * Whether the shard has all of its voters on other nodes. A learner does not count: the next node
+   * would be restarted before the learner has the data.
+   */
+  private boolean isSpare(int shard) {
+    return clusterReport
+        .flatMap(f -> f.leader(shard))
+        .map(ClusterReport.Found::replica)
+        .filter(leader -> !ClusterReport.has(leader, node.id()))
+        .filter(leader ->
+            leader.peers().stream().filter(Status.Peer::voter).count() >= settings.replicas())
+        .isPresent();
+  }
+
+  /**
+   * Whether another node does not know the shard's keyspace yet: it was added to the configuration,
+   * and that node has still to be restarted. It may be waiting for this one.
+   */
+  private boolean isYetToBeKnown(int shard) {
+    Optional<Keyspace> keyspace = settings.keyspaces().of(shard);
+    return clusterReport.isPresent()
+        && keyspace.isPresent()
+        && clusterReport.get().isUnknownSomewhere(keyspace.get())
+        && clusterReport.get().leader(shard).isEmpty();
+  }
+
+  /** Whether an operator has just created the shard, so that it has never had a leader. */
+  private boolean isJustCreated(Status.Replica replica) {
+    return replica.shard() >= Keyspaces.FIRST_CREATED
+        && replica.lastIndex() == 0
+        && leaderMissing.apply(replica.shard()).isEmpty();
+  }
+
+  /** The same for a shard that other nodes found. A node that has not reported may lead it. */
+  private boolean isBeingCreated(int shard) {
+    return shard >= Keyspaces.FIRST_CREATED
+        && clusterReport
+            .filter(report -> report.covers(view))
+            .map(report -> report.shard(shard))
+            .filter(found -> found.leader().isEmpty() && found.commitIndex() == 0)
+            .isPresent();
+  }
+
+  private String absence(Status.Replica replica) {
+    boolean born =
+        !replica.peers().isEmpty()
+            || clusterReport.flatMap(f -> f.leader(replica.shard())).isPresent();
+    int missing = settings.expect() - Math.max(1, view.nodes().size());
+    return missing <= 0 || born
+        ? "waiting for shard %d to add this node".formatted(replica.shard())
+        : "waiting for %d more node%s (expect=%d)"
+            .formatted(missing, missing == 1 ? "" : "s", settings.expect());
+  }
+}

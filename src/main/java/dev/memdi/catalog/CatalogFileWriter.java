@@ -1,0 +1,154 @@
+package dev.memdi.catalog;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.catalog.entry.CatalogCodec;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.CatalogFile;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.routing.Router;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's copy of the catalog in a file, so that the node knows the cluster's settings as
+ * soon as it starts, and reads only what it missed. Waits for the disk, so it needs a thread that
+ * may block.
+ *
+ * <p>Revisions mean something only within one life of the catalog's shard. So each life gets an ID,
+ * in the entry {@code cluster}, and a copy without an ID is not kept.
+ */
+public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.Command> {
+  public sealed interface Command {}
+
+  public record CatalogChanged(ClusterCatalog catalog) implements Command {}
+
+  private record Due() implements Command {}
+
+  private record Named(Outcome outcome) implements Command {}
+
+  public static final Key CLUSTER = Key.utf8("cluster");
+
+  /** Between two writes of the file. */
+  static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogFileWriter.class);
+
+  private final TimerScheduler<Command> timers;
+  private final CatalogFile file;
+  private final Router router;
+  private final NodeId self;
+  private ClusterCatalog latest = ClusterCatalog.NONE;
+  private boolean isNaming;
+  private boolean hasFailed;
+
+  private CatalogFileWriter(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      CatalogFile file,
+      Router router,
+      NodeId self) {
+    super(context);
+    this.timers = timers;
+    this.file = file;
+    this.router = router;
+    this.self = self;
+  }
+
+  /**
+   * @param router of the catalog's keyspace
+   */
+  public static Behavior<Command> create(CatalogFile file, Router router, NodeId self) {
+    return Behaviors.withTimers(timers ->
+        Behaviors.setup(context -> new CatalogFileWriter(context, timers, file, router, self)));
+  }
+
+  /** Reads the copy that was kept. A damaged one is passed over: the cluster has the catalog. */
+  public static Optional<ClusterCatalog> read(CatalogFile file) {
+    try {
+      Bytes content = file.read();
+      return content.isEmpty() ? Optional.empty() : Optional.of(CatalogCodec.decode(content));
+    } catch (IOException e) {
+      LOG.warn("passing over this node's copy of the catalog: {}", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder().onAnyMessage(this::on).build();
+  }
+
+  private Behavior<Command> on(Command command) {
+    switch (command) {
+      case CatalogChanged(ClusterCatalog catalog) -> {
+        latest = catalog;
+        soon();
+      }
+      case Named _ -> {
+        isNaming = false;
+        soon();
+      }
+      case Due _ -> {
+        if (latest.entries().containsKey(CLUSTER)) {
+          write();
+        } else if (!isNaming) {
+          name();
+        }
+      }
+    }
+    return this;
+  }
+
+  private void soon() {
+    if (!timers.isTimerActive(Due.class)) {
+      timers.startSingleTimer(Due.class, new Due(), PAUSE);
+    }
+  }
+
+  /** Several nodes may try. The first one wins. */
+  private void name() {
+    isNaming = true;
+    var actor = getContext().getSelf();
+    CatalogEntry entry =
+        CatalogEntry.EMPTY.with(
+            "id", self.name() + "/" + Long.toHexString(self.incarnation())); // unique
+    router.submit(
+        new Request(
+            new Operation.Set(CLUSTER, entry.toBytes(), Expiry.NEVER, Condition.ABSENT),
+            Ack.QUORUM,
+            Consistency.LINEARIZABLE,
+            TIMEOUT),
+        outcome -> actor.tell(new Named(outcome)));
+  }
+
+  private void write() {
+    try {
+      file.write(CatalogCodec.encode(latest));
+      hasFailed = false;
+    } catch (IOException e) {
+      if (!hasFailed) {
+        LOG.warn("can't keep a copy of the catalog: {}", e.getMessage());
+      }
+      hasFailed = true; // the next change tries again
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package dev.memdi.catalog;
+
+import dev.memdi.api.ClusterOperation;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Revision;
+import dev.memdi.catalog.entry.AssignmentEntries;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.Departures.Departure;
+import dev.memdi.catalog.entry.NodeEntries;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Function;
+
+/**
+ * Decides what the node that leads the catalog's shard writes next, so that the catalog says which
+ * nodes are in the cluster. Each write is on condition that nobody else made it before.
+ */
+final class CatalogReconciler {
+  /** So many operations are kept. */
+  static final int MOST_OPERATIONS = 10_000;
+
+  /** So many are deleted at once. */
+  static final int DELETED_TOGETHER = 100;
+
+  private CatalogReconciler() {}
+
+  /**
+   * @param departures tells how the node of a name left
+   * @param recorder the name of this node
+   */
+  static Optional<Operation.Write> next(
+      ClusterCatalog catalog,
+      ClusterView view,
+      Function<String, Departure> departures,
+      String recorder,
+      long epochMillis) {
+    return joined(catalog, view, recorder, epochMillis)
+        .or(() -> seatsOfGone(catalog))
+        .or(() -> left(catalog, view, departures, recorder, epochMillis))
+        .or(() -> outdated(catalog));
+  }
+
+  /** Records a node that has joined or restarted. It is not ready before that. */
+  static Optional<Operation.Write> joined(
+      ClusterCatalog catalog, ClusterView view, String recorder, long epochMillis) {
+    for (ClusterView.Node node : view.nodes()) {
+      NodeId id = node.id();
+      Key key = ClusterCatalog.keyOfNode(id.name());
+      CatalogEntry before = catalog.entry(key);
+      boolean wasIn = NodeEntries.isIn(before);
+      boolean isLatest = view.named(id.name()).filter(node::equals).isPresent();
+      if (isLatest && !node.leaving() && !(wasIn && NodeEntries.isSameIncarnation(before, id))) {
+        String action = wasIn ? "restart" : "join";
+        return Optional.of(
+            recorded(
+                catalog,
+                key,
+                NodeEntries.joined(before, id, epochMillis),
+                new ClusterOperation(Revision.NONE, epochMillis, recorder, "", action, id.name())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A node that has left may come back, until an operator removes it. */
+  private static Optional<Operation.Write> left(
+      ClusterCatalog catalog,
+      ClusterView view,
+      Function<String, Departure> departures,
+      String recorder,
+      long epochMillis) {
+    for (Map.Entry<String, CatalogEntry> node : catalog.nodes().entrySet()) {
+      String name = node.getKey();
+      CatalogEntry before = node.getValue();
+      Departure departure = departures.apply(name);
+      boolean isNews =
+          departure == Departure.REMOVED ? !NodeEntries.isGone(before) : NodeEntries.isIn(before);
+      if (isNews && view.named(name).isEmpty()) {
+        return Optional.of(
+            recorded(
+                catalog,
+                ClusterCatalog.keyOfNode(name),
+                NodeEntries.left(before, departure, epochMillis),
+                new ClusterOperation(Revision.NONE, epochMillis, recorder, "", "leave", name)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A shard whose node has left may be on any node, or a later node of that name would get it. */
+  private static Optional<Operation.Write> seatsOfGone(ClusterCatalog catalog) {
+    for (var shard : catalog.startingWith(ClusterCatalog.SHARD).entrySet()) {
+      if (AssignmentEntries.seats(shard.getValue().entry()).nodes().stream()
+          .anyMatch(catalog::isGone)) {
+        Revision revision = shard.getValue().revision();
+        return Optional.of(
+            new Operation.Delete(shard.getKey(), new Condition.AtRevision(revision)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A change of a node's entry, together with the operation that tells of it. */
+  private static Operation.Write recorded(
+      ClusterCatalog catalog, Key key, CatalogEntry changed, ClusterOperation operation) {
+    return new Operation.Batch(
+        List.of(new Operation.Check(key, catalog.unchanged(key))),
+        List.of(
+            Operation.Set.of(key, changed.toBytes()),
+            Operation.Set.of(
+                ClusterCatalog.key(operation), ClusterCatalog.entry(operation).toBytes())));
+  }
+
+  private static Optional<Operation.Write> outdated(ClusterCatalog catalog) {
+    SortedMap<Key, ClusterCatalog.Stored> operations =
+        catalog.startingWith(ClusterCatalog.OPERATION);
+    if (operations.size() < MOST_OPERATIONS + DELETED_TOGETHER) {
+      return Optional.empty();
+    }
+    List<Operation.Change> deletions =
+        operations.entrySet().stream()
+            .sorted(Comparator.comparing(entry -> entry.getValue().revision()))
+            .limit(DELETED_TOGETHER)
+            .<Operation.Change>map(entry -> Operation.Delete.of(entry.getKey()))
+            .toList();
+    return Optional.of(new Operation.Batch(List.of(), deletions));
+  }
+
+  /** Records an operation. A repetition is refused, so it is recorded once. */
+  static Operation.Write record(ClusterOperation operation) {
+    return new Operation.Set(
+        ClusterCatalog.key(operation),
+        ClusterCatalog.entry(operation).toBytes(),
+        Expiry.NEVER,
+        Condition.ABSENT);
+  }
+}

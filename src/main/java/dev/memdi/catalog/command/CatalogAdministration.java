@@ -1,0 +1,335 @@
+package dev.memdi.catalog.command;
+
+import dev.memdi.api.CatalogState;
+import dev.memdi.api.Clock;
+import dev.memdi.api.ClusterOperation;
+import dev.memdi.api.ClusterPlacement;
+import dev.memdi.api.ClusterSetting;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Quota;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplicaMove;
+import dev.memdi.api.Status;
+import dev.memdi.catalog.CatalogWriter;
+import dev.memdi.catalog.entry.CachedCatalog;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.SettingEntries;
+import dev.memdi.catalog.rebuild.Generations;
+import dev.memdi.config.ClusterSettings;
+import dev.memdi.config.LiveSettings;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClusterHealth;
+import dev.memdi.routing.Probe;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.StoredData;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** An administration that records operations in the catalog and reads them there. */
+public final class CatalogAdministration implements Administration {
+  /** As long as the command line lets its orders wait. */
+  private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(15);
+
+  /**
+   * This node's part in the catalog.
+   *
+   * @param generations can rebuild the catalog
+   * @param router of the catalog's keyspace
+   * @param live checks the values of settings
+   * @param createsLeaderless whether all nodes can have created keyspaces without leaders
+   */
+  public record Parts(
+      CachedCatalog copy,
+      ActorRef<Generations.Command> generations,
+      ActorRef<CatalogWriter.Command> writer,
+      Router router,
+      LiveSettings live,
+      ClusterSettings cluster,
+      BooleanSupplier createsLeaderless,
+      Clock clock) {}
+
+  private final Administration administration;
+  private final Parts parts;
+  private final Supplier<ClusterCatalog> catalog;
+  private final Clock clock;
+  private final RepeatedCommands orders;
+  private final Duration timeout;
+
+  public CatalogAdministration(Administration administration, Parts parts) {
+    this(administration, parts, new RepeatedCommands(), USUAL_TIMEOUT);
+  }
+
+  private CatalogAdministration(
+      Administration administration, Parts parts, RepeatedCommands orders, Duration timeout) {
+    this.administration = administration;
+    this.parts = parts;
+    this.catalog = parts.copy();
+    this.clock = parts.clock();
+    this.orders = orders;
+    this.timeout = timeout;
+  }
+
+  @Override
+  public Administration within(Duration other) {
+    return new CatalogAdministration(administration, parts, orders, other);
+  }
+
+  /** Begins an order: its time runs from now. */
+  private CommandRouter begin() {
+    return new CommandRouter(parts.router(), parts.copy(), Deadline.after(timeout, clock));
+  }
+
+  private KeyspaceCommands keyspaces() {
+    return new KeyspaceCommands(
+        administration, this::catalogState, begin(), parts.cluster(), parts.createsLeaderless());
+  }
+
+  private NodeDrains drains() {
+    return new NodeDrains(administration::cluster, begin(), clock, orders);
+  }
+
+  @Override
+  public CompletionStage<List<ClusterOperation>> operations(long from) {
+    return known().thenApply(copy -> copy.operations(from));
+  }
+
+  /** This node's copy. A node that has just started has none yet, and reads the catalog itself. */
+  private CompletionStage<ClusterCatalog> known() {
+    ClusterCatalog copy = catalog.get();
+    return copy.isKnown() ? CompletableFuture.completedFuture(copy) : begin().read("");
+  }
+
+  @Override
+  public CompletionStage<CatalogState> catalogState() {
+    CompletableFuture<CatalogState> state = new CompletableFuture<>();
+    parts.generations().tell(new Generations.TellState(state::complete));
+    return state;
+  }
+
+  @Override
+  public CompletionStage<Verdict> rebuildCatalog() {
+    CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+    parts.generations().tell(new Generations.Rebuild(verdict::complete));
+    return verdict;
+  }
+
+  @Override
+  public CompletionStage<List<NodeUsage>> usage() {
+    return administration.usage();
+  }
+
+  @Override
+  public CompletionStage<ClusterPlacement> placement() {
+    return administration
+        .cluster()
+        .thenCombine(
+            administration.usage(),
+            (cluster, usage) -> PlacementView.of(catalog.get(), cluster, usage));
+  }
+
+  /**
+   * While the catalog can't be read, this node's copy shows the moves. If it shows none, this
+   * fails: a move may have begun since, and somebody may wait for its end.
+   */
+  @Override
+  public CompletionStage<List<ReplicaMove>> moves() {
+    return begin()
+        .read(ClusterCatalog.SHARD)
+        .thenCompose(this::openMoves)
+        .exceptionallyCompose(failure ->
+            openMoves(catalog.get())
+                .thenCompose(moves ->
+                    moves.isEmpty()
+                        ? CompletableFuture.failedFuture(failure)
+                        : CompletableFuture.completedFuture(moves)));
+  }
+
+  private CompletionStage<List<ReplicaMove>> openMoves(ClusterCatalog known) {
+    return administration
+        .cluster()
+        .thenCombine(
+            administration.usage(), (cluster, usage) -> ReplicaMoves.open(known, cluster, usage));
+  }
+
+  @Override
+  public CompletionStage<Verdict> moveReplica(int shard, String from, String to) {
+    return write((seats, cluster) ->
+        ReplicaMoves.move(seats, cluster, shard, from, to, clock.epochMillis()));
+  }
+
+  @Override
+  public CompletionStage<Verdict> takeBackMove(int shard) {
+    return write(
+        (seats, cluster) -> ReplicaMoves.takeBack(seats, cluster, shard, clock.epochMillis()));
+  }
+
+  /** Fails if nobody can tell whether it was done. */
+  private CompletionStage<Verdict> write(
+      BiFunction<ClusterCatalog, Status.Cluster, ReplicaMoves.Plan> planner) {
+    CommandRouter router = begin();
+    return router
+        .read("")
+        .thenCompose(
+            seats -> administration.cluster().thenApply(cluster -> planner.apply(seats, cluster)))
+        .exceptionally(CatalogAdministration::notWritten)
+        .thenCompose(plan -> {
+          CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+          if (plan.write().isEmpty()) {
+            verdict.complete(plan.verdict());
+          } else {
+            router.write(plan.write().get(), outcome -> answer(plan, outcome, verdict));
+          }
+          return verdict;
+        });
+  }
+
+  private static ReplicaMoves.Plan notWritten(Throwable failure) {
+    Throwable cause = Optional.ofNullable(failure.getCause()).orElse(failure);
+    return ReplicaMoves.Plan.impossible(String.valueOf(cause.getMessage()));
+  }
+
+  private static void answer(
+      ReplicaMoves.Plan plan, Outcome outcome, CompletableFuture<Verdict> verdict) {
+    switch (outcome) {
+      case Outcome.Done done -> verdict.complete(plan.verdict());
+      case Outcome.Refused(Refusal.ConditionFailed failed) ->
+          verdict.complete(
+              new Verdict.Impossible("somebody else moved a replica of this shard: try again"));
+      case Outcome.Refused(Refusal refusal) ->
+          verdict.complete(
+              new Verdict.Impossible("the catalog can't be written: " + refusal.message()));
+      case Outcome.Unknown(String why) ->
+          verdict.completeExceptionally(
+              new IllegalStateException(why + "; look at the moves before you try again"));
+    }
+  }
+
+  @Override
+  public CompletionStage<Verdict> drainNode(String node) {
+    return drains().drain(node);
+  }
+
+  @Override
+  public CompletionStage<Verdict> takeBackDrain(String node) {
+    return drains().takeBack(node);
+  }
+
+  @Override
+  public CompletionStage<List<ClusterSetting>> settings() {
+    return known().thenApply(SettingEntries::list);
+  }
+
+  @Override
+  public CompletionStage<Verdict> changeSetting(String key, Optional<String> value) {
+    return new SettingCommands(parts.live(), begin()).change(key, value);
+  }
+
+  @Override
+  public CompletionStage<Verdict> createKeyspace(Keyspace wanted) {
+    return keyspaces().create(wanted);
+  }
+
+  @Override
+  public CompletionStage<Verdict> createKeyspace(LeaderlessKeyspace wanted) {
+    return keyspaces().create(wanted);
+  }
+
+  @Override
+  public CompletionStage<Verdict> limitKeyspace(String name, Quota quota) {
+    return keyspaces().limit(name, quota);
+  }
+
+  @Override
+  public CompletionStage<Map<String, StoredData>> storedData() {
+    return administration.storedData();
+  }
+
+  @Override
+  public CompletionStage<Verdict> dropKeyspace(String name) {
+    return keyspaces().drop(name);
+  }
+
+  @Override
+  public void record(String user, String action, String target) {
+    if (orders.take(action, target)) {
+      parts.writer().tell(new CatalogWriter.RecordOperation(user, action, target));
+    }
+  }
+
+  @Override
+  public CompletionStage<Status.Node> node() {
+    return administration.node();
+  }
+
+  @Override
+  public CompletionStage<Status.Cluster> cluster() {
+    return administration.cluster().thenApply(this::withRemovals);
+  }
+
+  @Override
+  public CompletionStage<ClusterHealth> health(int replicas) {
+    return administration.health(replicas);
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> probe(Probe probe) {
+    return administration.probe(probe);
+  }
+
+  /** The other nodes hear of a removal only when nothing more can move away from the node. */
+  private Status.Cluster withRemovals(Status.Cluster cluster) {
+    ClusterCatalog copy = catalog.get();
+    return new Status.Cluster(
+        cluster.nodes().stream()
+            .map(node ->
+                node.state().equals("up")
+                        && NodeEntries.isLeaving(
+                            copy.entry(ClusterCatalog.keyOfNode(node.id().name())))
+                    ? new Status.Member(
+                        node.id(), node.address(), node.http(), "removing", node.reachable())
+                    : node)
+            .toList(),
+        cluster.shards());
+  }
+
+  @Override
+  public CompletionStage<Status.Losses> losses() {
+    return administration.losses();
+  }
+
+  @Override
+  public CompletionStage<Verdict> stopNode(String node) {
+    return administration.stopNode(node);
+  }
+
+  @Override
+  public CompletionStage<Verdict> transferLeadership(int shard, String node) {
+    return administration.transferLeadership(shard, node);
+  }
+
+  @Override
+  public CompletionStage<Verdict> removeNode(String node) {
+    return new NodeRemovals(administration, begin(), clock, orders).remove(node);
+  }
+
+  @Override
+  public CompletionStage<Verdict> removeGoneNode(String node) {
+    return administration
+        .removeGoneNode(node)
+        .thenCompose(
+            verdict -> // the catalog may still have it
+            verdict instanceof Verdict.NotFound ? removeNode(node) : NodeWrites.verdict(verdict));
+  }
+}

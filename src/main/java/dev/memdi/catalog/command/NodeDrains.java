@@ -1,0 +1,147 @@
+package dev.memdi.catalog.command;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Clock;
+import dev.memdi.api.Status;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.routing.Administration.Verdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/**
+ * Changes the state of a node when an operator wants it empty. The balancer then moves its replicas
+ * to other nodes.
+ */
+final class NodeDrains {
+  /** What is recorded of an order. */
+  static final String ACTION = "drain-node";
+
+  /** Less than what requests usually wait. */
+  private static final Duration BALANCER_ANSWERS_IN = Duration.ofSeconds(3);
+
+  private final Supplier<CompletionStage<Status.Cluster>> cluster;
+  private final CommandRouter router;
+  private final Clock clock;
+  private final NodeWrites writes;
+  private final RepeatedCommands orders;
+
+  /**
+   * @param cluster asks for the state of the cluster
+   */
+  NodeDrains(
+      Supplier<CompletionStage<Status.Cluster>> cluster,
+      CommandRouter router,
+      Clock clock,
+      RepeatedCommands orders) {
+    this.cluster = cluster;
+    this.router = router;
+    this.clock = clock;
+    this.writes = new NodeWrites(router);
+    this.orders = orders;
+  }
+
+  /** Also tells what can't move, if the balancer answers soon. */
+  CompletionStage<Verdict> drain(String node) {
+    return change(node, (catalog, state) -> drain(node, catalog, state));
+  }
+
+  /** The node keeps the replicas that it still has, and stays if an operator was removing it. */
+  CompletionStage<Verdict> takeBack(String node) {
+    return change(node, (catalog, state) -> takeBack(node, catalog, state));
+  }
+
+  private CompletionStage<Verdict> change(
+      String node, BiFunction<ClusterCatalog, Status.Cluster, CompletionStage<Verdict>> decision) {
+    return router
+        .read(ClusterCatalog.NODE)
+        .thenCompose(catalog ->
+            cluster
+                .get()
+                .thenCompose(state -> {
+                  CatalogEntry entry = catalog.entry(ClusterCatalog.keyOfNode(node));
+                  return entry.fields().isEmpty() || NodeEntries.isGone(entry)
+                      ? NodeWrites.verdict(new Verdict.NotFound("there is no node " + node))
+                      : decision.apply(catalog, state);
+                }));
+  }
+
+  private CompletionStage<Verdict> drain(
+      String node, ClusterCatalog catalog, Status.Cluster state) {
+    long replicas =
+        state.shards().stream()
+            .filter(shard ->
+                shard.replicas().stream().anyMatch(member -> member.node().name().equals(node)))
+            .count();
+    String message =
+        replicas == 0
+            ? node + " has no replicas, and gets none"
+            : "%d of %d shards still have %s".formatted(replicas, state.shards().size(), node);
+    CatalogEntry before = catalog.entry(ClusterCatalog.keyOfNode(node));
+    if (NodeEntries.isDraining(before)) {
+      return NodeWrites.verdict(
+          new Verdict.Accepted(message, PlacementView.obstacles(router.copy().get())));
+    }
+    return writes.write(
+        node,
+        catalog,
+        NodeEntries.draining(before, clock.epochMillis()),
+        revision -> {
+          orders.add(ACTION, node);
+          return replicas == 0
+              ? NodeWrites.verdict(new Verdict.Accepted(message))
+              : obstacles(revision)
+                  .thenApply(obstacles -> new Verdict.Accepted(message, obstacles));
+        },
+        () -> drain(node)); // a node reports its memory now and then
+  }
+
+  private CompletionStage<Verdict> takeBack(
+      String node, ClusterCatalog catalog, Status.Cluster state) {
+    CatalogEntry before = catalog.entry(ClusterCatalog.keyOfNode(node));
+    if (!NodeEntries.isDraining(before)) {
+      return NodeWrites.verdict(new Verdict.NotFound(node + " is not draining"));
+    }
+    boolean stays =
+        state.nodes().stream()
+            .noneMatch(member -> member.id().name().equals(node) && !member.state().equals("up"));
+    if (!stays) {
+      return NodeWrites.verdict(new Verdict.Impossible(node + " is leaving the cluster already"));
+    }
+    return writes.write(
+        node,
+        catalog,
+        NodeEntries.kept(before, clock.epochMillis()),
+        _ ->
+            NodeWrites.verdict(
+                new Verdict.Accepted(node + " keeps its replicas, and may get others")),
+        () -> takeBack(node));
+  }
+
+  /** What the balancer can't move, as it writes after that revision; empty if it is late. */
+  private CompletionStage<List<String>> obstacles(long revision) {
+    CompletableFuture<List<String>> obstacles = new CompletableFuture<>();
+    router
+        .router()
+        .changes(
+            0,
+            Bytes.utf8(PlacementView.BALANCER),
+            revision + 1,
+            changes -> obstacles.complete(obstacles(changes)));
+    return obstacles.completeOnTimeout(
+        List.of(),
+        router.deadline().leftUpTo(BALANCER_ANSWERS_IN).toMillis(),
+        TimeUnit.MILLISECONDS);
+  }
+
+  private static List<String> obstacles(Changes changes) {
+    return PlacementView.obstacles(ClusterCatalog.NONE.after(changes));
+  }
+}

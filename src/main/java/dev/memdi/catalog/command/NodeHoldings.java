@@ -1,0 +1,106 @@
+package dev.memdi.catalog.command;
+
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.Seats;
+import dev.memdi.api.Status;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Which shards have a node as a member, and whether its replicas could be elsewhere. */
+final class NodeHoldings {
+  private final String node;
+  private final Status.Cluster cluster;
+
+  /** The members of the shards that have the node, by the numbers of these shards. */
+  private final Map<Integer, Set<String>> shards = new TreeMap<>();
+
+  /** The nodes that may get replicas, now or when they are back. */
+  private final Set<String> receivers = new TreeSet<>();
+
+  NodeHoldings(String node, ClusterCatalog catalog, Status.Cluster cluster) {
+    this.node = node;
+    this.cluster = cluster;
+    for (Status.Shard shard : cluster.shards()) {
+      add(
+          shard.shard(),
+          shard.replicas().stream()
+              .map(replica -> replica.node().name())
+              .collect(Collectors.toSet()));
+    }
+    Map<Integer, Seats> seats = catalog.seats();
+    add(
+        Keyspaces.SYSTEM_SHARD,
+        seats.getOrDefault(Keyspaces.SYSTEM_SHARD, Seats.ANYWHERE).nodes()); // nobody reports it
+    Map<String, CatalogEntry> entries = catalog.nodes();
+    entries.forEach((name, entry) -> {
+      if (!NodeEntries.isGone(entry)) {
+        receivers.add(name);
+      }
+    });
+    cluster.nodes().stream()
+        .filter(member -> member.state().equals("up"))
+        .forEach(member -> receivers.add(member.id().name())); // it may have just joined
+    receivers.removeIf(name ->
+        name.equals(node)
+            || NodeEntries.isDraining(entries.getOrDefault(name, CatalogEntry.EMPTY)));
+  }
+
+  private void add(int shard, Set<String> members) {
+    if (members.contains(node)) {
+      shards.put(shard, members);
+    }
+  }
+
+  /** Whether the node is there and answers. */
+  boolean isReachable() {
+    return isReachable(node, cluster);
+  }
+
+  static boolean isReachable(String node, Status.Cluster cluster) {
+    return cluster.nodes().stream()
+        .anyMatch(member -> member.id().name().equals(node) && member.reachable());
+  }
+
+  /** How many shards of keyspaces have the node as a member. */
+  long replicas() {
+    return shards.keySet().stream().filter(shard -> shard != Keyspaces.SYSTEM_SHARD).count();
+  }
+
+  boolean isEmpty() {
+    return shards.isEmpty();
+  }
+
+  /** Whether another node could have one of its replicas. */
+  boolean canMove() {
+    return shards.values().stream().anyMatch(members -> !members.containsAll(receivers));
+  }
+
+  /** The replicas of keyspaces that no other node can have, as a sentence, if there are any. */
+  List<String> obstacles() {
+    List<String> stuck =
+        shards.entrySet().stream()
+            .filter(shard -> shard.getKey() != Keyspaces.SYSTEM_SHARD)
+            .filter(shard -> shard.getValue().containsAll(receivers))
+            .map(shard -> shard.getKey().toString())
+            .toList();
+    String which = stuck.size() == replicas() ? "" : " of shards " + String.join(", ", stuck);
+    return stuck.isEmpty()
+        ? List.of()
+        : List.of(
+            "no other node can take its replicas%s: there will be one copy less".formatted(which));
+  }
+
+  /** How far the node is from being empty. */
+  String progress() {
+    return replicas() == 0
+        ? "no shard has %s as a member: it is leaving the cluster".formatted(node)
+        : "%d of %d shards still have %s".formatted(replicas(), cluster.shards().size(), node);
+  }
+}

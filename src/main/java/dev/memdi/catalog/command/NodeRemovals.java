@@ -1,0 +1,168 @@
+package dev.memdi.catalog.command;
+
+import dev.memdi.api.Clock;
+import dev.memdi.api.Status;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.Departures;
+import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.Administration.Verdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Removes nodes when an operator wants that. The order stands in the catalog, so it survives the
+ * restart of every node. The balancer moves the replicas to other nodes and says when nothing more
+ * can move. Then the {@code RemovalStarter} lets the node go.
+ *
+ * <p>A node goes at once if its replicas have no other place, as in a cluster with as many nodes as
+ * copies, or if it does not answer.
+ */
+final class NodeRemovals {
+  /** What is recorded of an order. */
+  static final String ACTION = "remove-node";
+
+  /** In a cluster whose nodes are of a version without a catalog, each order waits for so long. */
+  private static final Duration CATALOG_ANSWERS_IN = Duration.ofSeconds(3);
+
+  /** A balancer of an earlier version never says that a node is empty. */
+  private static final long BALANCER_SAYS_SO_MILLIS = 60_000;
+
+  private final Administration administration;
+  private final CommandRouter router;
+  private final Clock clock;
+  private final NodeWrites writes;
+  private final RepeatedCommands orders;
+
+  /**
+   * @param administration removes nodes at once
+   */
+  NodeRemovals(
+      Administration administration, CommandRouter router, Clock clock, RepeatedCommands orders) {
+    this.administration = administration;
+    this.router = router;
+    this.clock = clock;
+    this.writes = new NodeWrites(router);
+    this.orders = orders;
+  }
+
+  CompletionStage<Verdict> remove(String node) {
+    return router
+        .upTo(CATALOG_ANSWERS_IN)
+        .read(ClusterCatalog.NODE)
+        .handle((catalog, failure) ->
+            administration
+                .cluster() // not before: a node that has just started sees the others late
+                .thenCompose(state ->
+                    failure == null ? remove(node, catalog, state) : withoutAnswer(node, state)))
+        .thenCompose(verdict -> verdict);
+  }
+
+  /**
+   * The catalog does not answer. If there is one, only a node that does not answer either goes at
+   * once: the replicas of others would not be copied before.
+   */
+  private CompletionStage<Verdict> withoutAnswer(String node, Status.Cluster state) {
+    boolean canMove = router.copy().get().isKnown() && NodeHoldings.isReachable(node, state);
+    if (canMove && !router.deadline().isNear()) {
+      return Deadline.again(() -> remove(node));
+    }
+    return canMove
+        ? NodeWrites.verdict(
+            new Verdict.Impossible(
+                "the cluster's catalog does not answer, so the replicas of %s can't move to other nodes"
+                        .formatted(node)
+                    + " first: try again"))
+        : withoutCatalog(node);
+  }
+
+  private CompletionStage<Verdict> withoutCatalog(String node) {
+    return administration
+        .removeNode(node)
+        .thenApply(verdict -> {
+          if (verdict instanceof Verdict.Accepted) {
+            orders.add(ACTION, node);
+          }
+          return verdict;
+        });
+  }
+
+  private CompletionStage<Verdict> remove(
+      String node, ClusterCatalog catalog, Status.Cluster state) {
+    CatalogEntry before = catalog.entry(ClusterCatalog.keyOfNode(node));
+    NodeHoldings holdings = new NodeHoldings(node, catalog, state);
+    if (before.fields().isEmpty() || NodeEntries.isGone(before)) {
+      return withoutCatalog(node);
+    }
+    if (!NodeEntries.isLeaving(before)) {
+      return holdings.isReachable() && holdings.canMove()
+          ? drain(node, catalog, before, holdings)
+          : removeNow(node, catalog, before, holdings);
+    }
+    boolean isForgotten =
+        holdings.isEmpty()
+            && clock.epochMillis() - before.number("since") > BALANCER_SAYS_SO_MILLIS;
+    return NodeEntries.isDrained(before) || !holdings.isReachable() || isForgotten
+        ? administration.removeNode(node).thenCompose(verdict -> forget(node, catalog, verdict))
+        : NodeWrites.verdict(new Verdict.Accepted(holdings.progress(), obstacles(node)));
+  }
+
+  private CompletionStage<Verdict> drain(
+      String node, ClusterCatalog catalog, CatalogEntry before, NodeHoldings holdings) {
+    return writes.write(
+        node,
+        catalog,
+        NodeEntries.leaving(before, clock.epochMillis()),
+        _ -> {
+          orders.add(ACTION, node);
+          return NodeWrites.verdict(
+              new Verdict.Accepted(holdings.progress(), holdings.obstacles()));
+        },
+        () -> remove(node)); // a node reports its memory now and then
+  }
+
+  /** The removal has begun when the catalog gets it, so it goes on if that fails. */
+  private CompletionStage<Verdict> removeNow(
+      String node, ClusterCatalog catalog, CatalogEntry before, NodeHoldings holdings) {
+    return administration
+        .removeNode(node)
+        .thenCompose(verdict -> {
+          if (!(verdict instanceof Verdict.Accepted accepted)) {
+            return forget(node, catalog, verdict);
+          }
+          orders.add(ACTION, node);
+          Verdict answer = new Verdict.Accepted(accepted.message(), holdings.obstacles());
+          CatalogEntry leaving =
+              NodeEntries.drained(NodeEntries.leaving(before, clock.epochMillis()));
+          return writes
+              .write(node, catalog, leaving, _ -> NodeWrites.verdict(answer), () -> remove(node))
+              .handle((_, _) -> answer);
+        });
+  }
+
+  /**
+   * Removes a node that has left, and is in no shard. Only the catalog still has it, and leaderless
+   * keyspaces on disk count it.
+   */
+  private CompletionStage<Verdict> forget(String node, ClusterCatalog catalog, Verdict verdict) {
+    CatalogEntry before = catalog.entry(ClusterCatalog.keyOfNode(node));
+    if (!(verdict instanceof Verdict.NotFound) || NodeEntries.isIn(before)) {
+      return NodeWrites.verdict(verdict);
+    }
+    return writes.write(
+        node,
+        catalog,
+        NodeEntries.left(before, Departures.Departure.REMOVED, clock.epochMillis()),
+        _ -> NodeWrites.verdict(new Verdict.Accepted(node + " is removed", List.of())),
+        () -> remove(node));
+  }
+
+  /** What the balancer can't move away from that node. */
+  private List<String> obstacles(String node) {
+    return PlacementView.obstacles(router.copy().get()).stream()
+        .filter(obstacle -> obstacle.contains(" on " + node + ":"))
+        .toList();
+  }
+}

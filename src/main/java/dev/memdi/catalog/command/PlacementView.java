@@ -1,0 +1,146 @@
+package dev.memdi.catalog.command;
+
+import dev.memdi.api.ClusterPlacement;
+import dev.memdi.api.Key;
+import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Status;
+import dev.memdi.catalog.entry.AssignmentEntries;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Combines what the catalog says of nodes and seats with the members of the shards and the reports
+ * of the nodes. What is missing in an entry, or can't be read, is unknown.
+ */
+final class PlacementView {
+  /** The key of the balancer's last word. */
+  static final String BALANCER = "balancer";
+
+  private static final String STATE = "state";
+  private static final String GONE = "gone";
+
+  private final ClusterCatalog catalog;
+  private final Status.Cluster cluster;
+  private final Map<String, NodeUsage> usage = new TreeMap<>();
+
+  private PlacementView(ClusterCatalog catalog, Status.Cluster cluster, List<NodeUsage> reports) {
+    this.catalog = catalog;
+    this.cluster = cluster;
+    reports.forEach(report -> usage.put(report.node().name(), report));
+  }
+
+  static ClusterPlacement of(
+      ClusterCatalog catalog, Status.Cluster cluster, List<NodeUsage> reports) {
+    PlacementView view = new PlacementView(catalog, cluster, reports);
+    return new ClusterPlacement(
+        catalog.epoch(),
+        view.names().stream().map(view::node).toList(),
+        cluster.shards().stream().map(view::shard).toList(),
+        view.balancer());
+  }
+
+  /** All nodes but those that are gone and in no shard. */
+  private SortedSet<String> names() {
+    TreeSet<String> names = new TreeSet<>();
+    cluster.nodes().forEach(node -> names.add(node.id().name()));
+    cluster.shards().forEach(shard -> names.addAll(members(shard)));
+    catalog
+        .startingWith(ClusterCatalog.NODE)
+        .forEach((key, stored) -> {
+          if (!stored.entry().field(STATE).equals(GONE)) {
+            names.add(key.bytes().utf8().substring(ClusterCatalog.NODE.length()));
+          }
+        });
+    return names;
+  }
+
+  private ClusterPlacement.Node node(String name) {
+    CatalogEntry entry = entry(ClusterCatalog.NODE + name);
+    Optional<NodeUsage> report = Optional.ofNullable(usage.get(name));
+    return new ClusterPlacement.Node(
+        name,
+        entry.field("zone"),
+        entry.field(STATE),
+        number(entry, "since"),
+        report.isPresent() // the membership notices a crash only after many seconds
+            && cluster.nodes().stream()
+                .anyMatch(node -> node.id().name().equals(name) && node.reachable()),
+        new ClusterPlacement.Space(
+            report.map(NodeUsage::memory).map(Status.Memory::used),
+            report
+                .map(NodeUsage::memory)
+                .map(Status.Memory::limit)
+                .or(() -> number(entry, "memory"))),
+        new ClusterPlacement.Space(report.map(NodeUsage::disk), number(entry, "disk")),
+        (int) cluster.shards().stream().filter(shard -> members(shard).contains(name)).count(),
+        (int)
+            cluster.shards().stream()
+                .filter(shard -> leader(shard).equals(Optional.of(name)))
+                .count(),
+        NodeEntries.isDrained(entry));
+  }
+
+  private ClusterPlacement.Shard shard(Status.Shard shard) {
+    CatalogEntry entry = entry(ClusterCatalog.SHARD + shard.shard());
+    return new ClusterPlacement.Shard(
+        shard.shard(),
+        texts(entry, "seats", ","),
+        members(shard),
+        leader(shard),
+        AssignmentEntries.why(entry),
+        number(entry, "since"),
+        leader(shard)
+            .flatMap(leader -> Optional.ofNullable(usage.get(leader)))
+            .flatMap(report ->
+                report.leads().stream().filter(size -> size.shard() == shard.shard()).findFirst()));
+  }
+
+  private Optional<ClusterPlacement.Balancer> balancer() {
+    CatalogEntry entry = entry(BALANCER);
+    return entry.fields().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new ClusterPlacement.Balancer(
+                entry.field("node"),
+                entry.field("cause"),
+                entry.field("detail"),
+                obstacles(catalog)));
+  }
+
+  /** What the balancer can't move, a sentence each. */
+  static List<String> obstacles(ClusterCatalog catalog) {
+    return texts(catalog.entry(Key.utf8(BALANCER)), "obstacles", ";");
+  }
+
+  private CatalogEntry entry(String key) {
+    return catalog.entry(Key.utf8(key));
+  }
+
+  private static List<String> members(Status.Shard shard) {
+    return shard.replicas().stream().map(replica -> replica.node().name()).sorted().toList();
+  }
+
+  private static Optional<String> leader(Status.Shard shard) {
+    return shard.leader().map(leader -> leader.name());
+  }
+
+  private static List<String> texts(CatalogEntry entry, String field, String separator) {
+    return Arrays.stream(entry.field(field).split(separator))
+        .map(String::strip)
+        .filter(text -> !text.isEmpty())
+        .toList();
+  }
+
+  private static Optional<Long> number(CatalogEntry entry, String field) {
+    String text = entry.field(field);
+    return text.matches("\\d{1,18}") ? Optional.of(Long.parseLong(text)) : Optional.empty();
+  }
+}

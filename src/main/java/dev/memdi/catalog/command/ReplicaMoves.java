@@ -1,0 +1,197 @@
+package dev.memdi.catalog.command;
+
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Operation;
+import dev.memdi.api.ReplicaMove;
+import dev.memdi.api.Seats;
+import dev.memdi.api.Status;
+import dev.memdi.catalog.entry.AssignmentEntries;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.routing.Administration.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Decides how an operator's order to move a replica changes the catalog. The leader of the shard
+ * then adds the new replica, and removes the old one last.
+ */
+final class ReplicaMoves {
+  private ReplicaMoves() {}
+
+  /**
+   * The answer to the operator.
+   *
+   * @param write what has to be written first; empty if nothing changes
+   */
+  record Plan(Verdict verdict, Optional<Operation.Write> write) {
+    private static Plan notFound(String message) {
+      return new Plan(new Verdict.NotFound(message), Optional.empty());
+    }
+
+    static Plan impossible(String message) {
+      return new Plan(new Verdict.Impossible(message), Optional.empty());
+    }
+  }
+
+  /** The moves that have not ended yet. */
+  static List<ReplicaMove> open(ClusterCatalog catalog, Status.Cluster cluster) {
+    return open(catalog, cluster, List.of());
+  }
+
+  /**
+   * The moves that have not ended yet.
+   *
+   * @param usage tells how far their snapshots are
+   */
+  static List<ReplicaMove> open(
+      ClusterCatalog catalog, Status.Cluster cluster, List<NodeUsage> usage) {
+    MoveProgress progress = new MoveProgress(cluster, usage);
+    List<ReplicaMove> moves = new ArrayList<>();
+    for (Map.Entry<Integer, CatalogEntry> entry : catalog.shards().entrySet()) {
+      Status.Shard shard = cluster.shard(entry.getKey());
+      SortedSet<String> voters = members(shard, true);
+      SortedSet<String> wanted = AssignmentEntries.seats(entry.getValue()).nodes();
+      if (!voters.isEmpty() && !voters.equals(wanted)) {
+        moves.add(
+            progress.of(
+                shard,
+                without(voters, wanted),
+                without(wanted, voters),
+                AssignmentEntries.why(entry.getValue())));
+      }
+    }
+    return moves;
+  }
+
+  static Plan move(
+      ClusterCatalog catalog,
+      Status.Cluster cluster,
+      int number,
+      String from,
+      String to,
+      long epochMillis) {
+    if (cluster.shards().stream().noneMatch(shard -> shard.shard() == number)) {
+      return Plan.notFound("there is no shard " + number);
+    }
+    Optional<Status.Member> receiver =
+        cluster.nodes().stream().filter(node -> node.id().name().equals(to)).findFirst();
+    if (receiver.isEmpty()) {
+      return Plan.notFound("there is no node " + to);
+    }
+    SortedSet<String> voters = members(cluster.shard(number), true);
+    Optional<ReplicaMove> open =
+        open(catalog, cluster).stream().filter(move -> move.shard() == number).findFirst();
+    if (voters.isEmpty()) {
+      return Plan.impossible("shard %d has no leader that answers".formatted(number));
+    }
+    if (open.isPresent()) {
+      return Plan.impossible(
+          "shard %d is still %s".formatted(number, what(open.get().from(), open.get().to())));
+    }
+    if (!voters.contains(from)) {
+      return Plan.impossible(
+          "%s has no replica of shard %d: they are on %s".formatted(from, number, text(voters)));
+    }
+    if (voters.contains(to)) {
+      return Plan.impossible("%s has a replica of shard %d already".formatted(to, number));
+    }
+    if (!receiver.get().reachable()) {
+      return Plan.impossible(to + " does not answer");
+    }
+    if (!catalog.nodes().containsKey(to)) { // the balancer would take the replica back
+      return Plan.impossible(to + " has only just joined: try again in a few seconds");
+    }
+    if (NodeEntries.isDraining(catalog.entry(ClusterCatalog.keyOfNode(to)))) {
+      return Plan.impossible(to + " gets no replicas, because it is being drained");
+    }
+    SortedSet<String> seats = new TreeSet<>(voters);
+    seats.remove(from);
+    seats.add(to);
+    return plan(
+        catalog,
+        number,
+        seats,
+        voters,
+        epochMillis,
+        "shard %d moves from %s to %s".formatted(number, from, to));
+  }
+
+  static Plan takeBack(
+      ClusterCatalog catalog, Status.Cluster cluster, int number, long epochMillis) {
+    CatalogEntry entry = catalog.entry(ClusterCatalog.keyOfShard(number));
+    SortedSet<String> before = AssignmentEntries.before(entry);
+    if (before.isEmpty()
+        || open(catalog, cluster).stream().noneMatch(move -> move.shard() == number)) {
+      return Plan.notFound("shard %d is not moving".formatted(number));
+    }
+    return plan(
+        catalog,
+        number,
+        before,
+        AssignmentEntries.seats(entry).nodes(),
+        epochMillis,
+        "shard %d stays on %s".formatted(number, text(before)));
+  }
+
+  private static Plan plan(
+      ClusterCatalog catalog,
+      int number,
+      SortedSet<String> seats,
+      SortedSet<String> before,
+      long epochMillis,
+      String message) {
+    Key key = ClusterCatalog.keyOfShard(number);
+    CatalogEntry entry = catalog.entry(key);
+    String lead = entry.field("lead");
+    Seats chosen = new Seats(seats, seats.contains(lead) ? lead : newcomer(seats, before));
+    return new Plan(
+        new Verdict.Accepted(message),
+        Optional.of(
+            new Operation.Set(
+                key,
+                AssignmentEntries.with(
+                        entry, chosen, before, AssignmentEntries.OPERATOR, epochMillis)
+                    .toBytes(),
+                Expiry.NEVER,
+                catalog.unchanged(key))));
+  }
+
+  /** Who takes over for a leader that leaves, so that leaders stay as even as they were. */
+  private static String newcomer(SortedSet<String> seats, SortedSet<String> before) {
+    return seats.stream().filter(seat -> !before.contains(seat)).findFirst().orElse(seats.first());
+  }
+
+  private static SortedSet<String> members(Status.Shard shard, boolean voters) {
+    SortedSet<String> names = new TreeSet<>();
+    shard.replicas().stream()
+        .filter(replica -> replica.voter() == voters)
+        .forEach(replica -> names.add(replica.node().name()));
+    return names;
+  }
+
+  private static List<String> without(SortedSet<String> names, SortedSet<String> others) {
+    return names.stream().filter(name -> !others.contains(name)).toList();
+  }
+
+  /** A missing replica is only added, and one too many only removed. */
+  private static String what(List<String> from, List<String> to) {
+    if (from.isEmpty()) {
+      return "getting a replica on " + text(to);
+    }
+    return to.isEmpty()
+        ? "removing its replica on " + text(from)
+        : "moving from %s to %s".formatted(text(from), text(to));
+  }
+
+  private static String text(Iterable<String> names) {
+    return String.join(", ", names);
+  }
+}

@@ -1,0 +1,62 @@
+package dev.memdi.catalog.entry;
+
+import dev.memdi.api.Seats;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The entries of shards.
+ *
+ * <pre>
+ *   seats  the nodes that should hold the replicas
+ *   lead   which of them should lead
+ *   was    the seats before the last change
+ *   why    its reason
+ *   since  when it was decided
+ * </pre>
+ */
+public final class AssignmentEntries {
+  /** The reason of seats that an operator chose. */
+  public static final String OPERATOR = "operator";
+
+  private static final String SEATS = "seats";
+  private static final String WAS = "was";
+  private static final String WHY = "why";
+
+  private AssignmentEntries() {}
+
+  /** The entry with other seats. */
+  public static CatalogEntry with(
+      CatalogEntry before, Seats seats, SortedSet<String> was, String why, long epochMillis) {
+    return before
+        .with(SEATS, String.join(",", seats.nodes()))
+        .with("lead", seats.lead())
+        .with(WAS, String.join(",", was))
+        .with(WHY, why)
+        .with("since", Long.toString(epochMillis));
+  }
+
+  /** The seats, of which one leads in any case. */
+  public static Seats seats(CatalogEntry shard) {
+    SortedSet<String> nodes = names(shard, SEATS);
+    String lead = shard.field("lead");
+    return new Seats(nodes, nodes.isEmpty() || nodes.contains(lead) ? lead : nodes.first());
+  }
+
+  /** The reason of the last change; empty if that is unknown. */
+  public static String why(CatalogEntry shard) {
+    return shard.field(WHY);
+  }
+
+  /** The nodes that held the replicas before the last change. */
+  public static SortedSet<String> before(CatalogEntry shard) {
+    return names(shard, WAS);
+  }
+
+  private static SortedSet<String> names(CatalogEntry entry, String field) {
+    SortedSet<String> names = new TreeSet<>(List.of(entry.field(field).split(",")));
+    names.remove("");
+    return names;
+  }
+}

@@ -1,0 +1,90 @@
+package dev.memdi.catalog.entry;
+
+import dev.memdi.api.Bytes;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The value of a key in the catalog: named fields, each in a line {@code name=value}. A node keeps
+ * the fields that its version does not know.
+ */
+public record CatalogEntry(SortedMap<String, String> fields) {
+  public static final CatalogEntry EMPTY = new CatalogEntry(new TreeMap<>());
+
+  public CatalogEntry {
+    fields = Collections.unmodifiableSortedMap(new TreeMap<>(fields));
+  }
+
+  public static CatalogEntry parse(Bytes value) {
+    TreeMap<String, String> fields = new TreeMap<>();
+    value
+        .utf8()
+        .lines()
+        .forEach(line -> {
+          int end = line.indexOf('=');
+          if (end > 0) {
+            fields.put(line.substring(0, end), unescape(line.substring(end + 1)));
+          }
+        });
+    return new CatalogEntry(fields);
+  }
+
+  public Bytes toBytes() {
+    StringBuilder lines = new StringBuilder();
+    fields.forEach(
+        (name, value) -> lines.append(name).append('=').append(escape(value)).append('\n'));
+    return Bytes.utf8(lines.toString());
+  }
+
+  /** The value of a field; empty if there is none. */
+  public String field(String name) {
+    return fields.getOrDefault(name, "");
+  }
+
+  /**
+   * The value of a field that is a number; 0 if there is none, or a later version writes another.
+   */
+  public long number(String name) {
+    try {
+      return Math.max(0, Long.parseLong(field(name)));
+    } catch (NumberFormatException e) {
+      return 0;
+    }
+  }
+
+  public CatalogEntry without(String name) {
+    TreeMap<String, String> changed = new TreeMap<>(fields);
+    changed.remove(name);
+    return new CatalogEntry(changed);
+  }
+
+  public CatalogEntry with(String name, String value) {
+    TreeMap<String, String> changed = new TreeMap<>(fields);
+    changed.put(name, value);
+    return new CatalogEntry(changed);
+  }
+
+  private static String escape(String value) {
+    return value.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
+  }
+
+  private static String unescape(String text) {
+    StringBuilder value = new StringBuilder();
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c == '\\' && i + 1 < text.length()) {
+        char escaped = text.charAt(++i);
+        value.append(
+            switch (escaped) {
+              case 'n' -> '\n';
+              case 'r' -> '\r';
+              default -> escaped;
+            });
+      } else {
+        value.append(c);
+      }
+    }
+    return value.toString();
+  }
+}

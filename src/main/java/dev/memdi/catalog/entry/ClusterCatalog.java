@@ -1,0 +1,259 @@
+package dev.memdi.catalog.entry;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.ClusterOperation;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Key;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Quota;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Seats;
+import dev.memdi.catalog.CatalogFileWriter;
+import dev.memdi.cluster.FormerCluster;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * The whole catalog at one point in time.
+ *
+ * @param epoch the revision of its next change; 0 while this node has no copy
+ */
+public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
+  /** That of a node without a copy. */
+  public static final ClusterCatalog NONE = new ClusterCatalog(0, new TreeMap<>());
+
+  public static final String NODE = "node/";
+  public static final String OPERATION = "operation/";
+
+  /** The field of the entry {@code cluster} that a rebuilt catalog has. */
+  public static final String GENERATION = "generation";
+
+  public static final String SHARD = "shard/";
+  public static final String KEYSPACE = "keyspace/";
+
+  /** The key of the entry that counts the shards of created keyspaces. */
+  public static final Key KEYSPACES = Key.utf8("keyspaces");
+
+  private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
+
+  /** An entry with the revision of its last change. */
+  public record Stored(CatalogEntry entry, Revision revision) {}
+
+  public ClusterCatalog {
+    entries = Collections.unmodifiableSortedMap(new TreeMap<>(entries));
+  }
+
+  /** Whether this node has a copy yet. */
+  public boolean isKnown() {
+    return epoch > 0;
+  }
+
+  /** How often it was rebuilt is not known, but a rebuilt catalog has a higher number. */
+  public int generation() {
+    return (int) entry(CatalogFileWriter.CLUSTER).number(GENERATION);
+  }
+
+  /** Returns the catalog after these changes. Changes that it includes already are passed over. */
+  public ClusterCatalog after(Changes changes) {
+    TreeMap<Key, Stored> changed = new TreeMap<>(entries);
+    for (Changes.Event event : changes.events()) {
+      Stored present = changed.get(event.key());
+      if (present != null && present.revision().compareTo(event.revision()) >= 0) {
+        continue;
+      }
+      if (event.value().isPresent()) {
+        changed.put(
+            event.key(), new Stored(CatalogEntry.parse(event.value().get()), event.revision()));
+      } else {
+        changed.remove(event.key());
+      }
+    }
+    return new ClusterCatalog(changes.next(), changed);
+  }
+
+  /** Whether that process of a node is in the cluster. */
+  public boolean has(NodeId node) {
+    Stored stored = entries.get(keyOfNode(node.name()));
+    return stored != null
+        && NodeEntries.isIn(stored.entry())
+        && NodeEntries.isSameIncarnation(stored.entry(), node);
+  }
+
+  /** Returns the recorded operations from that revision on, the oldest first. */
+  public List<ClusterOperation> operations(long from) {
+    return startingWith(OPERATION).values().stream()
+        .filter(stored -> stored.revision().index() >= from)
+        .map(ClusterCatalog::operation)
+        .sorted(Comparator.comparing(ClusterOperation::revision))
+        .toList();
+  }
+
+  /**
+   * The nodes that should hold the replicas of a shard, by the number of the shard. Shards for
+   * which nothing was decided are missing.
+   */
+  public Map<Integer, Seats> seats() {
+    Map<Integer, Seats> seats = new TreeMap<>();
+    shards().forEach((shard, entry) -> seats.put(shard, AssignmentEntries.seats(entry)));
+    return seats;
+  }
+
+  /** The names of the nodes that an operator wants empty. */
+  public SortedSet<String> draining() {
+    SortedMap<String, CatalogEntry> draining = nodes();
+    draining.values().removeIf(node -> !NodeEntries.isDraining(node));
+    return new TreeSet<>(draining.keySet());
+  }
+
+  /** The keyspaces that were created at run time. */
+  public CreatedKeyspaces keyspaces() {
+    Stored counter = entries.get(KEYSPACES);
+    return counter == null
+        ? CreatedKeyspaces.NONE
+        : CreatedKeyspaces.of(
+            counter.entry(),
+            startingWith(KEYSPACE).entrySet().stream()
+                .flatMap(stored ->
+                    CreatedKeyspace.parse(
+                        stored.getKey().bytes().utf8().substring(KEYSPACE.length()),
+                        stored.getValue().entry())
+                        .stream())
+                .toList());
+  }
+
+  /** The quotas of the keyspaces in memdi.keyspaces, by name. */
+  public Map<String, Quota> quotas() {
+    return QuotaEntries.ofConfigured(this);
+  }
+
+  /** The entries of shards, by their numbers. */
+  public SortedMap<Integer, CatalogEntry> shards() {
+    TreeMap<Integer, CatalogEntry> shards = new TreeMap<>();
+    startingWith(SHARD)
+        .forEach((key, stored) -> {
+          String number = key.bytes().utf8().substring(SHARD.length());
+          if (NUMBER.matcher(number).matches()) { // a later version may have others
+            shards.put(Integer.parseInt(number), stored.entry());
+          }
+        });
+    return shards;
+  }
+
+  /** The entries of nodes, by their names. */
+  public SortedMap<String, CatalogEntry> nodes() {
+    TreeMap<String, CatalogEntry> nodes = new TreeMap<>();
+    startingWith(NODE)
+        .forEach((key, stored) ->
+            nodes.put(key.bytes().utf8().substring(NODE.length()), stored.entry()));
+    return nodes;
+  }
+
+  /** Grows with each change, also if the catalog is rebuilt. */
+  public long age() {
+    return ((long) generation() << FormerCluster.GENERATION_SHIFT) + epoch;
+  }
+
+  /** How many nodes are in the cluster. */
+  public int size() {
+    return (int) nodes().values().stream().filter(NodeEntries::isIn).count();
+  }
+
+  /** The entry with that key; an empty one if there is none. */
+  public CatalogEntry entry(Key key) {
+    Stored stored = entries.get(key);
+    return stored == null ? CatalogEntry.EMPTY : stored.entry();
+  }
+
+  /** Grows with each change of the entry, also if the catalog is rebuilt; 0 if there is none. */
+  public long ageOf(Key key) {
+    Stored stored = entries.get(key);
+    return stored == null
+        ? 0
+        : ((long) generation() << FormerCluster.GENERATION_SHIFT) + stored.revision().index();
+  }
+
+  /** That nobody has changed the entry since this copy. */
+  public Condition unchanged(Key key) {
+    Stored stored = entries.get(key);
+    return stored == null ? Condition.ABSENT : new Condition.AtRevision(stored.revision());
+  }
+
+  public static Key keyOfShard(int shard) {
+    return Key.utf8(SHARD + shard);
+  }
+
+  /** That of a keyspace that was created at run time. */
+  public static Key keyOfKeyspace(String name) {
+    return Key.utf8(KEYSPACE + name);
+  }
+
+  private static ClusterOperation operation(Stored stored) {
+    CatalogEntry entry = stored.entry();
+    return new ClusterOperation(
+        stored.revision(),
+        entry.number("at"),
+        entry.field("node"),
+        entry.field("user"),
+        entry.field("action"),
+        entry.field("target"));
+  }
+
+  /** The entry of an operation, whose revision is not known before it is written. */
+  public static CatalogEntry entry(ClusterOperation operation) {
+    CatalogEntry entry =
+        CatalogEntry.EMPTY
+            .with("at", Long.toString(operation.epochMillis()))
+            .with("node", operation.node())
+            .with("action", operation.action())
+            .with("target", operation.target());
+    return operation.user().isEmpty() ? entry : entry.with("user", operation.user());
+  }
+
+  /** The key of an operation. A repeated write has the same one, so it is recorded once. */
+  public static Key key(ClusterOperation operation) {
+    return Key.utf8(
+        "%s%013d/%s/%s"
+            .formatted(OPERATION, operation.epochMillis(), operation.action(), operation.target()));
+  }
+
+  public static Key keyOfNode(String name) {
+    return Key.utf8(NODE + name);
+  }
+
+  /** Whether an operator has removed that node. */
+  public boolean isGone(String node) {
+    return NodeEntries.isGone(entry(keyOfNode(node)));
+  }
+
+  /** The entries whose keys start with {@code prefix}. */
+  public SortedMap<Key, Stored> startingWith(String prefix) {
+    Bytes start = Bytes.utf8(prefix);
+    TreeMap<Key, Stored> found = new TreeMap<>();
+    for (Map.Entry<Key, Stored> each : entries.tailMap(new Key(start)).entrySet()) {
+      if (!each.getKey().bytes().startsWith(start)) {
+        break;
+      }
+      found.put(each.getKey(), each.getValue());
+    }
+    return found;
+  }
+
+  /** The revision that a write to the catalog got. */
+  public static Revision revision(Result result) {
+    return switch (result) {
+      case Result.Written written -> written.revision();
+      case Result.Deleted deleted -> deleted.revision();
+      case Result.Many many -> revision(many.results().getFirst());
+      default -> Revision.NONE;
+    };
+  }
+}

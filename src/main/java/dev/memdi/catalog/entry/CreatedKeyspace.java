@@ -1,0 +1,140 @@
+package dev.memdi.catalog.entry;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.OnMajorityLoss;
+import dev.memdi.api.Quota;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A keyspace that was created at run time.
+ *
+ * @param founders the processes that found its shards; without leaders, all that were there
+ * @param leaderless its settings if it has no leaders
+ */
+public record CreatedKeyspace(
+    Keyspace keyspace, List<Founder> founders, Optional<LeaderlessKeyspace> leaderless) {
+  private static final String FOUNDERS = "founders";
+
+  /** A node's process, and where others reach it. */
+  public record Founder(NodeId id, String address) {
+    @Override
+    public String toString() {
+      return id + "@" + address;
+    }
+
+    public static String text(List<Founder> founders) {
+      return founders.stream().map(Founder::toString).collect(Collectors.joining(","));
+    }
+
+    /** Throws an {@link IllegalArgumentException} if the text is none of {@link #text}. */
+    public static List<Founder> list(String text) {
+      return text.isEmpty() ? List.of() : Stream.of(text.split(",")).map(Founder::parse).toList();
+    }
+
+    private static Founder parse(String text) {
+      int address = text.lastIndexOf('@');
+      int incarnation = text.lastIndexOf('#', address);
+      if (incarnation < 1) {
+        throw new IllegalArgumentException("'%s' is no founder".formatted(text));
+      }
+      return new Founder(
+          new NodeId(
+              text.substring(0, incarnation),
+              Long.parseUnsignedLong(text.substring(incarnation + 1, address), 16)),
+          text.substring(address + 1));
+    }
+  }
+
+  public CreatedKeyspace {
+    founders = List.copyOf(founders);
+  }
+
+  /** One with leaders. */
+  public CreatedKeyspace(Keyspace keyspace, List<Founder> founders) {
+    this(keyspace, founders, Optional.empty());
+  }
+
+  /** One without leaders. */
+  public CreatedKeyspace(LeaderlessKeyspace keyspace, List<Founder> founders) {
+    this(keyspace.view(), founders, Optional.of(keyspace));
+  }
+
+  public String name() {
+    return keyspace.name();
+  }
+
+  /** The first of the numbers that the catalog has given to it. */
+  public int number() {
+    return leaderless.map(LeaderlessKeyspace::number).orElseGet(keyspace::first);
+  }
+
+  /** The number after its last one. */
+  public int end() {
+    return leaderless.isPresent() ? number() + 1 : keyspace.end();
+  }
+
+  public CatalogEntry toEntry() {
+    if (leaderless.isPresent()) {
+      return LeaderlessEntries.entry(leaderless.get()).with(FOUNDERS, Founder.text(founders));
+    }
+    return QuotaEntries.entry(keyspace.quota())
+        .with("first", Integer.toString(keyspace.first()))
+        .with("shards", Integer.toString(keyspace.shards()))
+        .with("durability", word(keyspace.durability()))
+        .with("on-majority-loss", word(keyspace.onMajorityLoss()))
+        .with("ack", word(keyspace.ack()))
+        .with("read", word(keyspace.read()))
+        .with(FOUNDERS, Founder.text(founders));
+  }
+
+  /** The same keyspace with another quota. */
+  public CreatedKeyspace with(Quota quota) {
+    return new CreatedKeyspace(keyspace.with(quota), founders);
+  }
+
+  /** Empty if the entry is not that of a keyspace, as this version knows them. */
+  static Optional<CreatedKeyspace> parse(String name, CatalogEntry entry) {
+    try {
+      if (LeaderlessEntries.isOne(entry)) {
+        return Optional.of(
+            new CreatedKeyspace(
+                LeaderlessEntries.keyspace(name, entry), Founder.list(entry.field(FOUNDERS))));
+      }
+      Keyspace keyspace =
+          new Keyspace(
+              name,
+              Integer.parseInt(entry.field("first")),
+              Integer.parseInt(entry.field("shards")),
+              value(Durability.class, entry.field("durability")),
+              value(OnMajorityLoss.class, entry.field("on-majority-loss")),
+              value(Ack.class, entry.field("ack")),
+              value(Consistency.class, entry.field("read")),
+              QuotaEntries.quota(entry));
+      return keyspace.isCreated()
+          ? Optional.of(
+              new CreatedKeyspace(
+                  keyspace,
+                  Stream.of(entry.field(FOUNDERS).split(",")).map(Founder::parse).toList()))
+          : Optional.empty();
+    } catch (IllegalArgumentException e) { // a later version may have other durabilities
+      return Optional.empty();
+    }
+  }
+
+  static String word(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
+
+  static <E extends Enum<E>> E value(Class<E> type, String word) {
+    return Enum.valueOf(type, word.toUpperCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,206 @@
+package dev.memdi.catalog.entry;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The keyspaces that were created at run time and not dropped since.
+ *
+ * @param origin identifies the catalog that numbers the shards; empty before the first keyspace was
+ *     created
+ * @param next the number of the next shard; higher than that of any shard before, also of dropped
+ *     ones
+ * @param inOrder by the numbers of their shards
+ * @param unsure the numbers of shards that a lost catalog may have given to keyspaces which a
+ *     rebuilt one lacks: each first number with the one after the last
+ */
+public record CreatedKeyspaces(
+    String origin, int next, List<CreatedKeyspace> inOrder, SortedMap<Integer, Integer> unsure) {
+  public static final CreatedKeyspaces NONE =
+      new CreatedKeyspaces("", Keyspaces.FIRST_CREATED, List.of());
+
+  /** So many numbers are passed over when a catalog is rebuilt from a copy that may be old. */
+  public static final int PASSED_OVER = 16_384;
+
+  /** How the origin starts if the catalog was rebuilt from a copy without created keyspaces. */
+  private static final String FROM_NOTHING = "rebuilt/";
+
+  private static final String UNSURE = "unsure";
+  private static final Pattern RANGE = Pattern.compile("(\\d{1,9})-(\\d{1,9})");
+  private static final String ORIGIN = "origin";
+  private static final String NEXT = "next";
+
+  public CreatedKeyspaces {
+    inOrder =
+        inOrder.stream()
+            .sorted(Comparator.comparingInt(created -> created.keyspace().first()))
+            .toList();
+    unsure = Collections.unmodifiableSortedMap(new TreeMap<>(unsure));
+  }
+
+  public CreatedKeyspaces(String origin, int next, List<CreatedKeyspace> inOrder) {
+    this(origin, next, inOrder, new TreeMap<>());
+  }
+
+  public boolean isEmpty() {
+    return origin.isEmpty();
+  }
+
+  public Optional<CreatedKeyspace> named(String name) {
+    return inOrder.stream().filter(created -> created.keyspace().name().equals(name)).findFirst();
+  }
+
+  /** Whether one of them begins with that shard. */
+  public boolean lists(int first) {
+    return inOrder.stream().anyMatch(created -> created.keyspace().first() == first);
+  }
+
+  /** Those that have leaders. */
+  public List<Keyspace> withLeaders() {
+    return inOrder.stream()
+        .filter(created -> created.leaderless().isEmpty())
+        .map(CreatedKeyspace::keyspace)
+        .toList();
+  }
+
+  /** The number of their shards. */
+  public int shards() {
+    return withLeaders().stream().mapToInt(Keyspace::shards).sum();
+  }
+
+  /**
+   * Whether {@code later} comes from the same catalog, or from one that was rebuilt after it. If
+   * not, the catalog was lost, and says nothing about the keyspaces in here.
+   */
+  public boolean isContinuedBy(CreatedKeyspaces later) {
+    boolean isPassedOver =
+        later.origin.startsWith(FROM_NOTHING)
+            && !origin.startsWith(FROM_NOTHING)
+            && next <= Keyspaces.FIRST_CREATED + PASSED_OVER;
+    return isEmpty() || isPassedOver || (origin.equals(later.origin) && next <= later.next);
+  }
+
+  /**
+   * The keyspaces of a catalog that is rebuilt from this copy. Since the copy was made, others may
+   * have been created, so their numbers are not used again.
+   *
+   * @param id the origin if this copy has none
+   */
+  public CreatedKeyspaces ofRebuiltCatalog(String id) {
+    int after = Math.min(next + PASSED_OVER, Keyspaces.SYSTEM_SHARD);
+    TreeMap<Integer, Integer> more = new TreeMap<>(unsure);
+    more.put(next, after);
+    return new CreatedKeyspaces(isEmpty() ? FROM_NOTHING + id : origin, after, inOrder, more);
+  }
+
+  /**
+   * Whether a keyspace with that {@link CreatedKeyspace#number} may exist although it is not in
+   * here, since it was created shortly before the catalog was lost. Nodes keep its data.
+   */
+  public boolean mayLack(int number) {
+    return unsure.entrySet().stream()
+        .anyMatch(range -> range.getKey() <= number && number < range.getValue());
+  }
+
+  /** The same after a node had that keyspace, for which {@link #mayLack} was true. */
+  public CreatedKeyspaces withFound(CreatedKeyspace found) {
+    TreeMap<Integer, Integer> less = new TreeMap<>();
+    unsure.forEach((first, end) -> {
+      if (first <= found.number() && found.number() < end) {
+        less.put(first, found.number());
+        less.put(found.end(), end);
+      } else {
+        less.put(first, end);
+      }
+    });
+    less.entrySet().removeIf(range -> range.getKey() >= range.getValue());
+    return new CreatedKeyspaces(origin, next, inOrder, less);
+  }
+
+  public CreatedKeyspaces with(CreatedKeyspace created) {
+    return new CreatedKeyspaces(
+        origin, next, Stream.concat(others(created), Stream.of(created)).toList(), unsure);
+  }
+
+  private Stream<CreatedKeyspace> others(CreatedKeyspace one) {
+    return inOrder.stream().filter(created -> created.keyspace().first() != one.keyspace().first());
+  }
+
+  /** The entry of the catalog that counts the shards. */
+  public CatalogEntry toCounter() {
+    CatalogEntry counter =
+        CatalogEntry.EMPTY.with(ORIGIN, origin).with(NEXT, Integer.toString(next));
+    return unsure.isEmpty()
+        ? counter
+        : counter.with(
+            UNSURE,
+            unsure.entrySet().stream()
+                .map(range -> range.getKey() + "-" + range.getValue())
+                .collect(Collectors.joining(",")));
+  }
+
+  static CreatedKeyspaces of(CatalogEntry counter, List<CreatedKeyspace> inOrder) {
+    String next = counter.field(NEXT);
+    return counter.field(ORIGIN).isEmpty() || !next.matches("\\d{1,9}")
+        ? NONE
+        : new CreatedKeyspaces(
+            counter.field(ORIGIN), Integer.parseInt(next), inOrder, ranges(counter.field(UNSURE)));
+  }
+
+  private static SortedMap<Integer, Integer> ranges(String text) {
+    TreeMap<Integer, Integer> ranges = new TreeMap<>();
+    RANGE
+        .matcher(text)
+        .results()
+        .forEach(
+            range -> ranges.put(Integer.valueOf(range.group(1)), Integer.valueOf(range.group(2))));
+    return ranges;
+  }
+
+  /** A text for {@link #parse}. */
+  @Override
+  public String toString() {
+    CatalogEntry whole = toCounter();
+    for (CreatedKeyspace created : inOrder) {
+      whole =
+          whole.with(
+              created.keyspace().first() + "/" + created.keyspace().name(),
+              created.toEntry().toBytes().utf8());
+    }
+    return whole.toBytes().utf8();
+  }
+
+  /**
+   * Reads the result of {@link #toString}.
+   *
+   * @throws IllegalArgumentException if it is something else
+   */
+  public static CreatedKeyspaces parse(String text) {
+    CatalogEntry whole = CatalogEntry.parse(Bytes.utf8(text));
+    List<CreatedKeyspace> inOrder =
+        whole.fields().entrySet().stream()
+            .filter(field -> field.getKey().indexOf('/') > 0)
+            .map(field ->
+                CreatedKeyspace.parse(
+                        field.getKey().substring(field.getKey().indexOf('/') + 1),
+                        CatalogEntry.parse(Bytes.utf8(field.getValue())))
+                    .orElseThrow(
+                        () -> new IllegalArgumentException("unreadable " + field.getKey())))
+            .toList();
+    CreatedKeyspaces read = of(whole, inOrder);
+    if (read.isEmpty()) {
+      throw new IllegalArgumentException("no keyspaces: '" + text + "'");
+    }
+    return read;
+  }
+}

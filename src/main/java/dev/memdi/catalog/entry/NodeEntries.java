@@ -1,0 +1,154 @@
+package dev.memdi.catalog.entry;
+
+import dev.memdi.api.NodeId;
+import dev.memdi.catalog.entry.Departures.Departure;
+
+/**
+ * The entries of nodes. A node keeps its entry while it is away.
+ *
+ * <pre>
+ *   in          it is in the cluster
+ *   restarting  it was stopped in order, and is expected back
+ *   down        it has left otherwise: it died, or others took it for dead
+ *   draining    an operator wants it empty; with {@code away=yes} if it was stopped, with {@code
+ *               away=down} if it has left otherwise, with {@code leaves=yes} if it is removed when
+ *               it is empty, with {@code drained=yes} if nothing more can move
+ *   gone        an operator removed it
+ * </pre>
+ *
+ * <p>{@code silent=…} says since when the balancer has not heard a node, although nothing proves
+ * that its process has ended.
+ */
+public final class NodeEntries {
+  private static final String STATE = "state";
+  private static final String SINCE = "since";
+  private static final String AWAY = "away";
+  private static final String LEAVES = "leaves";
+  private static final String DRAINED = "drained";
+  private static final String YES = "yes";
+  private static final String SILENT = "silent";
+  private static final String INCARNATION = "incarnation";
+  private static final String IN = "in";
+  private static final String RESTARTING = "restarting";
+  private static final String DOWN = "down";
+  private static final String DRAINING = "draining";
+  private static final String GONE = "gone";
+
+  private NodeEntries() {}
+
+  /** The entry of a node that is in the cluster, after {@code before}. It may be draining still. */
+  public static CatalogEntry joined(CatalogEntry before, NodeId node, long epochMillis) {
+    CatalogEntry entry = isDraining(before) ? before : withoutOrder(before).with(STATE, IN);
+    return entry
+        .without(AWAY)
+        .without(SILENT)
+        .with(INCARNATION, incarnation(node))
+        .with(SINCE, Long.toString(epochMillis));
+  }
+
+  /** The entry of a node that is not in the cluster. */
+  public static CatalogEntry left(CatalogEntry before, Departure departure, long epochMillis) {
+    if (departure == Departure.REMOVED) {
+      return withoutOrder(before)
+          .without(AWAY)
+          .with(STATE, GONE)
+          .with(SINCE, Long.toString(epochMillis));
+    }
+    return before.field(STATE).equals(DRAINING)
+        ? before
+            .with(AWAY, departure == Departure.STOPPED ? YES : DOWN)
+            .with(SINCE, Long.toString(epochMillis))
+        : before
+            .with(STATE, departure == Departure.STOPPED ? RESTARTING : DOWN)
+            .with(SINCE, Long.toString(epochMillis));
+  }
+
+  /** The entry of a node that an operator wants empty. */
+  public static CatalogEntry draining(CatalogEntry before, long epochMillis) {
+    CatalogEntry entry =
+        withoutOrder(before).with(STATE, DRAINING).with(SINCE, Long.toString(epochMillis));
+    return isIn(before) ? entry : entry.with(AWAY, isDown(before) ? DOWN : YES);
+  }
+
+  /** The entry of a node that an operator removes once nothing more can move away from it. */
+  public static CatalogEntry leaving(CatalogEntry before, long epochMillis) {
+    CatalogEntry entry = isDraining(before) ? before : draining(before, epochMillis);
+    return entry.without(DRAINED).with(LEAVES, YES);
+  }
+
+  /** The entry of a draining node from which nothing more can move away. */
+  public static CatalogEntry drained(CatalogEntry before) {
+    return before.with(DRAINED, YES);
+  }
+
+  /**
+   * The entry of a node that has been silent since then, by the time of the balancer; of one that
+   * is heard if that is 0.
+   */
+  public static CatalogEntry silentSince(CatalogEntry before, long millis) {
+    return millis == 0 ? before.without(SILENT) : before.with(SILENT, Long.toString(millis));
+  }
+
+  /** Since when the node has been silent; 0 if no balancer has missed it. */
+  public static long silentSince(CatalogEntry node) {
+    return node.number(SILENT);
+  }
+
+  private static CatalogEntry withoutOrder(CatalogEntry entry) {
+    return entry.without(LEAVES).without(DRAINED);
+  }
+
+  /** The entry of a draining node that an operator wants to keep its replicas after all. */
+  public static CatalogEntry kept(CatalogEntry before, long epochMillis) {
+    return withoutOrder(before)
+        .without(AWAY)
+        .with(STATE, isIn(before) ? IN : isDown(before) ? DOWN : RESTARTING)
+        .with(SINCE, Long.toString(epochMillis));
+  }
+
+  /**
+   * The entry in a catalog that is rebuilt from an old copy. An operator may have taken back a
+   * removal since, and a removed node can't return. A silent node may have been heard since.
+   */
+  public static CatalogEntry ofRebuiltCatalog(CatalogEntry copied, long epochMillis) {
+    CatalogEntry heard = silentSince(copied, 0);
+    return isLeaving(heard) ? kept(heard, epochMillis) : heard;
+  }
+
+  public static boolean isDraining(CatalogEntry node) {
+    return node.field(STATE).equals(DRAINING);
+  }
+
+  /** Whether an operator removes the node, and it has not left for good. */
+  public static boolean isLeaving(CatalogEntry node) {
+    return isDraining(node) && node.field(LEAVES).equals(YES);
+  }
+
+  /** Whether the node is draining, and nothing more can move away from it. */
+  public static boolean isDrained(CatalogEntry node) {
+    return isDraining(node) && node.field(DRAINED).equals(YES);
+  }
+
+  /** Whether the node is in the cluster, as far as the catalog knows. */
+  public static boolean isIn(CatalogEntry node) {
+    String state = node.field(STATE);
+    return state.equals(IN) || (state.equals(DRAINING) && node.field(AWAY).isEmpty());
+  }
+
+  /** Whether the node has left, and was not stopped. */
+  private static boolean isDown(CatalogEntry node) {
+    return node.field(isDraining(node) ? AWAY : STATE).equals(DOWN);
+  }
+
+  public static boolean isGone(CatalogEntry node) {
+    return node.field(STATE).equals(GONE);
+  }
+
+  public static boolean isSameIncarnation(CatalogEntry entry, NodeId node) {
+    return entry.field(INCARNATION).equals(incarnation(node));
+  }
+
+  private static String incarnation(NodeId node) {
+    return Long.toHexString(node.incarnation());
+  }
+}

@@ -1,0 +1,71 @@
+package dev.memdi.catalog.entry;
+
+import dev.memdi.api.Key;
+import dev.memdi.api.LeaderlessKeyspace;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The entries of the partitions of keyspaces without leaders.
+ *
+ * <pre>
+ *   seats   the nodes whose replicas count
+ *   former  those that still give away what they have
+ *   after   how old the entry was when a node got its seat, as in n4:17; not for the first ones
+ * </pre>
+ */
+public final class PartitionEntries {
+  private static final String SEATS = "seats";
+  private static final String FORMER = "former";
+  private static final String AFTER = "after";
+
+  private PartitionEntries() {}
+
+  public static Key keyOf(String keyspace, int partition) {
+    return Key.utf8("partition/%s/%d".formatted(keyspace, partition));
+  }
+
+  /** Those of all partitions of a keyspace. */
+  public static List<Key> keysOf(String keyspace) {
+    return IntStream.range(0, LeaderlessKeyspace.PARTITIONS)
+        .mapToObj(partition -> keyOf(keyspace, partition))
+        .toList();
+  }
+
+  public static CatalogEntry with(
+      CatalogEntry before, List<String> seats, List<String> former, Map<String, Long> after) {
+    return before
+        .with(SEATS, String.join(",", seats))
+        .with(FORMER, String.join(",", former))
+        .with(
+            AFTER,
+            after.entrySet().stream()
+                .map(each -> each.getKey() + ":" + each.getValue())
+                .collect(Collectors.joining(",")));
+  }
+
+  public static List<String> seats(CatalogEntry partition) {
+    return names(partition, SEATS);
+  }
+
+  public static List<String> former(CatalogEntry partition) {
+    return names(partition, FORMER);
+  }
+
+  public static Map<String, Long> after(CatalogEntry partition) {
+    Map<String, Long> after = new TreeMap<>();
+    for (String each : names(partition, AFTER)) {
+      int end = each.lastIndexOf(':');
+      after.put(each.substring(0, end), Long.parseLong(each.substring(end + 1)));
+    }
+    return after;
+  }
+
+  private static List<String> names(CatalogEntry entry, String field) {
+    return Arrays.stream(entry.field(field).split(",")).filter(name -> !name.isEmpty()).toList();
+  }
+}

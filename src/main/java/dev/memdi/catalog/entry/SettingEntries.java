@@ -1,0 +1,68 @@
+package dev.memdi.catalog.entry;
+
+import dev.memdi.api.ClusterSetting;
+import dev.memdi.api.Key;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The settings of the cluster in the catalog, and what each node has in force in their place.
+ *
+ * <pre>
+ *   setting/memdi.requests.timeout   value=9s
+ *   own-settings/n2                  memdi.requests.timeout=7s
+ * </pre>
+ */
+public final class SettingEntries {
+  private static final String SETTING = "setting/";
+  private static final String OF_NODE = "own-settings/";
+  private static final String VALUE = "value";
+
+  private SettingEntries() {}
+
+  public static Key keyOf(String setting) {
+    return Key.utf8(SETTING + setting);
+  }
+
+  public static CatalogEntry entry(String value) {
+    return CatalogEntry.EMPTY.with(VALUE, value);
+  }
+
+  public static Key keyOfNode(String name) {
+    return Key.utf8(OF_NODE + name);
+  }
+
+  /** The settings of the cluster, by their full names. */
+  public static SortedMap<String, String> values(ClusterCatalog catalog) {
+    SortedMap<String, String> values = new TreeMap<>();
+    catalog
+        .startingWith(SETTING)
+        .forEach((key, stored) -> values.put(name(key, SETTING), stored.entry().field(VALUE)));
+    return values;
+  }
+
+  public static List<ClusterSetting> list(ClusterCatalog catalog) {
+    List<ClusterSetting> settings = new ArrayList<>();
+    for (Map.Entry<String, String> setting : values(catalog).entrySet()) {
+      SortedMap<String, String> differing = new TreeMap<>();
+      catalog
+          .startingWith(OF_NODE)
+          .forEach((key, stored) -> {
+            String node = name(key, OF_NODE);
+            String own = stored.entry().fields().getOrDefault(setting.getKey(), setting.getValue());
+            if (!own.equals(setting.getValue()) && !catalog.isGone(node)) {
+              differing.put(node, own);
+            }
+          });
+      settings.add(new ClusterSetting(setting.getKey(), setting.getValue(), differing));
+    }
+    return settings;
+  }
+
+  private static String name(Key key, String prefix) {
+    return key.bytes().utf8().substring(prefix.length());
+  }
+}

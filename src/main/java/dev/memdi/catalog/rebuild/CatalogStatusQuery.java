@@ -1,0 +1,166 @@
+package dev.memdi.catalog.rebuild;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.CatalogState;
+import dev.memdi.api.Clock;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.catalog.CatalogFileWriter;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+
+/** Finds out whether the catalog has a leader, and which copies of it there are. */
+final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Command> {
+  sealed interface Command {}
+
+  private record Heard(GenerationMessage.Answer answer) implements Command {}
+
+  private record Looked(Outcome outcome) implements Command {}
+
+  private record TimeIsUp() implements Command {}
+
+  /** How long a catalog that has a leader needs at most to answer. */
+  private static final Duration CATALOG_ANSWERS_IN = Duration.ofSeconds(5);
+
+  private static final Duration LASTS = Duration.ofSeconds(6);
+
+  /**
+   * What is there when an operator asks.
+   *
+   * @param running this node's part in the catalog, if it takes part
+   * @param nodes the {@link Generations} at an address
+   */
+  record Surroundings(
+      NodeId self,
+      ClusterView view,
+      int expect,
+      Clock clock,
+      Optional<Generations.Started> running,
+      Function<String, ActorRef<Generations.Command>> nodes) {
+    /** The nodes that can be reached. */
+    List<ClusterView.Node> reached() {
+      return view.nodes().stream().filter(node -> view.reaches(node.id())).toList();
+    }
+  }
+
+  /**
+   * @param answers whether the catalog has a leader
+   * @param generation the one that this node takes part in
+   * @param told by each node that answered
+   * @param silent the names of the others
+   */
+  record Findings(
+      boolean answers,
+      int generation,
+      SortedMap<NodeId, GenerationMessage.Told> told,
+      List<String> silent) {
+    Findings {
+      told = Collections.unmodifiableSortedMap(new TreeMap<>(told));
+      silent = List.copyOf(silent);
+    }
+
+    CatalogState state() {
+      return new CatalogState(
+          answers,
+          generation,
+          told.values().stream()
+              .sorted(RebuildPlan.NEWEST_FIRST)
+              .map(
+                  node -> new CatalogState.Copy(node.node().name(), node.copied(), node.revision()))
+              .toList(),
+          silent);
+    }
+  }
+
+  private final Surroundings around;
+  private final Consumer<Findings> whenDone;
+  private final TreeMap<NodeId, GenerationMessage.Told> told = new TreeMap<>();
+  private Optional<Boolean> answers = Optional.empty();
+
+  private CatalogStatusQuery(
+      ActorContext<Command> context, Surroundings around, Consumer<Findings> whenDone) {
+    super(context);
+    this.around = around;
+    this.whenDone = whenDone;
+    ActorRef<GenerationMessage.Answer> replies =
+        context.messageAdapter(GenerationMessage.Answer.class, Heard::new);
+    for (ClusterView.Node node : around.reached()) {
+      around.nodes().apply(node.address()).tell(new GenerationMessage.Ask(0, replies));
+    }
+    ActorRef<Command> self = context.getSelf();
+    around.running().ifPresentOrElse(running -> askCatalog(running, self), this::hasNone);
+  }
+
+  /** {@code whenDone} runs on this actor's thread. */
+  static Behavior<Command> create(Surroundings around, Consumer<Findings> whenDone) {
+    return Behaviors.withTimers(timers -> {
+      timers.startSingleTimer(new TimeIsUp(), LASTS);
+      return Behaviors.setup(context -> new CatalogStatusQuery(context, around, whenDone));
+    });
+  }
+
+  private static void askCatalog(Generations.Started running, ActorRef<Command> self) {
+    running
+        .router()
+        .submit(
+            new Request(
+                new Operation.Get(CatalogFileWriter.CLUSTER),
+                Ack.QUORUM,
+                Consistency.LINEARIZABLE,
+                CATALOG_ANSWERS_IN),
+            outcome -> self.tell(new Looked(outcome)));
+  }
+
+  private void hasNone() {
+    answers = Optional.of(false);
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder().onAnyMessage(this::on).build();
+  }
+
+  private Behavior<Command> on(Command command) {
+    boolean isLate = false;
+    switch (command) {
+      case Heard(GenerationMessage.Told answer) -> told.put(answer.node(), answer);
+      case Heard _ -> {}
+      case Looked(Outcome outcome) -> answers = Optional.of(isUsable(outcome));
+      case TimeIsUp _ -> isLate = true;
+    }
+    if (!isLate && (told.size() < around.reached().size() || answers.isEmpty())) {
+      return this;
+    }
+    whenDone.accept(
+        new Findings(
+            answers.orElse(false),
+            around.running().map(Generations.Started::generation).orElse(0),
+            told,
+            RebuildPlan.silent(around.view(), told.values())));
+    return Behaviors.stopped();
+  }
+
+  /** A rebuilt catalog that was never filled answers too, but has nothing. */
+  private boolean isUsable(Outcome outcome) {
+    return outcome instanceof Outcome.Done(Result result, var _)
+        && (result instanceof Result.Found
+            || around.running().filter(running -> running.generation() > 0).isEmpty());
+  }
+}

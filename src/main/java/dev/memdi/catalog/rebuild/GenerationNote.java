@@ -1,0 +1,86 @@
+package dev.memdi.catalog.rebuild;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.CatalogFile;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node has to remember of the catalog's generations.
+ *
+ * @param generation the latest that it has accepted. It takes part in no earlier one.
+ * @param earlier generations of which the node may still have a log, which it has to delete
+ * @param founders those that the generation was to have, until the node starts again
+ */
+public record GenerationNote(
+    int generation, List<Integer> earlier, List<CreatedKeyspace.Founder> founders) {
+  /** That of a node that has heard of no rebuilt catalog. */
+  public static final GenerationNote FIRST = new GenerationNote(0, List.of(), List.of());
+
+  private static final Logger LOG = LoggerFactory.getLogger(GenerationNote.class);
+  private static final String GENERATION = "generation";
+  private static final String EARLIER = "earlier";
+  private static final String FOUNDERS = "founders";
+
+  public GenerationNote {
+    earlier = List.copyOf(earlier);
+    founders = List.copyOf(founders);
+  }
+
+  GenerationNote movedTo(int later, List<CreatedKeyspace.Founder> itsFounders) {
+    return new GenerationNote(
+        later,
+        Stream.concat(earlier.stream(), Stream.of(generation)).distinct().toList(),
+        itsFounders);
+  }
+
+  /** The logs of all earlier generations are deleted. */
+  GenerationNote cleared() {
+    return new GenerationNote(generation, List.of(), founders);
+  }
+
+  /** The nodes are in a cluster again, and may agree on other founders. */
+  GenerationNote withoutFounders() {
+    return new GenerationNote(generation, earlier, List.of());
+  }
+
+  Bytes toBytes() {
+    return CatalogEntry.EMPTY
+        .with(GENERATION, Integer.toString(generation))
+        .with(EARLIER, earlier.stream().map(String::valueOf).collect(Collectors.joining(",")))
+        .with(FOUNDERS, CreatedKeyspace.Founder.text(founders))
+        .toBytes();
+  }
+
+  /**
+   * Reads what the node noted in its earlier runs. If that is damaged, the node takes part in the
+   * generation of its copy.
+   */
+  public static GenerationNote read(CatalogFile file, ClusterCatalog copy) {
+    try {
+      Bytes content = file.read();
+      return content.isEmpty() ? FIRST : parse(CatalogEntry.parse(content));
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.error("the note of the catalog's generation is damaged: {}", e.getMessage());
+      return new GenerationNote(copy.generation(), List.of(), List.of());
+    }
+  }
+
+  private static GenerationNote parse(CatalogEntry entry) {
+    return new GenerationNote(
+        Integer.parseInt(entry.field(GENERATION)),
+        Arrays.stream(entry.field(EARLIER).split(","))
+            .filter(number -> !number.isEmpty())
+            .map(Integer::valueOf)
+            .toList(),
+        CreatedKeyspace.Founder.list(entry.field(FOUNDERS)));
+  }
+}

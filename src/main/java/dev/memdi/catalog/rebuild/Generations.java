@@ -1,0 +1,298 @@
+package dev.memdi.catalog.rebuild;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CatalogState;
+import dev.memdi.api.Clock;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.NodeId;
+import dev.memdi.catalog.entry.CatalogCodec;
+import dev.memdi.catalog.entry.CatalogFile;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.cluster.ActorLocator;
+import dev.memdi.cluster.MessageSender;
+import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.routing.Router;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Decides in which generation of the catalog this node takes part. The first one is 0, and each
+ * time that an operator has the catalog rebuilt, a later one takes its place. Once a node has
+ * accepted a generation, it never votes in, serves or follows an earlier one.
+ *
+ * <p>A node that has just started first asks the others. From then on, those with a rebuilt catalog
+ * tell the rest, until each has confirmed it. Waits for the disk, so it needs a thread that may
+ * block.
+ */
+public final class Generations extends AbstractBehavior<Generations.Command> {
+  /** The actor's name on each node. */
+  public static final String NAME = "catalog-generation";
+
+  private static final String PATH = "/system/memdi/" + NAME;
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+
+  public sealed interface Command
+      permits GenerationMessage.Question,
+          ViewChanged,
+          CatalogChanged,
+          Started,
+          TellState,
+          Rebuild,
+          Heard,
+          AskAgain,
+          LookAgain,
+          RebuildOver {}
+
+  public record ViewChanged(ClusterView view) implements Command {}
+
+  public record CatalogChanged(ClusterCatalog catalog) implements Command {}
+
+  /** The node has deleted all earlier generations, and its replica of this one has started. */
+  public record Started(int generation, Router router) implements Command {}
+
+  /** See {@code Administration.catalogState}; {@code whenDone} runs on an actor's thread. */
+  public record TellState(Consumer<CatalogState> whenDone) implements Command {}
+
+  /** See {@code Administration.rebuildCatalog}. */
+  public record Rebuild(Consumer<Verdict> whenDone) implements Command {}
+
+  private record Heard(GenerationMessage.Answer answer) implements Command {}
+
+  private record AskAgain() implements Command {}
+
+  private record LookAgain() implements Command {}
+
+  private record RebuildOver() implements Command {}
+
+  /**
+   * What this actor needs.
+   *
+   * @param expect the number of nodes that found a catalog
+   * @param file keeps the note, if the node has a disk
+   * @param valid is told what the node has to take part in, again whenever it changes
+   */
+  public record Parts(
+      NodeId self,
+      int expect,
+      Clock clock,
+      GenerationRules rules,
+      Optional<CatalogFile> file,
+      Consumer<ValidGeneration> valid) {}
+
+  private final TimerScheduler<Command> timers;
+  private final Parts parts;
+  private final ActorRef<GenerationMessage.Answer> replies;
+  private final ActorLocator locator;
+  private final MessageSender sender;
+  private final NotedGeneration noted;
+  private int promised;
+  private ClusterCatalog copy;
+  private GenerationAnswers others;
+  private boolean takesPart;
+  private OptionalLong firstView = OptionalLong.empty(); // when this node saw others, or itself
+  private Duration pause = FIRST_PAUSE;
+  private Optional<Started> running = Optional.empty();
+  private Optional<ActorRef<CatalogRebuild.Command>> rebuild = Optional.empty();
+
+  private Generations(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Parts parts,
+      GenerationNote note,
+      ClusterCatalog copy) {
+    super(context);
+    this.timers = timers;
+    this.parts = parts;
+    this.noted = new NotedGeneration(parts.file(), note);
+    this.copy = copy;
+    this.others = GenerationAnswers.none(parts.self());
+    this.replies = context.messageAdapter(GenerationMessage.Answer.class, Heard::new);
+    this.locator = new ActorLocator(context.getSystem());
+    this.sender = new MessageSender(context.getSystem());
+  }
+
+  /**
+   * @param note what the node noted in its earlier runs
+   * @param copy the copy of the catalog that it had
+   */
+  public static Behavior<Command> create(Parts parts, GenerationNote note, ClusterCatalog copy) {
+    return Behaviors.withTimers(
+        timers -> Behaviors.setup(context -> new Generations(context, timers, parts, note, copy)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder().onAnyMessage(this::on).build();
+  }
+
+  private Behavior<Command> on(Command command) {
+    switch (command) {
+      case GenerationMessage.Question question -> answer(question);
+      case Heard(GenerationMessage.Told told) -> {
+        others = others.with(told.node(), told.accepted());
+        follow(told.copied());
+        takePart();
+      }
+      case Heard _ -> {}
+      case ViewChanged(ClusterView view) -> {
+        others = others.in(view);
+        pause = FIRST_PAUSE;
+        if (firstView.isEmpty() && !view.nodes().isEmpty()) {
+          firstView = OptionalLong.of(parts.clock().nanos());
+        }
+        takePart();
+        askOthers();
+      }
+      case CatalogChanged(ClusterCatalog changed) -> {
+        boolean isRebuilt = changed.generation() != copy.generation();
+        copy = changed;
+        rebuild.ifPresent(order -> order.tell(new CatalogRebuild.Followed(copy.generation())));
+        if (isRebuilt) {
+          pause = FIRST_PAUSE;
+          askOthers();
+        }
+      }
+      case AskAgain _ -> {
+        if (pause.compareTo(LONGEST_PAUSE) < 0) {
+          pause = pause.multipliedBy(2);
+        }
+        askOthers();
+      }
+      case LookAgain _ -> takePart();
+      case Started started -> started(started);
+      case TellState(Consumer<CatalogState> whenDone) ->
+          getContext()
+              .spawnAnonymous(
+                  CatalogStatusQuery.create(
+                      surroundings(), findings -> whenDone.accept(findings.state())));
+      case Rebuild(Consumer<Verdict> whenDone) -> rebuild(whenDone);
+      case RebuildOver _ -> rebuild = Optional.empty();
+    }
+    return this;
+  }
+
+  private void answer(GenerationMessage.Question question) {
+    GenerationRules rules = parts.rules();
+    switch (question) {
+      case GenerationMessage.Ask(int generation, var replyTo) -> {
+        follow(generation);
+        replyTo.tell(told());
+      }
+      case GenerationMessage.Prepare(NodeId to, int generation, var replyTo) -> {
+        if (to.equals(parts.self())) {
+          if (rules.mayPromise(noted.number(), promised, generation)) {
+            promised = generation;
+          }
+          replyTo.tell(told());
+        }
+      }
+      case GenerationMessage.Found(NodeId to, int generation, var founders, var replyTo) -> {
+        if (to.equals(parts.self())) {
+          if (rules.mayFound(noted.number(), promised, generation)) {
+            accept(generation, founders);
+          }
+          replyTo.tell(told());
+        }
+      }
+      case GenerationMessage.ReadCopy(var replyTo) -> {
+        Bytes content = CatalogCodec.encode(copy);
+        sender.send(replyTo, new GenerationMessage.Copy(content), content.length());
+      }
+    }
+  }
+
+  private GenerationMessage.Told told() {
+    return new GenerationMessage.Told(
+        parts.self(), noted.number(), promised, copy.generation(), copy.epoch());
+  }
+
+  /** Another node has a whole copy of that generation. */
+  private void follow(int generation) {
+    if (parts.rules().mayFollow(noted.number(), generation)) {
+      accept(generation, List.of());
+    }
+  }
+
+  private void accept(int generation, List<CreatedKeyspace.Founder> founders) {
+    if (noted.moveTo(generation, founders)) { // if not, whoever told it tells it again
+      takesPart = true;
+      parts.valid().accept(new ValidGeneration(noted.note(), founders));
+    }
+  }
+
+  /** Takes part in the catalog when this node knows enough of the others. */
+  private void takePart() {
+    if (takesPart || firstView.isEmpty()) {
+      return;
+    }
+    Optional<Duration> patience =
+        parts.rules().asksFirst() ? others.patience(noted.number()) : Optional.of(Duration.ZERO);
+    long waited = parts.clock().nanos() - firstView.getAsLong();
+    Optional<Duration> left = patience.map(whole -> whole.minusNanos(waited));
+    if (left.filter(Duration::isPositive).isPresent()) {
+      timers.startSingleTimer(LookAgain.class, new LookAgain(), left.get());
+    } else if (left.isPresent()) {
+      takesPart = true;
+      noted.forgetFounders();
+      parts.valid().accept(new ValidGeneration(noted.note(), List.of()));
+    }
+  }
+
+  /** Asks whoever may know of a later generation, and tells whoever may lack the present one. */
+  private void askOthers() {
+    List<ClusterView.Node> missing = others.toAsk(noted.number(), takesPart, copy.generation());
+    for (ClusterView.Node node : missing) {
+      at(node.address()).tell(new GenerationMessage.Ask(copy.generation(), replies));
+    }
+    if (missing.isEmpty()) {
+      timers.cancel(AskAgain.class);
+    } else {
+      timers.startSingleTimer(AskAgain.class, new AskAgain(), pause);
+    }
+  }
+
+  private ActorRef<Command> at(String address) {
+    return locator.actorAt(address, PATH);
+  }
+
+  private void started(Started started) {
+    running = Optional.of(started);
+    rebuild.ifPresent(order -> order.tell(new CatalogRebuild.Running(started)));
+    if (started.generation() == noted.number()) {
+      noted.forgetEarlier();
+    }
+  }
+
+  private void rebuild(Consumer<Verdict> whenDone) {
+    if (rebuild.isPresent()) {
+      whenDone.accept(new Verdict.Impossible("this node is rebuilding the catalog already"));
+      return;
+    }
+    ActorRef<CatalogRebuild.Command> order =
+        getContext().spawnAnonymous(CatalogRebuild.create(surroundings(), whenDone));
+    getContext().watchWith(order, new RebuildOver());
+    rebuild = Optional.of(order);
+  }
+
+  private CatalogStatusQuery.Surroundings surroundings() {
+    return new CatalogStatusQuery.Surroundings(
+        parts.self(),
+        others.view(),
+        parts.expect(),
+        parts.clock(),
+        running.filter(started -> started.generation() == noted.number()),
+        this::at);
+  }
+}

@@ -1,0 +1,115 @@
+package dev.memdi.catalog.rebuild;
+
+import dev.memdi.api.NodeId;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.StatusCodec;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.cluster.ActorMessageSerializer;
+import dev.memdi.cluster.RefCodec;
+import java.io.NotSerializableException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.ExtendedActorSystem;
+
+/** Serializes {@link GenerationMessage} messages. Registered in {@code reference.conf}. */
+public final class GenerationsSerializer extends ActorMessageSerializer<GenerationMessage> {
+  /** Every node knows this number: it must never change. */
+  public static final int IDENTIFIER = 4112;
+
+  private static final String ASK = "a1";
+  private static final String PREPARE = "p1";
+  private static final String FOUND = "f1";
+  private static final String READ_COPY = "r1";
+  private static final String TOLD = "t1";
+  private static final String COPY = "c1";
+
+  private final RefCodec refs;
+
+  public GenerationsSerializer(ExtendedActorSystem system) {
+    super(IDENTIFIER, GenerationMessage.class, "message about the catalog");
+    this.refs = new RefCodec(system);
+  }
+
+  @Override
+  protected String nameOf(GenerationMessage message) {
+    return switch (message) {
+      case GenerationMessage.Ask _ -> ASK;
+      case GenerationMessage.Prepare _ -> PREPARE;
+      case GenerationMessage.Found _ -> FOUND;
+      case GenerationMessage.ReadCopy _ -> READ_COPY;
+      case GenerationMessage.Told _ -> TOLD;
+      case GenerationMessage.Copy _ -> COPY;
+    };
+  }
+
+  @Override
+  protected void write(GenerationMessage message, ByteWriter out) {
+    switch (message) {
+      case GenerationMessage.Ask ask -> {
+        out.putVarint(ask.generation());
+        refs.write(ask.replyTo(), out);
+      }
+      case GenerationMessage.Prepare prepare -> {
+        StatusCodec.writeNodeId(prepare.to(), out);
+        out.putVarint(prepare.generation());
+        refs.write(prepare.replyTo(), out);
+      }
+      case GenerationMessage.Found found -> {
+        StatusCodec.writeNodeId(found.to(), out);
+        out.putVarint(found.generation());
+        out.putVarint(found.founders().size());
+        for (CreatedKeyspace.Founder founder : found.founders()) {
+          StatusCodec.writeNodeId(founder.id(), out);
+          out.putText(founder.address());
+        }
+        refs.write(found.replyTo(), out);
+      }
+      case GenerationMessage.ReadCopy read -> refs.write(read.replyTo(), out);
+      case GenerationMessage.Told told -> {
+        StatusCodec.writeNodeId(told.node(), out);
+        out.putVarint(told.accepted());
+        out.putVarint(told.promised());
+        out.putVarint(told.copied());
+        out.putVarint(told.revision());
+      }
+      case GenerationMessage.Copy copy -> out.putBytes(copy.content());
+    }
+  }
+
+  @Override
+  protected GenerationMessage read(String name, ByteReader in) throws NotSerializableException {
+    return switch (name) {
+      case ASK -> new GenerationMessage.Ask(generation(in), refs.read(in));
+      case PREPARE ->
+          new GenerationMessage.Prepare(StatusCodec.readNodeId(in), generation(in), refs.read(in));
+      case FOUND ->
+          new GenerationMessage.Found(
+              StatusCodec.readNodeId(in), generation(in), founders(in), refs.read(in));
+      case READ_COPY -> new GenerationMessage.ReadCopy(refs.read(in));
+      case TOLD ->
+          new GenerationMessage.Told(
+              StatusCodec.readNodeId(in),
+              generation(in),
+              generation(in),
+              generation(in),
+              in.takeUpTo(Long.MAX_VALUE, "revision"));
+      case COPY -> new GenerationMessage.Copy(in.takeBytes());
+      default -> throw unknown(name);
+    };
+  }
+
+  private static int generation(ByteReader in) {
+    return (int) in.takeUpTo(Integer.MAX_VALUE, "generation");
+  }
+
+  private static List<CreatedKeyspace.Founder> founders(ByteReader in) {
+    int count = in.takeCount("founders");
+    List<CreatedKeyspace.Founder> founders = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      NodeId id = StatusCodec.readNodeId(in);
+      founders.add(new CreatedKeyspace.Founder(id, in.takeText()));
+    }
+    return founders;
+  }
+}

@@ -1,0 +1,75 @@
+package dev.memdi.catalog.rebuild;
+
+import dev.memdi.catalog.entry.CatalogFile;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Which generation of the catalog this node takes part in. It is on disk before it counts. */
+final class NotedGeneration {
+  private static final Logger LOG = LoggerFactory.getLogger(NotedGeneration.class);
+
+  private final Optional<CatalogFile> file;
+  private GenerationNote note;
+
+  /**
+   * @param file empty if the node has no disk
+   * @param note what it noted in its earlier runs
+   */
+  NotedGeneration(Optional<CatalogFile> file, GenerationNote note) {
+    this.file = file;
+    this.note = note;
+  }
+
+  GenerationNote note() {
+    return note;
+  }
+
+  int number() {
+    return note.generation();
+  }
+
+  /** Returns false if that can't be noted. Then the node stays in the earlier generation. */
+  boolean moveTo(int later, List<CreatedKeyspace.Founder> founders) {
+    try {
+      write(note.movedTo(later, founders));
+      LOG.info("the catalog was rebuilt: following generation {}", later);
+      return true;
+    } catch (IOException e) {
+      LOG.error("can't note that the catalog was rebuilt, so this node does not follow it", e);
+      return false;
+    }
+  }
+
+  /** The node has deleted all earlier generations. */
+  void forgetEarlier() {
+    if (!note.earlier().isEmpty()) {
+      try {
+        write(note.cleared());
+      } catch (IOException e) {
+        LOG.warn("can't note that an earlier catalog is deleted", e);
+      }
+    }
+  }
+
+  /** The node is in a cluster, for the first time since it started. */
+  void forgetFounders() {
+    if (!note.founders().isEmpty()) {
+      try {
+        write(note.withoutFounders());
+      } catch (IOException e) {
+        LOG.warn("can't note that the founders of the catalog may be others", e);
+      }
+    }
+  }
+
+  private void write(GenerationNote next) throws IOException {
+    if (file.isPresent()) {
+      file.get().write(next.toBytes());
+    }
+    note = next;
+  }
+}

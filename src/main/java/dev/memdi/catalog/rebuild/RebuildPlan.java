@@ -1,0 +1,81 @@
+package dev.memdi.catalog.rebuild;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.NodeId;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * How a lost catalog is founded again.
+ *
+ * @param generation that of the new catalog, higher than any that a node has heard of
+ * @param source the node with the newest copy
+ */
+record RebuildPlan(int generation, GenerationMessage.Told source) {
+  /** 2026-01-01 in seconds since 1970. */
+  private static final long FIRST_SECOND = 1_767_225_600;
+
+  private static final int HIGHEST = Integer.MAX_VALUE - Keyspaces.SYSTEM_SHARD - 1;
+
+  /** The newest copy comes first. */
+  static final Comparator<GenerationMessage.Told> NEWEST_FIRST =
+      Comparator.comparingInt(GenerationMessage.Told::copied)
+          .thenComparingLong(GenerationMessage.Told::revision)
+          .reversed()
+          .thenComparing(GenerationMessage.Told::node);
+
+  /**
+   * Numbers are seconds since the first of them. So if operators rebuild the catalogs of two parts
+   * of a cluster, the later order is the valid one when the parts meet.
+   */
+  static RebuildPlan of(Collection<GenerationMessage.Told> told, long epochMillis) {
+    int highest =
+        told.stream().mapToInt(node -> Math.max(node.accepted(), node.promised())).max().orElse(0);
+    long second = epochMillis / 1000 - FIRST_SECOND;
+    return new RebuildPlan(
+        (int) Math.min(HIGHEST, Math.max(highest + 1L, second)),
+        told.stream().min(NEWEST_FIRST).orElseThrow());
+  }
+
+  /** Why a lost catalog can't be rebuilt now, if it can't. */
+  static Optional<String> obstacle(
+      ClusterView view, Collection<GenerationMessage.Told> told, int expect) {
+    if (!isMajority(view, told.stream().map(GenerationMessage.Told::node).toList())) {
+      return Optional.of(
+          "no majority of the nodes answers, and the others may have a catalog; silent: %s. Remove"
+                  .formatted(String.join(", ", silent(view, told)))
+              + " those that are gone for good");
+    }
+    return told.size() < expect
+        ? Optional.of(
+            "%d nodes have to answer (memdi.cluster.expect), not %d: start others in place of those"
+                    .formatted(expect, told.size())
+                + " that are lost")
+        : Optional.empty();
+  }
+
+  /** Whether these are more than half of the nodes. Two majorities have a node in common. */
+  static boolean isMajority(ClusterView view, Collection<NodeId> nodes) {
+    return names(nodes).size() > names(ids(view)).size() / 2;
+  }
+
+  static List<String> silent(ClusterView view, Collection<GenerationMessage.Told> told) {
+    Set<String> silent = names(ids(view));
+    silent.removeAll(names(told.stream().map(GenerationMessage.Told::node).toList()));
+    return List.copyOf(silent);
+  }
+
+  private static List<NodeId> ids(ClusterView view) {
+    return view.nodes().stream().map(ClusterView.Node::id).toList();
+  }
+
+  private static Set<String> names(Collection<NodeId> nodes) {
+    return nodes.stream().map(NodeId::name).collect(Collectors.toCollection(TreeSet::new));
+  }
+}

@@ -1,0 +1,16 @@
+package dev.memdi.catalog.rebuild;
+
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import java.util.List;
+
+/**
+ * The generation of the catalog that this node has to take part in. The node deletes its replicas
+ * of earlier ones.
+ *
+ * @param founders the processes that found it, if it is new
+ */
+public record ValidGeneration(GenerationNote note, List<CreatedKeyspace.Founder> founders) {
+  public ValidGeneration {
+    founders = List.copyOf(founders);
+  }
+}

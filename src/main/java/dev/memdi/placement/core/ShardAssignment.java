@@ -1,0 +1,74 @@
+package dev.memdi.placement.core;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What the catalog stores about a shard: the names of the nodes that should hold its replicas.
+ *
+ * @param seats the nodes with a seat; empty until the first plan adopts the shard's voters
+ * @param lead the node that should lead the shard; empty without seats
+ * @param was the seats before the last change
+ * @param why the reason of the last change
+ * @param since when it was decided
+ */
+public record ShardAssignment(
+    List<String> seats, String lead, List<String> was, Reason why, long since) {
+  /** Why seats were changed, the most urgent first. */
+  public enum Reason {
+    /** A copy was missing. */
+    COPIES,
+    /** An operator wants the node empty. */
+    DRAIN,
+    /** Replicas were together in one zone. */
+    ZONES,
+    /** The node was nearly full. */
+    FULL,
+    /** Another node had more room. */
+    SPACE,
+    /** Another node had less to do as a leader. */
+    LEADERS,
+    /** Most requests came through another node, so that one leads. */
+    REQUESTS,
+    /** The receiver got no further with its copy, so the seat went back. */
+    STALLED,
+    /** The seats are those of the voters that the shard had. */
+    ADOPTED,
+    /** An operator chose them. */
+    OPERATOR;
+
+    /** Whether only the leader changed. */
+    public boolean isOfLeader() {
+      return this == LEADERS || this == REQUESTS;
+    }
+  }
+
+  public ShardAssignment {
+    seats = List.copyOf(seats);
+    was = List.copyOf(was);
+    if (seats.stream().distinct().count() != seats.size()) {
+      throw new IllegalArgumentException("two seats on one node: " + seats);
+    }
+    if (seats.isEmpty() ? !lead.isEmpty() : !seats.contains(lead)) {
+      throw new IllegalArgumentException("%s has no seat among %s".formatted(lead, seats));
+    }
+  }
+
+  /** A shard for which nothing was decided yet. */
+  public static ShardAssignment undecided(long now) {
+    return new ShardAssignment(List.of(), "", List.of(), Reason.ADOPTED, now);
+  }
+
+  /** The seats without {@code leaving}, if that has one, and with {@code joining}. */
+  static List<String> replace(List<String> seats, String leaving, String joining) {
+    List<String> changed = new ArrayList<>(seats);
+    changed.remove(leaving);
+    changed.add(joining);
+    changed.sort(null);
+    return changed;
+  }
+
+  ShardAssignment changed(List<String> next, String nextLead, Reason reason, long now) {
+    return new ShardAssignment(next, nextLead, seats, reason, now);
+  }
+}

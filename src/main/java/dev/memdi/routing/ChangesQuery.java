@@ -1,0 +1,173 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.raft.ShardReplica;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Answers one request for changes by asking the replicas of a shard one after the other. A replica
+ * without news may be empty, may be behind the requested revision, or may have been removed from
+ * the shard without knowing it. So only the leader's answer that there are no changes is final. The
+ * first replica is asked again while the others are, so that their silence delays nothing. Stops
+ * when it has answered.
+ */
+final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
+  /** Longer than a store holds a question while nothing happens. */
+  static final Duration PATIENCE = Duration.ofSeconds(7);
+
+  /** An empty piece is sent no earlier than this, since its receiver asks again at once. */
+  static final Duration LEAST = Duration.ofMillis(500);
+
+  sealed interface Command {}
+
+  /** From the replica that was asked last or, if it is late, from an earlier one. */
+  private record Arrived(Changes changes) implements Command {}
+
+  private record FirstArrivedAgain(Changes changes) implements Command {}
+
+  private record Silent() implements Command {}
+
+  private record MayEnd() implements Command {}
+
+  /** See {@link Router#changes}. */
+  record Question(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {}
+
+  private final Question question;
+  private final List<ActorRef<ShardReplica.Command>>
+      replicas; // in the order in which they are asked
+  private final Optional<ActorRef<ShardReplica.Command>> leader;
+  private final TimerScheduler<Command> timers;
+  private final ActorRef<Changes> answersTo;
+  private int asked;
+  private long position; // nothing that matches lies between the requested revision and this one
+  private boolean firstIsIdle; // it holds the shard, and no question waits there
+  private boolean over;
+
+  private ChangesQuery(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Question question,
+      List<ActorRef<ShardReplica.Command>> replicas,
+      Optional<ActorRef<ShardReplica.Command>> leader) {
+    super(context);
+    this.timers = timers;
+    this.question = question;
+    this.replicas = replicas;
+    this.leader = leader;
+    this.position = question.from();
+    this.answersTo = context.messageAdapter(Changes.class, Arrived::new);
+    timers.startSingleTimer(MayEnd.class, new MayEnd(), LEAST);
+  }
+
+  /**
+   * Asks {@code replicas} one after the other.
+   *
+   * @param leader the leader among them, if that is known for sure
+   */
+  static Behavior<Command> create(
+      Question question,
+      List<ActorRef<ShardReplica.Command>> replicas,
+      Optional<ActorRef<ShardReplica.Command>> leader) {
+    return Behaviors.withTimers(timers ->
+        Behaviors.setup(
+            context -> new ChangesQuery(context, timers, question, replicas, leader).askNext()));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder().onMessage(Command.class, this::on).build();
+  }
+
+  private Behavior<Command> on(Command command) {
+    return switch (command) {
+      case Arrived(Changes changes) -> isAnswer(changes) ? done(changes) : notHere(changes);
+      case FirstArrivedAgain(Changes changes) -> isAnswer(changes) ? done(changes) : idle(changes);
+      case Silent() -> askNext();
+      case MayEnd() -> over ? done(nothing()) : this;
+    };
+  }
+
+  private boolean isAnswer(Changes changes) {
+    boolean isPresent = question.from() == 0 && changes.next() > 0;
+    return isPresent || changes.gap() || !changes.events().isEmpty();
+  }
+
+  private Behavior<Command> notHere(Changes changes) {
+    position = Math.max(position, changes.next());
+    boolean knows = changes.next() > 0 && changes.next() >= question.from();
+    if (knows && leader.filter(replicas.get(asked - 1)::equals).isPresent()) {
+      return over();
+    }
+    if (asked == 1) {
+      firstIsIdle = changes.next() > 0;
+    }
+    return askNext();
+  }
+
+  private Behavior<Command> idle(Changes changes) {
+    position = Math.max(position, changes.next());
+    firstIsIdle = changes.next() > 0;
+    return this;
+  }
+
+  private Behavior<Command> askNext() {
+    if (asked == replicas.size()) {
+      return over();
+    }
+    timers.startSingleTimer(Silent.class, new Silent(), PATIENCE);
+    ask(replicas.get(asked++), answersTo);
+    if (firstIsIdle) {
+      firstIsIdle = false;
+      ask(replicas.getFirst(), again());
+    }
+    return this;
+  }
+
+  private void ask(ActorRef<ShardReplica.Command> replica, ActorRef<Changes> replyTo) {
+    replica.tell(new ShardReplica.ReadChanges(question.prefix(), position, replyTo));
+  }
+
+  /** An adapter of its own, since an answer does not name its sender. */
+  private ActorRef<Changes> again() {
+    ActorRef<Command> self = getContext().getSelf();
+    return getContext()
+        .spawnAnonymous(
+            Behaviors.receiveMessage(changes -> {
+              self.tell(new FirstArrivedAgain(changes));
+              return Behaviors.stopped();
+            }));
+  }
+
+  private Behavior<Command> over() {
+    over = true;
+    return timers.isTimerActive(MayEnd.class) ? this : done(nothing());
+  }
+
+  private Changes nothing() {
+    return new Changes(question.shard(), question.from(), position, false, List.of());
+  }
+
+  /**
+   * Answers for the revision that was asked for first, although the replica may have been asked for
+   * a later one.
+   */
+  private Behavior<Command> done(Changes changes) {
+    long from = changes.gap() ? changes.from() : question.from();
+    question
+        .whenDone()
+        .accept(
+            new Changes(changes.shard(), from, changes.next(), changes.gap(), changes.events()));
+    return Behaviors.stopped();
+  }
+}

@@ -1,0 +1,79 @@
+package dev.memdi.routing.guard;
+
+import dev.memdi.access.AuditLog;
+import dev.memdi.access.Caller;
+import dev.memdi.access.Verb;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Records each key that a write changes, and how that ended, before the client gets its answer. */
+record AuditedWrite(
+    Operation.Write write,
+    String keyspace,
+    Caller caller,
+    AuditLog audit,
+    Consumer<Outcome> whenDone)
+    implements Consumer<Outcome> {
+
+  @Override
+  public void accept(Outcome outcome) {
+    switch (write) {
+      case Operation.Change change -> record(List.of(change.key()), ending(outcome));
+      case Operation.SetMany many -> record(many.keys(), ending(outcome));
+      case Operation.Batch batch -> record(keys(batch), ending(outcome));
+      case Operation.Steps steps -> {
+        for (int i = 0; i < steps.steps().size(); i++) {
+          record(keys(steps.steps().get(i)), ending(outcome, i));
+        }
+      }
+    }
+    whenDone.accept(outcome);
+  }
+
+  private void record(List<Key> keys, AuditLog.Outcome ending) {
+    keys.forEach(key ->
+        audit.record(caller, Verb.WRITE.word(), keyspace + "/" + key.bytes().utf8(), ending));
+  }
+
+  private static List<Key> keys(Operation.Batch batch) {
+    return batch.changes().stream().map(Operation.Change::key).toList();
+  }
+
+  private static List<Key> keys(Step step) {
+    return switch (step) {
+      case Step.Look _, Step.Peek _, Step.Inspect _ -> List.of();
+      case Step.OnStrings strings -> keys(strings.step());
+      case Step.AsOf timed -> keys(timed.step());
+      case Step.Together together -> keys(together.batch());
+      case Step.Copy copy when !copy.move() -> List.of(copy.to());
+      case Step.Make _,
+          Step.Retime _,
+          Step.Splice _,
+          Step.AddDecimal _,
+          Step.Copy _,
+          Step.Alter _ ->
+          step.keys();
+    };
+  }
+
+  private static AuditLog.Outcome ending(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Done _ -> AuditLog.Outcome.DONE;
+      case Outcome.Refused _ -> AuditLog.Outcome.FAILED;
+      case Outcome.Unknown _ -> AuditLog.Outcome.UNKNOWN;
+    };
+  }
+
+  /** How one of several steps ended. */
+  private static AuditLog.Outcome ending(Outcome outcome, int step) {
+    boolean failed =
+        outcome instanceof Outcome.Done(Result.Many(List<Result> results), _)
+            && results.get(step) instanceof Result.Failed;
+    return failed ? AuditLog.Outcome.FAILED : ending(outcome);
+  }
+}

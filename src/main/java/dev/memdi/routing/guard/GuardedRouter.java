@@ -1,0 +1,325 @@
+package dev.memdi.routing.guard;
+
+import dev.memdi.access.AuditLog;
+import dev.memdi.access.Caller;
+import dev.memdi.access.PrefixMatcher;
+import dev.memdi.access.Prefixes;
+import dev.memdi.access.User;
+import dev.memdi.access.Verb;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Copies;
+import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.KeyspaceSize;
+import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
+import dev.memdi.routing.OutcomeCollector;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.Routers;
+import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.ShardRouter.Part;
+import dev.memdi.routing.guard.KeyRights.Denial;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A router that does only what its caller may do. Scans, counts and watches are narrowed to the
+ * keys that the caller may read.
+ */
+public final class GuardedRouter implements Router {
+  private final Router router;
+  private final Caller caller;
+  private final AuditLog audit;
+  private final long answerBytes;
+  private volatile KeyRights last;
+
+  /** {@code answerBytes} limits the answer to a scan. */
+  public GuardedRouter(Router router, Caller caller, AuditLog audit, long answerBytes) {
+    this.router = router;
+    this.caller = caller;
+    this.audit = audit;
+    this.answerBytes = answerBytes;
+    this.last = KeyRights.of(caller.user(), router.keyspace().name());
+  }
+
+  /** The same keyspace for another caller. */
+  public GuardedRouter of(Caller other) {
+    return new GuardedRouter(router, other, audit, answerBytes);
+  }
+
+  /** The routers of all keyspaces of the moment, for one caller. */
+  public static Supplier<List<GuardedRouter>> each(
+      Routers routers, Caller caller, AuditLog audit, long answerBytes) {
+    return routers.wrapped(router -> new GuardedRouter(router, caller, audit, answerBytes));
+  }
+
+  /** The same for keyspaces without leaders. */
+  public static Supplier<List<GuardedRouter>> eachLeaderless(
+      Routers routers, Caller caller, AuditLog audit, long answerBytes) {
+    return routers.leaderlessWrapped(
+        router -> new GuardedRouter(router, caller, audit, answerBytes));
+  }
+
+  /** The routers of all keyspaces, for one caller. */
+  public static Routers all(Routers routers, Caller caller, AuditLog audit, long answerBytes) {
+    return routers.with(router -> new GuardedRouter(router, caller, audit, answerBytes));
+  }
+
+  /** The caller's present rights. The list of users may change at any time. */
+  @SuppressWarnings("ReferenceEquality") // fast, and a needless change does no harm
+  private KeyRights rights() {
+    KeyRights known = last;
+    User user = caller.user();
+    if (known.user() != user) {
+      known = KeyRights.of(user, keyspace().name());
+      last = known;
+    }
+    return known;
+  }
+
+  /**
+   * Why the caller may not execute this step; empty if it may. For edges that send the steps of
+   * several commands together, since {@link #submit} would refuse all of them.
+   */
+  public Optional<Refusal> refuse(Step step) {
+    KeyRights rights = rights();
+    return rights.areUnlimited() ? Optional.empty() : refusal(rights, rights.refuse(step));
+  }
+
+  /** Like {@link #refuse(Step)}, for all steps of one command. */
+  public Optional<Refusal> refuse(List<Step> steps) {
+    if (rights().areUnlimited()) {
+      return Optional.empty();
+    }
+    for (Step step : steps) {
+      Optional<Refusal> refusal = refuse(step);
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Why the caller may read no key that starts with {@code prefix}; empty if it may read some. */
+  public Optional<Refusal> refuseAll(Bytes prefix) {
+    KeyRights rights = rights();
+    return refusal(rights, rights.refuse(new Operation.Count(prefix)));
+  }
+
+  /** Why the caller may not read a key; empty if it may. */
+  public Optional<Refusal> refuseRead(Key key) {
+    KeyRights rights = rights();
+    return refusal(rights, rights.refuse(new Operation.Get(key)));
+  }
+
+  /** Whether the caller may read a key. Unlike {@link #refuse}, it records nothing. */
+  public boolean reads(Key key) {
+    return rights().readable().matches(key.bytes());
+  }
+
+  /** The keys that the caller may both read and write. */
+  public Prefixes changeable() {
+    KeyRights rights = rights();
+    return new Prefixes(
+        rights.write().inOrder().stream()
+            .flatMap(prefix -> rights.read().within(prefix).inOrder().stream())
+            .toList());
+  }
+
+  private Optional<Refusal> refusal(KeyRights rights, Optional<Denial> denial) {
+    return denial.map(denied -> {
+      audit.record(caller, denied.verb().word(), denied.wholeTarget(), AuditLog.Outcome.DENIED);
+      return rights.user().denied(denied.verb(), denied.target());
+    });
+  }
+
+  @Override
+  public void submit(Request request, Consumer<Outcome> whenDone) {
+    submit(router::submit, request, whenDone);
+  }
+
+  @Override
+  public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
+    submit((part, whenPartDone) -> router.submit(shard, part, whenPartDone), request, whenDone);
+  }
+
+  /** Executes a request whose keys the caller may use. */
+  private interface Execution {
+    void start(Request request, Consumer<Outcome> whenDone);
+  }
+
+  private void submit(Execution execution, Request request, Consumer<Outcome> whenDone) {
+    Consumer<Outcome> answer =
+        audit.includesWrites() && request.operation() instanceof Operation.Write write
+            ? new AuditedWrite(write, keyspace().name(), caller.asOfNow(), audit, whenDone)
+            : whenDone;
+    KeyRights rights = rights();
+    if (rights.areUnlimited()) {
+      execution.start(request, answer);
+      return;
+    }
+    Optional<Refusal> refusal = refusal(rights, rights.refuse(request.operation()));
+    if (refusal.isPresent()) {
+      whenDone.accept(new Outcome.Refused(refusal.get()));
+      return;
+    }
+    List<Operation> narrowed = rights.narrow(request.operation());
+    if (narrowed.isEmpty()) {
+      execution.start(request, answer);
+    } else {
+      readAll(execution, request, narrowed, answer);
+    }
+  }
+
+  /** Reads several prefixes, and answers as if there were no other keys. */
+  private void readAll(
+      Execution execution, Request request, List<Operation> reads, Consumer<Outcome> whenDone) {
+    List<Part> parts = reads.stream().map(read -> new Part(0, read, List.of())).toList();
+    OutcomeCollector collector =
+        OutcomeCollector.of(request.operation(), parts, answerBytes, whenDone);
+    for (int i = 0; i < reads.size(); i++) {
+      int at = i;
+      execution.start(request.of(reads.get(i)), outcome -> collector.arrived(at, outcome));
+    }
+  }
+
+  @Override
+  public @Nullable Glance glance(int shard, Consistency consistency) {
+    Glance glance = router.glance(shard, consistency);
+    KeyRights rights = rights();
+    if (glance == null || rights.areUnlimited()) {
+      return glance;
+    }
+    PrefixMatcher readable = rights.readable();
+    return read -> {
+      if (read instanceof Operation.Get get && readable.matches(get.key().bytes())) {
+        return glance.read(read); // most reads by far
+      }
+      if (!rights.narrow(read).isEmpty()) {
+        return null; // submit does that
+      }
+      Optional<Refusal> refusal = refusal(rights, rights.refuse(read));
+      return refusal.isPresent() ? new Outcome.Refused(refusal.get()) : glance.read(read);
+    };
+  }
+
+  @Override
+  public Keyspace keyspace() {
+    return router.keyspace();
+  }
+
+  @Override
+  public boolean isMemoryFull() {
+    return router.isMemoryFull();
+  }
+
+  @Override
+  public boolean isMemoryFull(int shard) {
+    return router.isMemoryFull(shard);
+  }
+
+  @Override
+  public Optional<KeyspaceSize> size() {
+    return router.size();
+  }
+
+  @Override
+  public Optional<LeaderlessKeyspace> leaderless() {
+    return router.leaderless();
+  }
+
+  @Override
+  public int level() {
+    return router.level();
+  }
+
+  @Override
+  public int shardOf(Key key) {
+    return router.shardOf(key);
+  }
+
+  /** Leaves out the changes of keys that the caller may not read. */
+  @Override
+  public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
+    router.changes(
+        shard,
+        prefix,
+        from,
+        changes -> {
+          Prefixes readable = rights().read();
+          whenDone.accept(readable.isAll() ? changes : narrowed(changes, readable));
+        });
+  }
+
+  private static Changes narrowed(Changes changes, Prefixes readable) {
+    return new Changes(
+        changes.shard(),
+        changes.from(),
+        changes.next(),
+        changes.gap(),
+        changes.events().stream().filter(event -> readable.contains(event.key().bytes())).toList());
+  }
+
+  /** There are none for a key that the caller may not read; {@link #refuseRead} says why. */
+  @Override
+  public void copies(
+      Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
+    if (reads(key)) {
+      router.copies(key, voters, needed, timeout, whenDone);
+    } else {
+      whenDone.accept(new Copies(0, List.of()));
+    }
+  }
+
+  /** It concerns every key of the shard, so the caller must be allowed to write them all. */
+  @Override
+  public void raise(
+      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+    boolean allowed = rights().write().isAll();
+    audit.record(
+        caller,
+        "raise-revisions",
+        keyspace().name() + "/" + shard,
+        allowed ? AuditLog.Outcome.DONE : AuditLog.Outcome.DENIED);
+    if (allowed) {
+      router.raise(shard, floor, timeout, whenDone);
+    } else {
+      whenDone.accept(
+          Optional.of(caller.user().denied(Verb.WRITE, "all keys of " + keyspace().name())));
+    }
+  }
+
+  /** A copy holds all keys of the shard, so it needs {@link Verb#OPERATE}. */
+  @Override
+  public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
+    User user = caller.user();
+    boolean allowed = user.grants().allows(Verb.OPERATE);
+    audit.record(
+        caller,
+        "copy-shard",
+        keyspace().name() + "/" + shard,
+        allowed ? AuditLog.Outcome.DONE : AuditLog.Outcome.DENIED);
+    if (allowed) {
+      router.copy(shard, opening -> whenDone.accept(guarded(opening)));
+    } else {
+      whenDone.accept(new ShardCopy.Opening.Refused(user.denied(Verb.OPERATE, "")));
+    }
+  }
+
+  private ShardCopy.Opening guarded(ShardCopy.Opening opening) {
+    return opening instanceof ShardCopy.Opening.Opened(ShardCopy copy)
+        ? new ShardCopy.Opening.Opened(new GuardedCopy(copy, caller))
+        : opening;
+  }
+}

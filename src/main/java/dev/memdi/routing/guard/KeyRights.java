@@ -1,0 +1,176 @@
+package dev.memdi.routing.guard;
+
+import dev.memdi.access.Grants;
+import dev.memdi.access.PrefixMatcher;
+import dev.memdi.access.Prefixes;
+import dev.memdi.access.User;
+import dev.memdi.access.Verb;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Step;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The keys of one keyspace that a user may read and write. */
+record KeyRights(
+    User user,
+    String keyspace,
+    Prefixes read,
+    Prefixes write,
+    PrefixMatcher readable,
+    PrefixMatcher writable) {
+  static KeyRights of(User user, String keyspace) {
+    Grants grants = user.grants();
+    Prefixes read = grants.keys(Verb.READ, keyspace);
+    Prefixes write = grants.keys(Verb.WRITE, keyspace);
+    return new KeyRights(
+        user, keyspace, read, write, new PrefixMatcher(read), new PrefixMatcher(write));
+  }
+
+  /** What the user may not do. The key may also be a prefix. */
+  record Denial(Verb verb, String keyspace, Key key) {
+    /** For messages: a long key is cut. */
+    String target() {
+      return keyspace + "/" + key;
+    }
+
+    /** For the audit log. */
+    String wholeTarget() {
+      return keyspace + "/" + key.bytes().utf8();
+    }
+  }
+
+  boolean areUnlimited() {
+    return read.isAll() && write.isAll();
+  }
+
+  /**
+   * Why the user may not execute an operation; empty if it may. Whoever learns a value needs to
+   * read it: an increment, for example, answers with the new one. Scans and counts are narrowed
+   * instead, and are refused only if nothing is left of them.
+   */
+  Optional<Denial> refuse(Operation operation) {
+    return switch (operation) {
+      case Operation.Get get -> reading(get.key());
+      case Operation.GetVersions get -> reading(get.key());
+      case Operation.Contains contains -> reading(contains.key());
+      case Operation.GetMany many -> firstOf(many.keys(), this::reading);
+      case Operation.UnchangedSince read -> firstOf(read.keys(), this::reading);
+      case Operation.Scan scan -> listing(new Key(scan.prefix()));
+      case Operation.Names names -> listing(new Key(names.prefix()));
+      case Operation.Elements elements -> reading(elements.key());
+      case Operation.ReadEach each -> firstOf(each.reads(), this::refuse);
+      case Operation.Count count -> listing(new Key(count.prefix()));
+      case Operation.Change change -> changing(change);
+      case Operation.SetMany many -> firstOf(many.sets(), this::changing);
+      case Operation.Batch batch ->
+          firstOf(batch.checks(), this::checking)
+              .or(() -> firstOf(batch.changes(), this::changing));
+      case Operation.Steps steps ->
+          firstOf(steps.checks(), this::checking).or(() -> firstOf(steps.steps(), this::refuse));
+    };
+  }
+
+  /**
+   * The reads that together find the keys that the user may read, in place of one that lists or
+   * counts keys; none for other operations.
+   */
+  List<Operation> narrow(Operation operation) {
+    return switch (operation) {
+      case Operation.Scan(Bytes prefix, var after, int limit) ->
+          each(prefix, part -> new Operation.Scan(part, after, limit));
+      case Operation.Names(Bytes prefix, var after, int limit) ->
+          each(prefix, part -> new Operation.Names(part, after, limit));
+      case Operation.Count(Bytes prefix) -> each(prefix, Operation.Count::new);
+      default -> List.of();
+    };
+  }
+
+  private List<Operation> each(Bytes prefix, Function<Bytes, Operation> read) {
+    return read().within(prefix).inOrder().stream().map(read).toList();
+  }
+
+  Optional<Denial> refuse(Step step) {
+    return switch (step) {
+      case Step.Look look -> reading(look.key());
+      case Step.Peek peek -> reading(peek.key());
+      case Step.Inspect inspect -> refuse(inspect.read());
+      case Step.Alter alter -> altering(alter);
+      case Step.OnStrings strings -> refuse(strings.step());
+      case Step.AsOf timed -> refuse(timed.step());
+      case Step.Make make -> changing(make.change());
+      case Step.Together together -> refuse(together.batch());
+      case Step.Retime retime -> writing(retime.key());
+      case Step.Splice splice -> writing(splice.key());
+      case Step.AddDecimal add -> writing(add.key()).or(() -> reading(add.key()));
+      case Step.Copy copy ->
+          reading(copy.from())
+              .or(() -> copy.move() ? writing(copy.from()) : Optional.empty())
+              .or(() -> writing(copy.to()));
+    };
+  }
+
+  /** Whoever learns a value needs to read it. */
+  private Optional<Denial> altering(Step.Alter alter) {
+    return switch (alter.edit()) {
+      case ElementEdit.Put _, ElementEdit.Remove _, ElementEdit.Retime _ -> writing(alter.key());
+      case ElementEdit.Take _, ElementEdit.Increase _, ElementEdit.IncreaseDecimal _ ->
+          writing(alter.key()).or(() -> reading(alter.key()));
+    };
+  }
+
+  private Optional<Denial> changing(Operation.Change change) {
+    Key key = change.key();
+    return switch (change) {
+      case Operation.Set set -> writing(key).or(() -> comparing(key, set.condition()));
+      case Operation.Delete delete -> writing(key).or(() -> comparing(key, delete.condition()));
+      case Operation.Increment _, Operation.Append _ -> writing(key).or(() -> reading(key));
+    };
+  }
+
+  /** A condition on the value would let the user guess it. */
+  private Optional<Denial> comparing(Key key, Condition condition) {
+    return condition instanceof Condition.Holds ? reading(key) : Optional.empty();
+  }
+
+  /** Where a key is written as well, its check tells no more than that write's own condition. */
+  private Optional<Denial> checking(Operation.Check check) {
+    return check.condition() instanceof Condition.Holds || !writable.matches(check.key().bytes())
+        ? reading(check.key())
+        : Optional.empty();
+  }
+
+  private Optional<Denial> listing(Key prefix) {
+    return read.within(prefix.bytes()).isEmpty() ? denied(Verb.READ, prefix) : Optional.empty();
+  }
+
+  private Optional<Denial> reading(Key key) {
+    return readable.matches(key.bytes()) ? Optional.empty() : denied(Verb.READ, key);
+  }
+
+  private Optional<Denial> writing(Key key) {
+    return writable.matches(key.bytes()) ? Optional.empty() : denied(Verb.WRITE, key);
+  }
+
+  private Optional<Denial> denied(Verb verb, Key key) {
+    return Optional.of(new Denial(verb, keyspace, key));
+  }
+
+  private interface Check<T> {
+    Optional<Denial> refuse(T part);
+  }
+
+  private static <T> Optional<Denial> firstOf(List<? extends T> parts, Check<T> check) {
+    for (T part : parts) {
+      Optional<Denial> denial = check.refuse(part);
+      if (denial.isPresent()) {
+        return denial;
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,88 @@
+package dev.memdi.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.ClusterOperation;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Key;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Revision;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.Departures;
+import dev.memdi.catalog.entry.NodeEntries;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class CatalogReconcilerTest {
+  private static final ClusterView ONE_NODE =
+      new ClusterView(
+          List.of(new ClusterView.Node(new NodeId("a", 1), "a:1", Optional.empty(), true, false)));
+
+  private static ClusterCatalog withOperations(int count) {
+    TreeMap<Key, ClusterCatalog.Stored> entries = new TreeMap<>();
+    entries.put(
+        ClusterCatalog.keyOfNode("a"),
+        new ClusterCatalog.Stored(
+            NodeEntries.joined(CatalogEntry.EMPTY, new NodeId("a", 1), 0), new Revision(1)));
+    for (int i = 0; i < count; i++) {
+      Revision revision = new Revision(2 + i);
+      ClusterOperation operation =
+          new ClusterOperation(revision, 1_000_000 - i, "a", "", "action", ""); // a clock goes back
+      entries.put(
+          ClusterCatalog.key(operation),
+          new ClusterCatalog.Stored(ClusterCatalog.entry(operation), revision));
+    }
+    return new ClusterCatalog(2 + count, entries);
+  }
+
+  private static Optional<Operation.Write> next(ClusterCatalog catalog) {
+    return CatalogReconciler.next(catalog, ONE_NODE, new Departures()::of, "a", 0);
+  }
+
+  @Test
+  void nothingIsWrittenWhileTheCatalogIsRight() {
+    assertThat(next(withOperations(CatalogReconciler.MOST_OPERATIONS))).isEmpty();
+  }
+
+  /** Or a later node of that name would get its replicas. */
+  @Test
+  void aShardMayBeOnAnyNodeOnceOneOfItsNodesHasLeft() {
+    TreeMap<Key, ClusterCatalog.Stored> entries = new TreeMap<>(withOperations(0).entries());
+    entries.put(
+        ClusterCatalog.keyOfNode("b"),
+        new ClusterCatalog.Stored(
+            NodeEntries.left(CatalogEntry.EMPTY, Departures.Departure.REMOVED, 0),
+            new Revision(2)));
+    for (String seats : List.of("a,b", "a")) {
+      entries.put(
+          ClusterCatalog.keyOfShard(seats.length()),
+          new ClusterCatalog.Stored(
+              CatalogEntry.EMPTY.with("seats", seats), new Revision(seats.length())));
+    }
+
+    assertThat(next(new ClusterCatalog(9, entries)))
+        .contains(
+            new Operation.Delete(
+                ClusterCatalog.keyOfShard(3), new Condition.AtRevision(new Revision(3))));
+  }
+
+  @Test
+  void theOldestOperationsAreDeletedTogether() {
+    int count = CatalogReconciler.MOST_OPERATIONS + CatalogReconciler.DELETED_TOGETHER;
+    ClusterCatalog full = withOperations(count);
+
+    Operation.Batch deletions = (Operation.Batch) next(full).orElseThrow();
+
+    assertThat(deletions.changes())
+        .hasSize(CatalogReconciler.DELETED_TOGETHER)
+        .allMatch(change -> change instanceof Operation.Delete)
+        .allMatch(change ->
+            full.entries().get(change.key()).revision().index()
+                < 2 + CatalogReconciler.DELETED_TOGETHER);
+  }
+}

@@ -1,0 +1,187 @@
+package dev.memdi.catalog.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.MachineClock;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Operation;
+import dev.memdi.api.ReplicaMove;
+import dev.memdi.api.Request;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Status;
+import dev.memdi.catalog.CatalogWriter;
+import dev.memdi.catalog.entry.CachedCatalog;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.rebuild.Generations;
+import dev.memdi.config.LiveSettings;
+import dev.memdi.config.Settings;
+import dev.memdi.routing.Administration;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Orders to move a replica of shard 0 from a to b. */
+class CatalogAdministrationTest {
+  private final OneShardRouter router = new OneShardRouter();
+
+  @BeforeEach
+  void theCatalogKnowsTheReceiver() {
+    CatalogEntry b = NodeEntries.joined(CatalogEntry.EMPTY, new NodeId("b", 1), 1);
+    router.submit(
+        new Request(
+            Operation.Set.of(ClusterCatalog.keyOfNode("b"), b.toBytes()),
+            Ack.QUORUM,
+            Consistency.LINEARIZABLE,
+            Duration.ofSeconds(1)),
+        outcome -> {});
+  }
+
+  private Administration administration(ClusterCatalog copy) {
+    return new CatalogAdministration(
+        new OneReplica(),
+        new CatalogAdministration.Parts(
+            new CachedCatalog(copy),
+            TestInbox.<Generations.Command>create().getRef(),
+            TestInbox.<CatalogWriter.Command>create().getRef(),
+            router,
+            LiveSettings.of(ConfigFactory.empty()),
+            Settings.load().cluster(),
+            () -> true,
+            new MachineClock()));
+  }
+
+  @Test
+  void everyOrderWaitsForTheCatalogsLeaderUntilItsTimeout() {
+    Administration patient = administration(OrderRouters.AHEAD).within(Duration.ofSeconds(60));
+    List<Supplier<CompletionStage<?>>> orders =
+        List.of(
+            () -> patient.changeSetting("memdi.requests.timeout", Optional.of("9s")),
+            () -> patient.moveReplica(0, "a", "b"),
+            () -> patient.takeBackMove(0),
+            () -> patient.drainNode("b"),
+            () -> patient.takeBackDrain("b"),
+            () -> patient.dropKeyspace("none"),
+            patient::moves);
+
+    for (Supplier<CompletionStage<?>> order : orders) {
+      order.get().toCompletableFuture().join();
+      assertThat(router.lastTimeout()).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(60));
+    }
+  }
+
+  @Test
+  void aMoveWhoseWriteHasNoAnswerIsNotCalledRefused() {
+    router.loseAnswers(1);
+
+    CompletableFuture<Administration.Verdict> answer =
+        administration(OrderRouters.AHEAD).moveReplica(0, "a", "b").toCompletableFuture();
+
+    assertThat(answer).isCompletedExceptionally();
+  }
+
+  /** Whoever waits for the end of a move has to see it begin. */
+  @Test
+  void aMoveIsListedAndTakenBackAlsoWhereTheCopyLacksIt() {
+    Administration late = administration(OrderRouters.AHEAD);
+
+    assertThat(late.moveReplica(0, "a", "b").toCompletableFuture().join())
+        .isInstanceOf(Administration.Verdict.Accepted.class);
+    assertThat(late.moves().toCompletableFuture().join())
+        .extracting(ReplicaMove::from, ReplicaMove::to)
+        .containsExactly(tuple(List.of("a"), List.of("b")));
+    assertThat(late.takeBackMove(0).toCompletableFuture().join())
+        .isInstanceOf(Administration.Verdict.Accepted.class);
+    assertThat(late.moves().toCompletableFuture().join()).isEmpty();
+  }
+
+  @Test
+  void anOrderIsRefusedWhileTheCatalogCanNotBeRead() {
+    Administration administration = administration(OrderRouters.AHEAD);
+    router.refuseReads();
+
+    assertThat(administration.moveReplica(0, "a", "b").toCompletableFuture().join())
+        .isEqualTo(new Administration.Verdict.Impossible("the catalog can't be read: no leader"));
+    assertThat(administration.moves().toCompletableFuture()).isCompletedExceptionally();
+  }
+
+  @Test
+  void movesAreThoseOfTheCopyWhileTheCatalogCanNotBeRead() {
+    Key shard = ClusterCatalog.keyOfShard(0);
+    CatalogEntry entry = CatalogEntry.EMPTY.with("seats", "b");
+    var stored = new ClusterCatalog.Stored(entry, new Revision(1));
+    Administration administration =
+        administration(new ClusterCatalog(1, new TreeMap<>(Map.of(shard, stored))));
+    router.refuseReads();
+
+    assertThat(administration.moves().toCompletableFuture().join())
+        .extracting(ReplicaMove::from, ReplicaMove::to)
+        .containsExactly(tuple(List.of("a"), List.of("b")));
+  }
+
+  @Test
+  void aNodeThatHasNoCopyYetReadsTheCatalogItself() {
+    Administration administration =
+        administration(ClusterCatalog.NONE).within(Duration.ofMillis(1));
+
+    assertThat(administration.operations(0).toCompletableFuture().join()).isEmpty();
+    assertThat(administration.moveReplica(0, "a", "b").toCompletableFuture().join())
+        .isInstanceOf(Administration.Verdict.Accepted.class);
+    assertThat(administration.moves().toCompletableFuture().join()).hasSize(1);
+  }
+
+  /** Two nodes, and one shard on the first. */
+  private static final class OneReplica implements Administration {
+    @Override
+    public CompletionStage<Status.Cluster> cluster() {
+      NodeId a = new NodeId("a", 1);
+      return CompletableFuture.completedFuture(
+          new Status.Cluster(
+              Stream.of(a, new NodeId("b", 1))
+                  .map(id -> new Status.Member(id, "", Optional.empty(), "up", true))
+                  .toList(),
+              List.of(
+                  new Status.Shard(
+                      0,
+                      Optional.of(a),
+                      1,
+                      1,
+                      List.of(new Status.Peer(a, true, Optional.of(0L)))))));
+    }
+
+    @Override
+    public CompletionStage<Status.Node> node() {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletionStage<Status.Losses> losses() {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletionStage<Verdict> transferLeadership(int shard, String node) {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletionStage<Verdict> removeNode(String node) {
+      return new CompletableFuture<>();
+    }
+  }
+}

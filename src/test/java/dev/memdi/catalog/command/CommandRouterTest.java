@@ -1,0 +1,84 @@
+package dev.memdi.catalog.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Key;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Revision;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.routing.CreatedRouter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class CommandRouterTest {
+  private static final Key KEY = Key.utf8("node/a");
+
+  private final OneShardRouter router = new OneShardRouter();
+  private final List<Outcome> answers = new ArrayList<>();
+
+  private static ClusterCatalog catalog(long epoch) {
+    return new ClusterCatalog(epoch, new TreeMap<>());
+  }
+
+  @Test
+  void orderIsAnsweredWhenThisNodesCopyHasIt() {
+    CommandRouter orders = OrderRouters.of(router, catalog(1), Duration.ofHours(1));
+
+    orders.write(Operation.Set.of(KEY, Bytes.utf8("state=up")), answers::add);
+    assertThat(answers).isEmpty();
+    assertThat(orders.read("")).isCompleted();
+    long revision =
+        orders.read("").toCompletableFuture().join().entries().get(KEY).revision().index();
+
+    orders.copy().changed(catalog(revision));
+    assertThat(answers).isEmpty();
+    orders.copy().changed(catalog(revision + 1));
+    assertThat(answers).hasSize(1);
+
+    orders.write(Operation.Delete.of(Key.utf8("none")), answers::add);
+    assertThat(answers).as("nothing has changed").hasSize(2);
+  }
+
+  @Test
+  void orderIsAnsweredAlsoIfTheCopyDoesNotFollow() throws Exception {
+    CommandRouter orders = OrderRouters.of(router, catalog(1), Duration.ofMillis(1));
+    CompletableFuture<Outcome> answer = new CompletableFuture<>();
+
+    orders.write(Operation.Set.of(KEY, Bytes.utf8("state=up")), answer::complete);
+
+    assertThat(answer.get(30, TimeUnit.SECONDS)).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void orderWaitsUntilTheNodeHasTheRebuiltCatalog() throws Exception {
+    CreatedRouter changing = new CreatedRouter(router);
+    changing.changed(Keyspaces.single(1, Durability.MEMORY).system());
+    changing.drop();
+    CommandRouter orders = OrderRouters.of(changing, OrderRouters.AHEAD, Duration.ofHours(1));
+    CompletableFuture<Outcome> written = new CompletableFuture<>();
+
+    CompletableFuture<ClusterCatalog> read = orders.read("").toCompletableFuture();
+    orders.write(Operation.Set.of(KEY, Bytes.utf8("state=up")), written::complete);
+    orders.write(
+        new Operation.Delete(KEY, new Condition.AtRevision(new Revision(1))), answers::add);
+
+    assertThat(read).isNotDone();
+    assertThat(written).isNotDone();
+    assertThat(answers)
+        .as("its revision is of the lost catalog")
+        .containsExactly(new Outcome.Refused(CreatedRouter.NO_CATALOG));
+    assertThat(changing.serve(router)).isTrue();
+    assertThat(read).succeedsWithin(30, TimeUnit.SECONDS);
+    assertThat(written.get(30, TimeUnit.SECONDS)).isInstanceOf(Outcome.Done.class);
+  }
+}

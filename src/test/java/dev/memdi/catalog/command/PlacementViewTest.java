@@ -1,0 +1,143 @@
+package dev.memdi.catalog.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.ClusterPlacement;
+import dev.memdi.api.Key;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Status;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Nodes a and b, and one shard that a leads. */
+class PlacementViewTest {
+  private static final Status.Cluster CLUSTER =
+      new Status.Cluster(
+          Stream.of("a", "b")
+              .map(
+                  name -> new Status.Member(id(name), "", Optional.empty(), "up", name.equals("a")))
+              .toList(),
+          List.of(
+              new Status.Shard(
+                  0,
+                  Optional.of(id("a")),
+                  1,
+                  1,
+                  List.of(
+                      new Status.Peer(id("b"), true, Optional.empty()),
+                      new Status.Peer(id("a"), true, Optional.empty())))));
+
+  private static NodeId id(String name) {
+    return new NodeId(name, 1);
+  }
+
+  /** {@code entries} are keys and values by turns. */
+  private static ClusterPlacement view(List<NodeUsage> usage, String... entries) {
+    List<Changes.Event> events = new ArrayList<>();
+    for (int i = 0; i < entries.length; i += 2) {
+      events.add(
+          new Changes.Event(
+              Key.utf8(entries[i]),
+              new Revision(1 + i),
+              Optional.of(Bytes.utf8(entries[i + 1])),
+              List.of()));
+    }
+    ClusterCatalog catalog =
+        ClusterCatalog.NONE.after(new Changes(0, 1, 1 + entries.length, false, events));
+    return PlacementView.of(catalog, CLUSTER, usage);
+  }
+
+  @Test
+  void nodeThatDoesNotReportIsUnreachableBeforeTheMembershipKnows() {
+    NodeUsage ofA = new NodeUsage(id("a"), Status.Memory.UNKNOWN, 0, List.of());
+
+    assertThat(view(List.of(ofA)).nodes().getFirst().reachable()).isTrue();
+    assertThat(view(List.of()).nodes().getFirst().reachable()).isFalse();
+  }
+
+  @Test
+  void entriesAndReportsAreCombined() {
+    NodeUsage usage =
+        new NodeUsage(
+            id("a"), new Status.Memory(10, 20), 30, List.of(new NodeUsage.ShardSize(0, 5, 6)));
+    ClusterPlacement placement =
+        view(
+            List.of(usage),
+            "node/a",
+            "state=draining\nsince=7\nzone=east\nmemory=99\ndisk=40\n",
+            "node/c",
+            "state=restarting\n",
+            "shard/0",
+            "seats=b,c\nwas=a,b\nlead=b\nwhy=drain\nsince=8\n",
+            "balancer",
+            "node=a\ncause=blocked\ndetail=not all can move\nobstacles=one;two; \n");
+
+    assertThat(placement.epoch()).isEqualTo(9);
+    assertThat(placement.nodes().getFirst())
+        .isEqualTo(
+            new ClusterPlacement.Node(
+                "a",
+                "east",
+                "draining",
+                Optional.of(7L),
+                true,
+                new ClusterPlacement.Space(Optional.of(10L), Optional.of(20L)),
+                new ClusterPlacement.Space(Optional.of(30L), Optional.of(40L)),
+                1,
+                1));
+    assertThat(placement.nodes())
+        .extracting(ClusterPlacement.Node::name)
+        .containsExactly("a", "b", "c");
+    assertThat(placement.shards())
+        .containsExactly(
+            new ClusterPlacement.Shard(
+                0,
+                List.of("b", "c"),
+                List.of("a", "b"),
+                Optional.of("a"),
+                "drain",
+                Optional.of(8L),
+                Optional.of(new NodeUsage.ShardSize(0, 5, 6))));
+    assertThat(placement.balancer())
+        .contains(
+            new ClusterPlacement.Balancer(
+                "a", "blocked", "not all can move", List.of("one", "two")));
+  }
+
+  @Test
+  void whatIsMissingOrMalformedIsUnknown() {
+    ClusterPlacement placement = view(List.of(), "node/b", "since=soon\nmemory=-1\n");
+
+    assertThat(placement.nodes().getLast())
+        .isEqualTo(
+            new ClusterPlacement.Node(
+                "b",
+                "",
+                "",
+                Optional.empty(),
+                false,
+                ClusterPlacement.Space.UNKNOWN,
+                ClusterPlacement.Space.UNKNOWN,
+                1,
+                0));
+    assertThat(placement.shards().getFirst().seats()).isEmpty();
+    assertThat(placement.shards().getFirst().size()).isEmpty();
+    assertThat(placement.balancer()).isEmpty();
+  }
+
+  @Test
+  void aNodeThatIsGoneIsListedWhileItIsAMember() {
+    ClusterPlacement placement =
+        view(List.of(), "node/b", "state=gone\n", "node/old", "state=gone\n");
+
+    assertThat(placement.nodes()).extracting(ClusterPlacement.Node::name).containsExactly("a", "b");
+  }
+}
