@@ -1,7 +1,7 @@
 package dev.memdi;
 
 import com.typesafe.config.Config;
-import dev.memdi.cli.RehearsalCluster;
+import dev.memdi.cli.local.TrainingCluster;
 import dev.memdi.config.Settings;
 import dev.memdi.node.LogSilence;
 import dev.memdi.node.PreflightChecks;
@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets the JVM compile the code of requests before a node starts ({@code memdi.node.warm-up}). A
- * {@link RehearsalCluster} runs that code, so the node's own data and cluster notice nothing.
+ * {@link TrainingCluster} runs that code, so the node's own data and cluster notice nothing.
  */
 final class WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
@@ -20,7 +20,7 @@ final class WarmUp {
   private WarmUp() {}
 
   /** Warms up if the settings ask for it. A failure is logged: the node works without. */
-  static void before(Settings node, RehearsalCluster.Start start) {
+  static void before(Settings node, TrainingCluster.Start start) {
     Duration time = node.node().warmUp();
     if (time.isZero()) {
       return;
@@ -29,7 +29,7 @@ final class WarmUp {
     long begun = System.nanoTime();
     try {
       runUnlogged(
-          new RehearsalCluster(start, node.cluster().keyspaces().byDefault().durability()), time);
+          new TrainingCluster(start, node.cluster().keyspaces().byDefault().durability()), time);
       LOG.info("warmed up after {} ms", Duration.ofNanos(System.nanoTime() - begun).toMillis());
     } catch (IOException | RuntimeException e) {
       LOG.warn("the warm-up failed, so this node is slower at first: {}", e.toString());
@@ -39,7 +39,7 @@ final class WarmUp {
   }
 
   /** Starts a node of a rehearsal. */
-  static RehearsalCluster.Node start(Config config) {
+  static TrainingCluster.Node start(Config config) {
     PreflightChecks.check(config);
     Memdi node = Memdi.start(config);
     return () -> {
@@ -49,7 +49,7 @@ final class WarmUp {
   }
 
   /** Operators would take the log lines of the rehearsal for those of their node. */
-  private static void runUnlogged(RehearsalCluster cluster, Duration time)
+  private static void runUnlogged(TrainingCluster cluster, Duration time)
       throws IOException, InterruptedException {
     Runnable resume = LogSilence.begin();
     try {

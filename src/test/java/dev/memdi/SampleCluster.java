@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
-import dev.memdi.cli.RestoreCommand;
+import dev.memdi.cli.backup.RestoreCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

@@ -1,5 +1,6 @@
 package dev.memdi.cli;
 
+import dev.memdi.cli.admin.ChangeSettingCommand;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -1,7 +1,7 @@
 package dev.memdi.node;
 
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.cli.LogCommand;
+import dev.memdi.cli.server.LogCommand;
 import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.durable.journal.Damage;
 import dev.memdi.durable.journal.Inspection;

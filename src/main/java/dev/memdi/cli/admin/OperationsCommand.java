@@ -1,0 +1,53 @@
+package dev.memdi.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.terminal.TextTable;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code memdi operations}: lists what was done to the cluster. */
+@Command(
+    name = "operations",
+    description = {
+      "Lists what was done to the cluster, the oldest first: nodes that joined, left or restarted,"
+          + " and the orders of operators.",
+      ""
+    })
+public final class OperationsCommand extends ClusterCommand {
+  @Option(
+      names = "--from",
+      paramLabel = "REVISION",
+      description = "Leave out what has a lower revision.")
+  private long from;
+
+  public OperationsCommand() {
+    this(System.getenv());
+  }
+
+  public OperationsCommand(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  public void run(NodeClient node) throws IOException {
+    String answer = node.send("GET", "/cluster/operations?from=" + from);
+    if (printed(answer)) {
+      return;
+    }
+    TextTable table = new TextTable("REVISION", "TIME", "NODE", "USER", "ACTION", "TARGET");
+    for (JsonNode operation : parse(answer).path("operations")) {
+      table.add(
+          operation.path("revision").asText(),
+          operation.path("at").asText(),
+          operation.path("node").asText(),
+          operation.path("user").asText(),
+          operation.path("action").asText(),
+          operation.path("target").asText());
+    }
+    table.print(out());
+  }
+}

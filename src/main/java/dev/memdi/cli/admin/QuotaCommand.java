@@ -1,0 +1,74 @@
+package dev.memdi.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code memdi keyspace quota}: shows or changes the quota of a keyspace. */
+@Command(
+    name = "quota",
+    description = {
+      "Shows the quota of a keyspace, or changes it. Limits that are not given are taken away then.",
+      "",
+      "  memdi keyspace quota carts",
+      "  memdi keyspace quota carts --bytes 1GiB",
+      "  memdi keyspace quota carts --none",
+      ""
+    })
+public final class QuotaCommand extends ClusterCommand {
+  @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
+  private String name = "";
+
+  @Mixin private QuotaOptions quota = new QuotaOptions();
+
+  @Option(names = "--none", description = "Take all limits away.")
+  private boolean none;
+
+  public QuotaCommand() {
+    this(System.getenv());
+  }
+
+  QuotaCommand(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  public void run(NodeClient node) throws IOException {
+    Map<String, String> limits = quota.parameters();
+    if (none && !limits.isEmpty()) {
+      throw wrong("--none takes all limits away: leave out the others");
+    }
+    String target = "/cluster/keyspaces/" + escape(name) + "/quota";
+    if (none) {
+      order(node, "DELETE", target + CreateKeyspaceCommand.query(limits));
+    } else if (limits.isEmpty()) {
+      show(node);
+    } else {
+      order(node, "PUT", target + CreateKeyspaceCommand.query(limits));
+    }
+  }
+
+  private void show(NodeClient node) throws IOException {
+    String answer = node.send("GET", "/cluster/keyspaces");
+    JsonNode keyspace =
+        parse(answer)
+            .path("keyspaces")
+            .valueStream()
+            .filter(one -> one.path("keyspace").asText().equals(name))
+            .findFirst()
+            .orElseThrow(
+                () -> new NodeClient.RefusedException(404, false, "there is no keyspace " + name));
+    if (!printed(keyspace.toString())) {
+      String limits = ListKeyspacesCommand.quota(keyspace.path("quota"));
+      out()
+          .printf(
+              "keyspace %s has %s%n", name, limits.isEmpty() ? "no quota" : "a quota of " + limits);
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package dev.memdi.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.terminal.Confirmation;
+import java.io.Console;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code memdi catalog rebuild}: founds a lost catalog again from the newest copy. */
+@Command(
+    name = "rebuild",
+    description = {
+      "Rebuilds the cluster's catalog from the newest copy that a node has.",
+      "",
+      "Use it if a majority of the disks with the catalog is lost for good, or of the memories in a"
+          + " cluster without disks. Start all other nodes first: one of them may have a newer copy."
+          + " A catalog that has a leader is left as it is.",
+      ""
+    })
+public final class RebuildCatalogCommand extends ClusterCommand {
+  private static final String ANSWER = "rebuild";
+
+  @Option(
+      names = "--yes",
+      description = "Do not ask. Without a terminal, the command needs this option.")
+  private boolean yes;
+
+  public RebuildCatalogCommand() {
+    this(System.getenv());
+  }
+
+  RebuildCatalogCommand(Map<String, String> environment) {
+    super(environment);
+  }
+
+  @Override
+  public void run(NodeClient node) throws IOException {
+    Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+    if (!yes && terminal.isEmpty()) {
+      throw wrong("nobody can confirm this here: add --yes");
+    }
+    JsonNode catalog = parse(node.send("GET", "/cluster/catalog?timeout=15s"));
+    if (catalog.path("answers").asBoolean()) {
+      throw new IOException("the catalog has a leader, so there is nothing to rebuild");
+    }
+    if (catalog.path("copies").isEmpty()) {
+      throw new IOException("the node has not joined the cluster yet: try again");
+    }
+    err().println(loss(catalog));
+    if (!yes) {
+      err().printf("Type %s to go on: ", ANSWER);
+      err().flush();
+      if (!ANSWER.equals(terminal.orElseThrow().readLine())) {
+        throw new Confirmation.DeclinedException("the catalog stays as it is");
+      }
+    }
+    err().flush();
+    order(node, "POST", "/cluster/catalog/rebuild?timeout=50s");
+  }
+
+  /** What the rebuilt catalog will have, and what it may lack. */
+  private static String loss(JsonNode catalog) {
+    JsonNode newest = catalog.path("copies").path(0);
+    long revision = newest.path("revision").asLong();
+    String copy =
+        revision == 0
+            ? "No node has a copy, so the new catalog will be empty."
+            : "The newest copy is that of %s, at revision %d. Changes after it are lost."
+                .formatted(newest.path("node").asText(), revision);
+    String silent =
+        catalog
+            .path("silent")
+            .valueStream()
+            .map(JsonNode::asText)
+            .collect(Collectors.joining(", "));
+    return silent.isEmpty()
+        ? copy + " All nodes have answered."
+        : copy + " These nodes did not answer, and may have a newer one: " + silent;
+  }
+}

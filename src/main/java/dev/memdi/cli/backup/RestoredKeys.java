@@ -1,0 +1,85 @@
+package dev.memdi.cli.backup;
+
+import dev.memdi.api.Key;
+import dev.memdi.api.Result;
+import dev.memdi.api.codec.CopyStream;
+import dev.memdi.cli.client.NodeClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+
+/** Writes keys of a backup into a cluster. If a method throws, some of them may have been set. */
+public final class RestoredKeys {
+  /** The longest TTL that nodes accept. */
+  private static final Duration LONGEST = Duration.ofDays(36_500);
+
+  private static final String PARAMETERS = "?ack=quorum&timeout=15s&keyspace=";
+
+  private final NodeClient node;
+
+  public RestoredKeys(NodeClient node) {
+    this.node = node;
+  }
+
+  void setCollections(String keyspace, List<Result.Entry> parts) throws IOException {
+    node.key(
+        "POST",
+        "/collections" + PARAMETERS + keyspace,
+        Map.of(),
+        CopyStream.pageBytes(parts).array());
+  }
+
+  public void set(String keyspace, List<Result.Entry> entries) throws IOException {
+    if (entries.size() == 1) {
+      set(keyspace, entries.getFirst(), Map.of());
+      return;
+    }
+    Base64.Encoder base64 = Base64.getEncoder();
+    StringBuilder json = new StringBuilder("{\"sets\":[");
+    for (Result.Entry entry : entries) {
+      json.append(json.length() > "{\"sets\":[".length() ? "," : "")
+          .append("{\"keyBase64\":\"")
+          .append(base64.encodeToString(entry.key().bytes().array()))
+          .append("\",\"valueBase64\":\"")
+          .append(base64.encodeToString(entry.value().array()))
+          .append('"');
+      entry.ttl().ifPresent(ttl -> json.append(",\"ttl\":\"").append(text(ttl)).append('"'));
+      json.append('}');
+    }
+    node.send("POST", "/mset" + PARAMETERS + keyspace, json.append("]}").toString());
+  }
+
+  /**
+   * Sets each key in place of all values that it has. For keyspaces that keep these otherwise, or
+   * refuse a write that does not name them.
+   */
+  void replace(String keyspace, List<Result.Entry> entries) throws IOException {
+    for (Result.Entry entry : entries) {
+      String context =
+          node.context(path(entry.key()) + "?read=quorum&timeout=15s&keyspace=" + keyspace);
+      set(keyspace, entry, Map.of(NodeClient.CONTEXT, context));
+    }
+  }
+
+  private void set(String keyspace, Result.Entry entry, Map<String, String> headers)
+      throws IOException {
+    String ttl = entry.ttl().map(left -> "&ttl=" + text(left)).orElse("");
+    node.key(
+        "PUT", path(entry.key()) + PARAMETERS + keyspace + ttl, headers, entry.value().array());
+  }
+
+  private static String text(Duration ttl) {
+    Duration within = ttl.compareTo(LONGEST) > 0 ? LONGEST : ttl;
+    return Math.max(1, within.toMillis()) + "ms";
+  }
+
+  private static String path(Key key) {
+    StringBuilder path = new StringBuilder("/kv/");
+    for (byte b : key.bytes().array()) {
+      path.append("%%%02X".formatted(b & 0xFF));
+    }
+    return path.toString();
+  }
+}

@@ -1,0 +1,213 @@
+package dev.memdi.cli.client;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.memdi.cli.keys.CliCommand;
+import dev.memdi.cli.terminal.Confirmation;
+import dev.memdi.cli.terminal.TerminalText;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.ConnectException;
+import java.net.URLEncoder;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** A command that asks any node of a running cluster about it, or gives an order to it. */
+@Command(
+    footer = {
+      "",
+      NodeSignIn.HELP,
+      "",
+      ClusterCa.HELP,
+      "",
+      "Exit codes: 0 success, 1 failure, 2 the command line is wrong."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false)
+public abstract class ClusterCommand implements Callable<Integer> {
+  public static final String VARIABLE = NodesOption.VARIABLE;
+
+  /** Longer than a change of leader takes, also on a busy machine. */
+  private static final Duration SETTLES_IN = Duration.ofSeconds(2);
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final Map<String, String> environment;
+
+  private int exitCode = ExitCode.OK;
+
+  @Spec private CommandSpec spec;
+
+  @Mixin private NodesOption at = new NodesOption();
+
+  @Option(names = "--json", description = "Print the answer of the node, which is JSON.")
+  private boolean json;
+
+  public ClusterCommand(Map<String, String> environment) {
+    this.environment = environment;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Map<String, String> environment = environment();
+    NodesOption.Nodes nodes = at.nodes(environment);
+    try {
+      run(nodes.client(environment));
+      out().flush();
+      return exitCode;
+    } catch (IOException e) {
+      out().flush();
+      err().println("memdi: " + explain(e, nodes));
+      return exitCode(e);
+    }
+  }
+
+  /** The variables of the process, or those of the {@code memdi cli} that runs this command. */
+  public final Map<String, String> environment() {
+    return cli().map(CliCommand::environment).orElse(environment);
+  }
+
+  public final Optional<CliCommand> cli() {
+    return CliCommand.above(spec);
+  }
+
+  /** How the command ends after an error. */
+  public int exitCode(IOException error) {
+    return ExitCode.SOFTWARE;
+  }
+
+  /** Asks the node, and prints what it answers. */
+  public abstract void run(NodeClient node) throws IOException, InterruptedException;
+
+  /** The command ends with the exit code of a failure, although the node has answered. */
+  public final void fail() {
+    exitCode = ExitCode.SOFTWARE;
+  }
+
+  private String explain(IOException e, NodesOption.Nodes nodes) {
+    String reason = NodeUrl.reason(e);
+    return switch (e) {
+      case NodeClient.RefusedException _ -> inWordsOfTheCommand(reason);
+      case Confirmation.DeclinedException _ -> reason;
+      case ConnectException _, UnknownHostException _ ->
+          "%s: %s; name a running node with --at URL".formatted(nodes, reason);
+      default -> "%s: %s".formatted(nodes, reason);
+    };
+  }
+
+  /** Changes a message in which a node names parameters of its route. */
+  public String inWordsOfTheCommand(String message) {
+    return message;
+  }
+
+  /**
+   * Gives an order, prints the answer, and returns it.
+   *
+   * @param target as in {@link NodeClient#send}
+   */
+  public final String order(NodeClient node, String method, String target) throws IOException {
+    return order(() -> node.send(method, target));
+  }
+
+  /** Asks a node for something. */
+  public interface Sending {
+    String answer() throws IOException;
+  }
+
+  /** Gives an order, prints the answer, and returns it. */
+  public final String order(Sending order) throws IOException {
+    String answer;
+    try {
+      answer = order.answer();
+    } catch (NodeClient.RefusedException | ConnectException | UnknownHostException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new IOException(
+          NodeUrl.reason(e) + "; the cluster may have got the order all the same", e);
+    }
+    if (!printed(answer)) {
+      JsonNode done = parse(answer);
+      out().println(done.path("message").asText());
+      done.path("obstacles").forEach(obstacle -> out().println("  " + obstacle.asText()));
+      out().flush();
+    }
+    return answer;
+  }
+
+  /**
+   * Reads a route that reports one moment of the cluster. A sound cluster changes leaders too, as
+   * it does soon after its start. So the command waits briefly for a moment that is settled.
+   *
+   * @return the first settled answer, or else the last one
+   */
+  public static String settled(NodeClient node, String route, Predicate<JsonNode> isSettled)
+      throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    String answer = node.send("GET", route);
+    while (!isSettled.test(parse(answer)) && System.nanoTime() - begun < SETTLES_IN.toNanos()) {
+      Thread.sleep(PAUSE);
+      answer = node.send("GET", route);
+    }
+    return answer;
+  }
+
+  public final boolean wantsJson() {
+    return json;
+  }
+
+  /** Prints an answer as it is, if that is wanted. */
+  public final boolean printed(String answer) {
+    if (json) {
+      out().println(answer.strip());
+    }
+    return json;
+  }
+
+  /** Reads an answer. */
+  public static JsonNode parse(String answer) throws IOException {
+    try {
+      return JSON.readTree(answer);
+    } catch (JsonProcessingException e) {
+      throw new IOException("this is no answer of a memdi node: " + answer.strip(), e);
+    }
+  }
+
+  /** A name as a part of a path or as the value of a parameter. */
+  public static String escape(String name) {
+    String bytes = new String(TerminalText.encode(name), ISO_8859_1); // one letter for each byte
+    return URLEncoder.encode(bytes, ISO_8859_1).replace("+", "%20");
+  }
+
+  /** What a node answers is not trusted, so nothing that is printed here controls a terminal. */
+  public final PrintWriter out() {
+    return TerminalText.guarded(unguardedOut());
+  }
+
+  public final PrintWriter unguardedOut() {
+    return spec.commandLine().getOut();
+  }
+
+  public final PrintWriter err() {
+    return TerminalText.guarded(spec.commandLine().getErr());
+  }
+
+  public final ParameterException wrong(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+}

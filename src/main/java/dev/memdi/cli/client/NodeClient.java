@@ -1,0 +1,306 @@
+package dev.memdi.cli.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.cli.backup.KeyspaceList;
+import dev.memdi.cli.backup.Part;
+import dev.memdi.cli.terminal.TerminalText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ConnectException;
+import java.net.HttpRetryException;
+import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** An HTTP client for a cluster, for the commands that ask any of its nodes. */
+public final class NodeClient {
+  /** The header with what a client has seen of a key. */
+  public static final String CONTEXT = "Memdi-Context";
+
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
+
+  private static final int CONNECT_MILLIS = 5_000;
+
+  /** Longer than a node waits for a slow shard before it reports an error. */
+  private static final int READ_MILLIS = 60_000;
+
+  private final List<URI> nodes;
+  private final NodeSignIn user;
+  private final ClusterCa ca;
+  private int current; // the node that was reached last
+
+  NodeClient(URI node, NodeSignIn user, ClusterCa ca) {
+    this(List.of(node), user, ca);
+  }
+
+  /**
+   * @param nodes of one cluster; the first one that can be reached gets the requests
+   */
+  NodeClient(List<URI> nodes, NodeSignIn user, ClusterCa ca) {
+    this.nodes = List.copyOf(nodes);
+    this.user = user;
+    this.ca = ca;
+  }
+
+  /** The node that was reached last, or else the first one. */
+  public URI reached() {
+    return nodes.get(current);
+  }
+
+  /** A node answered with an error. */
+  public static final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1L;
+    private final int status;
+    private final boolean unknown;
+    private final String type;
+
+    /**
+     * @param unknown whether the request may have been done all the same
+     */
+    public RefusedException(int status, boolean unknown, String message) {
+      this(status, unknown, message, "");
+    }
+
+    /**
+     * @param type of the problem, as in {@code urn:memdi:not-found}
+     */
+    public RefusedException(int status, boolean unknown, String message, String type) {
+      super(message);
+      this.type = type;
+      this.status = status;
+      this.unknown = unknown;
+    }
+
+    /** Whether the problem has this type, as in {@code not-found}. */
+    public boolean is(String name) {
+      return type.equals("urn:memdi:" + name);
+    }
+
+    public boolean mayBeDone() {
+      return unknown;
+    }
+
+    /** Whether the same request may succeed later. */
+    public boolean isPassing() {
+      return status == 408 || status == 429 || status == 503 || status == 504;
+    }
+
+    /** Whether a smaller request may succeed. */
+    public boolean isOfSize() {
+      return status == 413 || status == 400;
+    }
+  }
+
+  /**
+   * Sends a request without a body, and returns the answer.
+   *
+   * @param target with its parameters, as in {@code /cluster/moves?shard=3}
+   */
+  public String send(String method, String target) throws IOException {
+    return answer(open(method, target));
+  }
+
+  /** Sends a request with a text, and returns the answer. */
+  public String send(String method, String target, String body) throws IOException {
+    return answer(open(method, target, Map.of(), TerminalText.encode(body)));
+  }
+
+  /** Sends a change of a key with these headers, and returns the key's revision, if it has one. */
+  public String key(String method, String target, Map<String, String> headers, byte[] body)
+      throws IOException {
+    HttpURLConnection connection = open(method, target, headers, body);
+    answer(connection);
+    String tag = connection.getHeaderField("ETag");
+    return tag == null ? "" : tag.replace("\"", "");
+  }
+
+  /** The bytes of a value, or the JSON with several values of a key. */
+  @SuppressWarnings("ArrayRecordComponent")
+  public // it is never compared
+  record Read(byte[] body, boolean isSeveral, Optional<String> context) {}
+
+  /** Reads a route whose answer is a value. */
+  public Read read(String target) throws IOException {
+    HttpURLConnection connection = open("GET", target);
+    boolean isSeveral = status(connection) == HttpURLConnection.HTTP_MULT_CHOICE;
+    if (!isSeveral) {
+      check(connection);
+    }
+    return new Read(
+        body(connection), isSeveral, Optional.ofNullable(connection.getHeaderField(CONTEXT)));
+  }
+
+  /**
+   * Returns what a keyspace without leaders has seen of a key, which may be missing.
+   *
+   * @param target the key, with the parameters of a read
+   */
+  public String context(String target) throws IOException {
+    HttpURLConnection connection = open("HEAD", target);
+    String context = connection.getHeaderField(CONTEXT);
+    if (context == null) {
+      check(connection);
+      throw new IOException(nodes.get(current) + " returns no context of keys");
+    }
+    return context;
+  }
+
+  /** Opens a stream of server-sent events. */
+  public InputStream events(String target) throws IOException {
+    HttpURLConnection connection = open("GET", target);
+    check(connection);
+    return connection.getInputStream();
+  }
+
+  /** Opens a copy of a shard, in the format of {@code api.codec.CopyStream}. */
+  public InputStream copy(int shard) throws IOException {
+    HttpURLConnection connection = open("GET", "/cluster/shards/" + shard + "/copy?timeout=15s");
+    check(connection);
+    return connection.getInputStream();
+  }
+
+  /** Returns the cluster's keyspaces with their first shards, in the order of their shards. */
+  public SortedMap<Integer, Part.Keyspace> keyspaces() throws IOException {
+    return KeyspaceList.read(answer(open("GET", "/cluster/keyspaces?timeout=15s")));
+  }
+
+  /** Returns the number of keys in a keyspace with that first shard. */
+  public long count(String keyspace, int firstShard) throws IOException {
+    String read = firstShard < Keyspaces.FIRST_LEADERLESS ? "linearizable" : "local";
+    HttpURLConnection connection =
+        open("GET", "/kv?count=true&timeout=15s&read=" + read + "&keyspace=" + keyspace);
+    String answer = answer(connection);
+    Matcher count = COUNT.matcher(answer);
+    if (!count.find()) {
+      throw new IOException(nodes.get(current) + " does not answer like a memdi node: " + answer);
+    }
+    return Long.parseLong(count.group(1));
+  }
+
+  /** Begins a request without a body. */
+  private HttpURLConnection open(String method, String target) throws IOException {
+    return method.equals("GET") || method.equals("HEAD")
+        ? connect(method, target, Map.of(), OptionalInt.empty())
+        : open(method, target, Map.of(), new byte[0]);
+  }
+
+  /**
+   * Sends a request that may change something. Its body is streamed, even an empty one: otherwise
+   * the JDK sends the request again if the connection ends before the answer.
+   */
+  private HttpURLConnection open(
+      String method, String target, Map<String, String> headers, byte[] body) throws IOException {
+    HttpURLConnection connection = connect(method, target, headers, OptionalInt.of(body.length));
+    try (OutputStream out = connection.getOutputStream()) {
+      out.write(body);
+    }
+    return connection;
+  }
+
+  /**
+   * Connects to the node that was reached last or, if it can't be reached, to the next one. Nothing
+   * was sent until then, so no request is done twice.
+   */
+  private HttpURLConnection connect(
+      String method, String target, Map<String, String> headers, OptionalInt length)
+      throws IOException {
+    @Nullable IOException first = null;
+    for (int tried = 0; tried < nodes.size(); tried++) {
+      URI node = nodes.get(current);
+      try {
+        return connect(node, method, target, headers, length);
+      } catch (ConnectException | UnknownHostException | SocketTimeoutException e) {
+        first = first == null ? e : first;
+        current = (current + 1) % nodes.size();
+      }
+    }
+    throw Objects.requireNonNull(first);
+  }
+
+  private HttpURLConnection connect(
+      URI node, String method, String target, Map<String, String> headers, OptionalInt length)
+      throws IOException {
+    HttpURLConnection connection =
+        (HttpURLConnection) node.resolve(target).toURL().openConnection();
+    connection.setRequestMethod(method);
+    connection.setConnectTimeout(CONNECT_MILLIS);
+    connection.setReadTimeout(READ_MILLIS);
+    if (length.isPresent()) {
+      connection.setDoOutput(true);
+      connection.setFixedLengthStreamingMode(length.getAsInt());
+    }
+    headers.forEach(connection::setRequestProperty);
+    user.addTo(connection);
+    ca.addTo(connection);
+    connection.connect();
+    return connection;
+  }
+
+  private String answer(HttpURLConnection connection) throws IOException {
+    check(connection);
+    return new String(body(connection), UTF_8);
+  }
+
+  private static byte[] body(HttpURLConnection connection) throws IOException {
+    try (InputStream in = connection.getInputStream()) {
+      return in.readAllBytes();
+    }
+  }
+
+  private void check(HttpURLConnection connection) throws IOException {
+    int status = status(connection);
+    if (status >= 200 && status < 300) {
+      return;
+    }
+    try (InputStream body = connection.getErrorStream()) {
+      String text = body == null ? "" : new String(body.readAllBytes(), UTF_8).strip();
+      // a proxy that has lost the node's answer returns 502 or 504, without an outcome
+      boolean unknown = field(text, "outcome").map("unknown"::equals).orElse(status >= 500);
+      throw new RefusedException(
+          status, unknown, reason(status, text), field(text, "type").orElse(""));
+    }
+  }
+
+  private static int status(HttpURLConnection connection) throws IOException {
+    try {
+      return connection.getResponseCode();
+    } catch (HttpRetryException e) { // how Java reports a 401 for a request with a body
+      return e.responseCode();
+    }
+  }
+
+  private String reason(int status, String problem) {
+    if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
+      return user.advice();
+    }
+    String detail = field(problem, "detail").orElse(status + " " + problem);
+    return problem.contains("urn:memdi:denied")
+        ? detail + "; sign in as another user, or give this one the right"
+        : detail;
+  }
+
+  /** Returns a text of a problem document. */
+  public static Optional<String> field(String problem, String name) {
+    try {
+      return Optional.ofNullable(JSON.readTree(problem).path(name).textValue());
+    } catch (JsonProcessingException e) {
+      return Optional.empty(); // a proxy may answer with a page of its own
+    }
+  }
+}

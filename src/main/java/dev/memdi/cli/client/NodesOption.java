@@ -1,0 +1,101 @@
+package dev.memdi.cli.client;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+
+/**
+ * The option {@code --at}, which names the nodes that a command asks. It may also stand before a
+ * subcommand, as in {@code memdi --at URL status}.
+ */
+public final class NodesOption {
+  public static final String VARIABLE = "MEMDI_URL";
+
+  private static final String NAME = "--at";
+
+  /** The nodes of {@code memdi local}. */
+  private static final String DEFAULT =
+      "http://127.0.0.1:3001,http://127.0.0.1:3002,http://127.0.0.1:3003";
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  @Option(
+      names = NAME,
+      paramLabel = "URL,…",
+      description =
+          "Nodes of the cluster. The first one that can be reached is asked (default: MEMDI_URL in"
+              + " the environment, or the nodes of memdi local).")
+  private String at = "";
+
+  /** Nodes of one cluster, and how to sign in there. */
+  public record Nodes(List<URI> urls, NodeSignIn user) {
+    public NodeClient client(Map<String, String> environment) throws IOException {
+      return new NodeClient(urls, user, ClusterCa.of(environment));
+    }
+
+    @Override
+    public String toString() {
+      return urls.stream().map(URI::toString).collect(Collectors.joining(", "));
+    }
+  }
+
+  /** The value of the option at this command, or else at the nearest one above it. */
+  public Optional<String> given() {
+    String text = at;
+    for (CommandSpec above = spec.parent(); above != null; above = above.parent()) {
+      OptionSpec option = above.findOption(NAME);
+      if (text.isEmpty() && option != null) {
+        text = option.getValue();
+      }
+    }
+    return text.isEmpty() ? Optional.empty() : Optional.of(text);
+  }
+
+  /** Throws a {@link ParameterException} if the text names no nodes. */
+  public Nodes nodes(Map<String, String> environment) {
+    return given()
+        .map(text -> parse(text, NAME, environment))
+        .orElseGet(() -> parse(environment.getOrDefault(VARIABLE, DEFAULT), VARIABLE, environment));
+  }
+
+  /** Like {@link #nodes(Map)}, for a command that also has an older name for the option. */
+  public Nodes nodes(Map<String, String> environment, String olderName, Optional<String> older) {
+    if (older.isPresent() && given().isPresent()) {
+      throw new ParameterException(
+          spec.commandLine(), "%s is another name for %s: give one".formatted(olderName, NAME));
+    }
+    return older
+        .map(text -> parse(text, olderName, environment))
+        .orElseGet(() -> nodes(environment));
+  }
+
+  private Nodes parse(String text, String source, Map<String, String> environment) {
+    List<String> each = List.of(text.split(",(?![^/@]*@)")); // a secret may have a comma
+    return new Nodes(
+        each.stream().map(one -> NodeUrl.of(one, source, spec)).toList(),
+        NodeSignIn.of(
+            each.stream().flatMap(one -> NodeUrl.user(one).stream()).findFirst(),
+            environment,
+            spec));
+  }
+
+  /** Refuses the option before a command that asks no node, which would ignore it. */
+  public static void requireUse(ParseResult parsed) {
+    CommandSpec last = parsed.asCommandLineList().getLast().getCommandSpec();
+    if (parsed.hasMatchedOption(NAME) && last.findOption(NAME) == null) {
+      throw new ParameterException(
+          last.commandLine(),
+          "%s asks no node: leave out %s".formatted(last.qualifiedName(), NAME));
+    }
+  }
+}

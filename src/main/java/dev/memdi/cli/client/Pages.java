@@ -1,0 +1,66 @@
+package dev.memdi.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+
+/** Reads a list of keys, fields or members from a node, a page at a time. */
+public final class Pages {
+  /** As many as a node returns at once by default. */
+  private static final int PAGE = 100;
+
+  private final NodeClient node;
+  private final String target;
+  private String show = "";
+  private long left;
+  private String after = "";
+  private boolean isFirst = true;
+
+  /**
+   * @param limit of the elements of all pages
+   */
+  public Pages(NodeClient node, String target, long limit) {
+    this.node = node;
+    this.target = target + (target.contains("?") ? "" : "?");
+    this.left = limit;
+  }
+
+  /** Asks for keys of all types, as in {@code ?show=names}. */
+  public Pages showing(String what) {
+    show = "&show=" + what;
+    return this;
+  }
+
+  public boolean hasNext() {
+    return isFirst || (left > 0 && !after.isEmpty());
+  }
+
+  /** Whether the limit was reached before the end. */
+  public boolean isCut() {
+    return left <= 0 && !after.isEmpty();
+  }
+
+  public JsonNode next() throws IOException {
+    JsonNode page = ClusterCommand.parse(ask());
+    isFirst = false;
+    after = page.path("next").asText();
+    for (JsonNode list : page) {
+      left -= list.size();
+    }
+    return page;
+  }
+
+  private String ask() throws IOException {
+    String limit = left < PAGE ? "&limit=" + left : "";
+    String from = after.isEmpty() ? "" : "&after=" + after; // is encoded
+    String whole = (target + limit + from + show).replace("?&", "?");
+    try {
+      return node.send("GET", whole);
+    } catch (NodeClient.RefusedException e) {
+      if (!show.equals("&show=all") || !String.valueOf(e.getMessage()).contains("[show]")) {
+        throw e;
+      }
+      show = ""; // a node of an earlier release lists values only
+      return ask();
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package dev.memdi.cli.client;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/** Repeats a request for a limited time while its error may be temporary. */
+public final class Retry {
+  private static final long FIRST_PAUSE_MILLIS = 100;
+  private static final long LONGEST_PAUSE_MILLIS = 2_000;
+
+  private final Duration patience;
+
+  public Retry(Duration patience) {
+    this.patience = patience;
+  }
+
+  /** The request to repeat. It must be idempotent. */
+  public interface Attempt {
+    void run() throws IOException;
+  }
+
+  /** Runs {@code attempt} until it succeeds. Throws the last error if the time is over. */
+  public void run(Attempt attempt) throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    long pause = FIRST_PAUSE_MILLIS;
+    while (true) {
+      try {
+        attempt.run();
+        return;
+      } catch (IOException e) {
+        boolean lasting = e instanceof NodeClient.RefusedException no && !no.isPassing();
+        if (lasting || System.nanoTime() - begun > patience.toNanos()) {
+          throw e;
+        }
+      }
+      Thread.sleep(pause);
+      pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
+    }
+  }
+}

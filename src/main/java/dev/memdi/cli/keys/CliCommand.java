@@ -1,0 +1,199 @@
+package dev.memdi.cli.keys;
+
+import dev.memdi.cli.admin.DrainCommand;
+import dev.memdi.cli.admin.KeyspaceCommand;
+import dev.memdi.cli.admin.LeadCommand;
+import dev.memdi.cli.admin.MoveCommand;
+import dev.memdi.cli.admin.MovesCommand;
+import dev.memdi.cli.admin.NodesCommand;
+import dev.memdi.cli.admin.OperationsCommand;
+import dev.memdi.cli.admin.RemoveCommand;
+import dev.memdi.cli.admin.SettingsCommand;
+import dev.memdi.cli.admin.ShardsCommand;
+import dev.memdi.cli.admin.StatusCommand;
+import dev.memdi.cli.admin.StopCommand;
+import dev.memdi.cli.admin.TopCommand;
+import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.terminal.NotEmpty;
+import dev.memdi.cli.terminal.StandardStreams;
+import dev.memdi.cli.terminal.TerminalText;
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code memdi cli}: reads and changes keys from a terminal or a script. */
+@Command(
+    name = "cli",
+    description = {
+      "Reads and changes keys. Without a command, it asks for commands: on a terminal with completion"
+          + " and a history, and otherwise a line each from standard input.",
+      "",
+      "  memdi cli set greeting hello",
+      "  memdi cli get greeting",
+      "  memdi cli < commands.txt",
+      ""
+    },
+    mixinStandardHelpOptions = true)
+public final class CliCommand implements Callable<Integer> {
+  private final Map<String, String> environment;
+  private final StandardStreams streams;
+
+  @Spec private CommandSpec spec;
+
+  @Mixin private NodesOption at = new NodesOption();
+
+  @Parameters(hidden = true)
+  private List<String> unknown = new ArrayList<>();
+
+  private CliCommand(Map<String, String> environment, StandardStreams streams) {
+    this.environment = new TreeMap<>(environment);
+    this.streams = streams;
+  }
+
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      converter = NotEmpty.class,
+      description = "The keyspace, for all commands (default: MEMDI_KEYSPACE, or default).")
+  void keyspace(String name) {
+    environment.put(KeyCommand.KEYSPACE, name);
+  }
+
+  /** The command with all its subcommands. */
+  public static CommandLine create(Map<String, String> environment) {
+    return create(environment, "");
+  }
+
+  /** The command with only the subcommand of this name, or else with all. */
+  public static CommandLine create(Map<String, String> environment, String name) {
+    return create(environment, StandardStreams.ofProcess(), List.of(), name);
+  }
+
+  /**
+   * @param more further subcommands
+   * @param name of the subcommand that will run, if it is known: reading the options of the others
+   *     takes longer than a request
+   */
+  static CommandLine create(
+      Map<String, String> environment, StandardStreams streams, List<Object> more, String name) {
+    List<Object> all =
+        Stream.of(keyCommands(environment), clusterCommands(environment), more)
+            .flatMap(List::stream)
+            .toList();
+    List<Object> named =
+        all.stream()
+            .filter(each -> each.getClass().getAnnotation(Command.class).name().equals(name))
+            .toList();
+    CommandLine cli = new CommandLine(new CliCommand(environment, streams));
+    (named.isEmpty() ? all : named).forEach(cli::addSubcommand);
+    cli.addSubcommand(new HelpCommand()).setSubcommandsCaseInsensitive(true);
+    cli.getCommandSpec().parser().stopAtPositional(true); // nothing runs after an unknown command
+    cli.setAllowSubcommandsAsOptionParameters(true); // a keyspace may be named keys
+    // otherwise @name is replaced by a file, and the value -hello asks for help
+    return cli.setExpandAtFiles(false).setPosixClusteredShortOptionsAllowed(false);
+  }
+
+  private static List<Object> keyCommands(Map<String, String> environment) {
+    return List.of(
+        new GetKeyCommand(environment),
+        new SetKeyCommand(environment),
+        new DeleteKeyCommand(environment),
+        new IncrementKeyCommand(environment),
+        new AppendKeyCommand(environment),
+        new SwapKeyCommand(environment),
+        new KeyFactCommands.Exists(environment),
+        new KeyFactCommands.Type(environment),
+        new KeyFactCommands.Ttl(environment),
+        new KeyFactCommands.Expire(environment),
+        new KeyFactCommands.Persist(environment),
+        new CollectionCommands.GetField(environment),
+        new CollectionCommands.ListFields(environment),
+        new CollectionCommands.SetFields(environment),
+        new CollectionCommands.DeleteFields(environment),
+        new CollectionCommands.ListMembers(environment),
+        new CollectionCommands.AddMembers(environment),
+        new CollectionCommands.RemoveMembers(environment),
+        new ScanKeysCommand(environment),
+        new MatchKeysCommand(environment),
+        new CountKeysCommand(environment),
+        new WatchKeysCommand(environment),
+        new BatchKeysCommand(environment));
+  }
+
+  private static List<Object> clusterCommands(Map<String, String> environment) {
+    return List.of(
+        new PingCommand(environment),
+        new StatusCommand(environment),
+        new NodesCommand(environment),
+        new ShardsCommand(environment),
+        new TopCommand(environment),
+        new LeadCommand(environment),
+        new StopCommand(environment),
+        new MovesCommand(environment),
+        new MoveCommand(environment),
+        new DrainCommand(environment),
+        new RemoveCommand(environment),
+        new OperationsCommand(environment),
+        new SettingsCommand(environment),
+        new KeyspaceCommand());
+  }
+
+  /** Finds the {@code memdi cli} that a command belongs to, at any depth. */
+  public static Optional<CliCommand> above(CommandSpec command) {
+    return command.userObject() instanceof CliCommand cli
+        ? Optional.of(cli)
+        : Optional.ofNullable(command.parent()).flatMap(CliCommand::above);
+  }
+
+  /** The variables of the process, with the options that stand before the command. */
+  public Map<String, String> environment() {
+    return environment;
+  }
+
+  StandardStreams streams() {
+    return streams;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (!unknown.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "there is no command '%s'".formatted(TerminalText.masked(unknown.getFirst())));
+    }
+    if (streams.in().isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "the line has no command");
+    }
+    var _ = at.nodes(environment); // refuses a wrong address before the first command
+    at.given().ifPresent(urls -> environment.put(NodesOption.VARIABLE, urls));
+    PrintWriter out = spec.commandLine().getOut();
+    Repl repl = new Repl(environment, streams, out, spec.commandLine().getErr());
+    if (Optional.ofNullable(System.console()).filter(Console::isTerminal).isEmpty()) {
+      return repl.run(streams.in().get());
+    }
+    try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
+      repl.run(terminal, Path.of(System.getProperty("user.home"), ".memdi", "history"));
+    }
+    return ExitCode.OK;
+  }
+}

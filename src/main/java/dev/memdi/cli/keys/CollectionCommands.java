@@ -1,0 +1,209 @@
+package dev.memdi.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.Pages;
+import dev.memdi.cli.terminal.TerminalText;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands for hashes and sets. They have the names that Redis gives to them. */
+final class CollectionCommands {
+  private static final String FIELDS = "/fields";
+  private static final String MEMBERS = "/members";
+
+  private CollectionCommands() {}
+
+  /** Prints the elements of a key, each page as it arrives. */
+  abstract static class Listing extends KeyCommand {
+    private final String elements;
+
+    @Parameters(paramLabel = "KEY", description = "The key.")
+    private String key = "";
+
+    @Option(names = "--limit", paramLabel = "N", description = "How many to list (default: all).")
+    private long limit = Long.MAX_VALUE;
+
+    Listing(Map<String, String> environment, String elements) {
+      super(environment);
+      this.elements = elements;
+    }
+
+    abstract void print(JsonNode page);
+
+    @Override
+    public final void run(NodeClient node) throws IOException {
+      Pages pages = new Pages(node, target(path(key) + elements, Map.of()), limit);
+      while (pages.hasNext() && isRead()) {
+        JsonNode page = pages.next();
+        if (!printed(page.toString())) {
+          print(page);
+        }
+      }
+      if (pages.isCut()) {
+        err().println("There are more: raise --limit.");
+      }
+    }
+  }
+
+  /** Changes the elements of a key in one request. */
+  abstract static class Change extends KeyWriteCommand.OfOneKey {
+    Change(Map<String, String> environment) {
+      super(environment);
+    }
+
+    /** Prints how many elements were added or removed. */
+    final void send(NodeClient node, String elements, ObjectNode body) throws IOException {
+      String answer = node.send("POST", route(elements, Map.of()), body.toString());
+      if (!printed(answer)) {
+        JsonNode counts = parse(answer);
+        out().println(counts.path("added").asLong() + counts.path("removed").asLong());
+      }
+    }
+
+    static ObjectNode names(String field, List<String> names) {
+      ObjectNode body = JsonNodeFactory.instance.objectNode();
+      ArrayNode list = body.putArray(field + KeyText.BASE64);
+      names.forEach(name -> list.add(KeyText.toBase64(name)));
+      return body;
+    }
+  }
+
+  @Command(name = "hget", description = "Prints the value of a field of a hash.")
+  static final class GetField extends KeyCommand {
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    private String key = "";
+
+    @Parameters(index = "1", paramLabel = "FIELD", description = "The field.")
+    private String field = "";
+
+    @Option(names = "--raw", description = KeyCommand.RAW)
+    private boolean raw;
+
+    GetField(Map<String, String> environment) {
+      super(environment);
+    }
+
+    @Override
+    public void run(NodeClient node) throws IOException {
+      String target = target(path(key) + FIELDS + "/" + escape(field), Map.of());
+      String value = TerminalText.decode(node.read(target).body());
+      if (!printed(KeyText.put(JsonNodeFactory.instance.objectNode(), "value", value).toString())) {
+        printValue(value, raw);
+      }
+    }
+  }
+
+  @Command(name = "hgetall", description = "Lists the fields of a hash with their values.")
+  static final class ListFields extends Listing {
+    ListFields(Map<String, String> environment) {
+      super(environment, FIELDS);
+    }
+
+    @Override
+    void print(JsonNode page) {
+      page.path("fields").forEachEntry((name, value) -> print(name, value.asText()));
+      page.path("fields" + KeyText.BASE64)
+          .forEachEntry(
+              (name, value) -> print(KeyText.fromBase64(name), KeyText.fromBase64(value.asText())));
+    }
+
+    private void print(String name, String value) {
+      out().println(TerminalText.word(name) + " " + TerminalText.line(value));
+    }
+  }
+
+  @Command(name = "hset", description = "Sets fields of a hash, and prints how many are new.")
+  static final class SetFields extends Change {
+    @Parameters(
+        index = "1..*",
+        arity = "1..*",
+        paramLabel = "FIELD VALUE",
+        description = "Each field with its value.")
+    private List<String> pairs = new ArrayList<>();
+
+    SetFields(Map<String, String> environment) {
+      super(environment);
+    }
+
+    @Override
+    public void run(NodeClient node) throws IOException {
+      if (pairs.size() % 2 != 0) {
+        throw wrong("the field %s has no value".formatted(TerminalText.word(pairs.getLast())));
+      }
+      ObjectNode body = JsonNodeFactory.instance.objectNode();
+      ObjectNode fields = body.putObject("set" + KeyText.BASE64);
+      for (int i = 0; i < pairs.size(); i += 2) {
+        fields.put(KeyText.toBase64(pairs.get(i)), KeyText.toBase64(pairs.get(i + 1)));
+      }
+      send(node, FIELDS, body);
+    }
+  }
+
+  @Command(name = "hdel", description = "Deletes fields of a hash, and prints how many existed.")
+  static final class DeleteFields extends Change {
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "FIELD", description = "The fields.")
+    private List<String> fields = new ArrayList<>();
+
+    DeleteFields(Map<String, String> environment) {
+      super(environment);
+    }
+
+    @Override
+    public void run(NodeClient node) throws IOException {
+      send(node, FIELDS, names("remove", fields));
+    }
+  }
+
+  @Command(name = "smembers", description = "Lists the members of a set.")
+  static final class ListMembers extends Listing {
+    ListMembers(Map<String, String> environment) {
+      super(environment, MEMBERS);
+    }
+
+    @Override
+    void print(JsonNode page) {
+      page.path("members").forEach(member -> out().println(TerminalText.line(member.asText())));
+      page.path("members" + KeyText.BASE64)
+          .forEach(member -> out().println(TerminalText.line(KeyText.fromBase64(member.asText()))));
+    }
+  }
+
+  @Command(name = "sadd", description = "Adds members to a set, and prints how many are new.")
+  static final class AddMembers extends Change {
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "MEMBER", description = "The members.")
+    private List<String> members = new ArrayList<>();
+
+    AddMembers(Map<String, String> environment) {
+      super(environment);
+    }
+
+    @Override
+    public void run(NodeClient node) throws IOException {
+      send(node, MEMBERS, names("add", members));
+    }
+  }
+
+  @Command(name = "srem", description = "Removes members of a set, and prints how many existed.")
+  static final class RemoveMembers extends Change {
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "MEMBER", description = "The members.")
+    private List<String> members = new ArrayList<>();
+
+    RemoveMembers(Map<String, String> environment) {
+      super(environment);
+    }
+
+    @Override
+    public void run(NodeClient node) throws IOException {
+      send(node, MEMBERS, names("remove", members));
+    }
+  }
+}

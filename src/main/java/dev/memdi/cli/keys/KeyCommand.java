@@ -1,0 +1,219 @@
+package dev.memdi.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.memdi.api.Bytes;
+import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.NodeSignIn;
+import dev.memdi.cli.terminal.Confirmation;
+import dev.memdi.cli.terminal.StandardStreams;
+import dev.memdi.cli.terminal.TerminalText;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+
+/** A command that reads or changes keys. */
+@Command(
+    footer = {
+      "",
+      NodeSignIn.HELP,
+      "",
+      ClusterCa.HELP,
+      "",
+      "Exit codes: 0 done, 1 certainly not done, 2 the command line is wrong, 3 it may have been"
+          + " done."
+    })
+abstract class KeyCommand extends ClusterCommand {
+  /** The help of {@code --raw}. */
+  static final String RAW = "In a pipe or a file, add no line break to a text.";
+
+  private static final Pattern WRONG_TYPE =
+      Pattern.compile("; the Redis command ([A-Z]+) reads it(, and so does GET \\S+)?$");
+
+  /** The environment variable with the keyspace. */
+  static final String KEYSPACE = "MEMDI_KEYSPACE";
+
+  /** Nobody knows whether the command was done. */
+  static final int UNKNOWN = 3;
+
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      description = "The keyspace (default: MEMDI_KEYSPACE in the environment, or default).")
+  private String keyspace = "";
+
+  KeyCommand(Map<String, String> environment) {
+    super(environment);
+  }
+
+  /** Empty for the default keyspace. */
+  final String keyspace() {
+    return keyspace.isEmpty() ? environment().getOrDefault(KEYSPACE, "") : keyspace;
+  }
+
+  /** Whether the command changes something. */
+  boolean isWrite() {
+    return false;
+  }
+
+  @Override
+  public int exitCode(IOException error) {
+    boolean unsent =
+        error instanceof ConnectException
+            || error instanceof UnknownHostException
+            || error instanceof Confirmation.DeclinedException;
+    boolean unknown =
+        error instanceof NodeClient.RefusedException refused ? refused.mayBeDone() : !unsent;
+    return isWrite() && unknown ? UNKNOWN : ExitCode.SOFTWARE;
+  }
+
+  @Override
+  public final String inWordsOfTheCommand(String message) {
+    return WRONG_TYPE
+        .matcher(message)
+        .replaceFirst(found -> "; " + found.group(1).toLowerCase(Locale.ROOT) + " reads it")
+        .replace(
+            "read them all, and write with their context",
+            "get --all reads them, and set --context replaces them");
+  }
+
+  /** Sends a request for a key. Returns false if the key does not exist. */
+  static boolean finds(Sending request) throws IOException {
+    try {
+      var _ = request.answer();
+      return true;
+    } catch (NodeClient.RefusedException e) {
+      if (e.is("not-found")) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Reads a key with its value and what else is known of it.
+   *
+   * @param read as in {@code ?read=}; empty for the keyspace's own
+   */
+  final JsonNode find(NodeClient node, String key, String read) throws IOException {
+    ObjectNode keys = JsonNodeFactory.instance.objectNode();
+    KeyText.put(keys.putArray("keys").addObject(), "key", key);
+    JsonNode found =
+        parse(node.send("POST", target("/mget", Map.of("read", read)), keys.toString()))
+            .path("results")
+            .path(0);
+    if (found.has("problem")) { // it holds a hash or a set
+      throw new NodeClient.RefusedException(
+          422, false, found.path("problem").asText(), "urn:memdi:wrong-type");
+    }
+    if (!found.path("found").asBoolean()) {
+      throw new NodeClient.RefusedException(
+          404,
+          false,
+          "the key '%s' does not exist".formatted(Bytes.wrap(TerminalText.encode(key))));
+    }
+    return found;
+  }
+
+  /** Prints the value that a key got. */
+  final void printValue(String answer) throws IOException {
+    if (!printed(answer)) {
+      printValue(KeyText.value(parse(answer)), false);
+    }
+  }
+
+  /**
+   * Prints a value: escaped on a terminal, and else its exact bytes.
+   *
+   * @param raw whether to add no line break to a text; other bytes never get one
+   */
+  final void printValue(String value, boolean raw) {
+    String safe = TerminalText.lines(value);
+    boolean isPlain = safe.equals(value) && !raw;
+    boolean failed;
+    if (isPlain || streams().isTerminal().getAsBoolean()) {
+      out().println(safe);
+      failed = !isRead();
+    } else {
+      PrintStream bytes = streams().out();
+      bytes.writeBytes(TerminalText.encode(value));
+      if (!raw && TerminalText.isText(value)) {
+        bytes.println();
+      }
+      failed = bytes.checkError();
+    }
+    if (failed && !isWrite()) {
+      err().println("memdi: the value could not be written to standard output");
+      fail();
+    }
+  }
+
+  /** Whether standard output still takes text. It does not when the reader of a pipe has ended. */
+  final boolean isRead() {
+    return !unguardedOut().checkError() && !streams().out().checkError();
+  }
+
+  private StandardStreams streams() {
+    return cli().map(CliCommand::streams).orElseGet(StandardStreams::ofProcess);
+  }
+
+  /** Reads a file, or standard input for {@code -}. If that fails, nothing was sent. */
+  final byte[] content(Path file) {
+    try {
+      return file.toString().equals("-")
+          ? streams()
+              .in()
+              .orElseThrow(() -> wrong("standard input has the commands: name a file"))
+              .readAllBytes()
+          : Files.readAllBytes(file);
+    } catch (IOException e) {
+      throw wrong(
+          switch (e) {
+            case NoSuchFileException _ -> file + ": no such file";
+            case AccessDeniedException _ -> file + ": permission denied";
+            default -> file + ": " + e.getMessage();
+          });
+    }
+  }
+
+  /** Users of Redis give a pattern where a prefix is wanted, and find nothing. */
+  final void explainPrefix(String prefix, long found) {
+    if (found == 0 && prefix.contains("*")) {
+      err().println("memdi: this is a prefix, in which * is a letter; keys takes a pattern");
+    }
+  }
+
+  static String path(String key) {
+    return "/kv/" + escape(key);
+  }
+
+  /** A route with its parameters. Those that are empty are left out. */
+  final String target(String route, Map<String, String> parameters) {
+    Map<String, String> all = new TreeMap<>(parameters);
+    all.put("keyspace", keyspace());
+    all.values().removeIf(String::isEmpty);
+    StringBuilder target = new StringBuilder(route);
+    all.forEach((name, value) ->
+        target
+            .append(target.indexOf("?") < 0 ? '?' : '&')
+            .append(name)
+            .append('=')
+            .append(escape(value)));
+    return target.toString();
+  }
+}

@@ -1,0 +1,116 @@
+package dev.memdi.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.cli.client.NodeClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The commands for what keys of all types have: they exist, and have a type and a TTL. */
+final class KeyFactCommands {
+  private KeyFactCommands() {}
+
+  private static String facts(KeyCommand command, NodeClient node, String key) throws IOException {
+    return node.send("GET", command.target(KeyCommand.path(key) + "/type", Map.of()));
+  }
+
+  @Command(name = "exists", description = "Prints how many of the keys exist.")
+  static final class Exists extends KeyCommand {
+    @Parameters(arity = "1..*", paramLabel = "KEY", description = "The keys.")
+    private List<String> keys = new ArrayList<>();
+
+    Exists(Map<String, String> environment) {
+      super(environment);
+    }
+
+    @Override
+    public void run(NodeClient node) throws IOException {
+      int found = 0;
+      for (String key : keys) {
+        found += finds(() -> facts(this, node, key)) ? 1 : 0;
+      }
+      if (!printed("{\"count\":" + found + "}")) {
+        out().println(found);
+      }
+    }
+  }
+
+  @Command(name = "type", description = "Prints the type of a key: string, hash or set.")
+  static final class Type extends KeyCommand {
+    @Parameters(paramLabel = "KEY", description = "The key.")
+    private String key = "";
+
+    Type(Map<String, String> environment) {
+      super(environment);
+    }
+
+    @Override
+    public void run(NodeClient node) throws IOException {
+      String answer = facts(this, node, key);
+      if (!printed(answer)) {
+        out().println(parse(answer).path("type").asText());
+      }
+    }
+  }
+
+  @Command(name = "ttl", description = "Prints the time until a key expires.")
+  static final class Ttl extends KeyCommand {
+    @Parameters(paramLabel = "KEY", description = "The key.")
+    private String key = "";
+
+    Ttl(Map<String, String> environment) {
+      super(environment);
+    }
+
+    @Override
+    public void run(NodeClient node) throws IOException {
+      JsonNode found;
+      try {
+        found = find(node, key, ""); // --json has the value, and nodes of all releases answer
+      } catch (NodeClient.RefusedException e) {
+        if (!e.is("wrong-type") && !e.is("siblings")) {
+          throw e;
+        }
+        found = parse(facts(this, node, key));
+      }
+      if (!printed(found.toString())) {
+        String left = KeyText.ttl(found);
+        out().println(left.isEmpty() ? "it does not expire" : left);
+      }
+    }
+  }
+
+  @Command(name = "expire", description = "Sets the TTL of a key, and leaves its content.")
+  static final class Expire extends KeyWriteCommand.OfOneKey {
+    @Parameters(
+        index = "1",
+        paramLabel = "TIME",
+        description = "Such as 30s or 2h. A number alone means seconds.")
+    private String time = "";
+
+    Expire(Map<String, String> environment) {
+      super(environment);
+    }
+
+    @Override
+    public void run(NodeClient node) throws IOException {
+      String ttl = time.matches("\\d+") ? time + "s" : time;
+      printOk(node.send("POST", route("/expire", Map.of("ttl", ttl))));
+    }
+  }
+
+  @Command(name = "persist", description = "Removes the TTL of a key.")
+  static final class Persist extends KeyWriteCommand.OfOneKey {
+    Persist(Map<String, String> environment) {
+      super(environment);
+    }
+
+    @Override
+    public void run(NodeClient node) throws IOException {
+      printOk(node.send("POST", route("/expire", Map.of("ttl", "never"))));
+    }
+  }
+}

@@ -1,0 +1,248 @@
+package dev.memdi.cli.keys;
+
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.terminal.StandardStreams;
+import dev.memdi.cli.terminal.TerminalText;
+import dev.memdi.cli.terminal.UndecodedText;
+import dev.memdi.config.TextFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jline.reader.EndOfFileException;
+import org.jline.reader.LineReader;
+import org.jline.reader.LineReaderBuilder;
+import org.jline.reader.UserInterruptException;
+import org.jline.terminal.Terminal;
+import picocli.CommandLine;
+import picocli.CommandLine.ExitCode;
+
+/** Reads commands from a terminal or from a file, and runs them one after the other. */
+final class Repl {
+  private static final List<String> ENDS = List.of("exit", "quit");
+
+  private final Map<String, String> environment;
+  private final StandardStreams streams;
+  private final PrintWriter out;
+  private final PrintWriter err;
+
+  Repl(Map<String, String> environment, PrintWriter out, PrintWriter err) {
+    this(environment, StandardStreams.ofProcess(), out, err);
+  }
+
+  /**
+   * @param environment of the commands; {@code use} changes the keyspace in it
+   */
+  Repl(Map<String, String> environment, StandardStreams streams, PrintWriter out, PrintWriter err) {
+    this.environment = environment;
+    this.streams = streams.withoutInput();
+    this.out = out;
+    this.err = err;
+  }
+
+  /** Runs commands until the input ends or one of them fails. Returns its exit code. */
+  int run(InputStream commands) throws IOException {
+    TextFile file = new TextFile(commands);
+    try {
+      for (var line = file.nextLine(); line.isPresent(); line = file.nextLine()) {
+        if (isEnd(line.get())) {
+          break;
+        }
+        int code = run(line.get());
+        if (code != ExitCode.OK) {
+          err.println("memdi: line " + file.lineNumber() + " failed: what follows it was not run");
+          return code;
+        }
+      }
+      return ExitCode.OK;
+    } catch (TextFile.NotUtf8Exception e) {
+      err.println("memdi: standard input: " + e.getMessage());
+      err.println(
+          e.isUtf16() ? "memdi: nothing was run" : "memdi: it and what follows it were not run");
+      return ExitCode.USAGE;
+    }
+  }
+
+  private static boolean isEnd(String line) {
+    return ENDS.contains(line.strip().toLowerCase(Locale.ROOT));
+  }
+
+  /** Talks to a person. */
+  void run(Terminal terminal, Path history) throws IOException {
+    LineReader reader =
+        LineReaderBuilder.builder()
+            .appName("memdi")
+            .terminal(terminal)
+            .parser((line, cursor, _) -> CommandWords.before(line, cursor))
+            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true) // of ! and backslashes
+            .option(LineReader.Option.HISTORY_REDUCE_BLANKS, false)
+            .completer(new KeyCompleter(descriptions(), this::keys))
+            .highlighter(new CommandHighlighter(arguments(), !environment.containsKey("NO_COLOR")))
+            .variable(LineReader.HISTORY_FILE, kept(history))
+            .build();
+    reader.setAutosuggestion(LineReader.SuggestionType.TAIL_TIP);
+    while (true) {
+      try {
+        String line = reader.readLine(keyspace() + "> ");
+        if (isEnd(line)) {
+          return;
+        }
+        Optional<String> damage = UndecodedText.problem(line, terminal.encoding().name());
+        if (damage.isPresent()) {
+          err.println("memdi: the line " + damage.get());
+        } else {
+          runUntilInterrupted(terminal, line);
+        }
+      } catch (UserInterruptException e) {
+        // Ctrl-C discards the line
+      } catch (EndOfFileException e) {
+        return;
+      }
+    }
+  }
+
+  private String keyspace() {
+    return environment.getOrDefault(KeyCommand.KEYSPACE, "default");
+  }
+
+  /** All commands, or only the one of this name. */
+  private CommandLine commands(String name) {
+    Object use =
+        new UseKeyspaceCommand(environment, used -> environment.put(KeyCommand.KEYSPACE, used));
+    return CliCommand.create(environment, streams, List.of(use), name);
+  }
+
+  private Map<String, String> descriptions() {
+    Map<String, String> descriptions = new TreeMap<>();
+    commands("")
+        .getSubcommands()
+        .forEach((name, command) -> descriptions.put(name, description(command)));
+    return descriptions;
+  }
+
+  private Map<String, List<String>> arguments() {
+    Map<String, List<String>> arguments = new TreeMap<>();
+    ENDS.forEach(end -> arguments.put(end, List.of()));
+    commands("")
+        .getSubcommands()
+        .forEach((name, command) ->
+            arguments.put(
+                name,
+                command.getCommandSpec().positionalParameters().stream()
+                    .filter(argument -> !argument.hidden())
+                    .flatMap(argument -> Stream.of(argument.paramLabel().split(" ", -1)))
+                    .toList()));
+    return arguments;
+  }
+
+  private static String description(CommandLine command) {
+    String[] lines = command.getCommandSpec().usageMessage().description();
+    return lines.length == 0 ? "" : lines[0];
+  }
+
+  /** Some keys that begin with {@code prefix}; none if no node answers. */
+  private List<String> keys(String prefix) {
+    StringWriter answer = new StringWriter();
+    int code =
+        commands("scan")
+            .setOut(new PrintWriter(answer))
+            .setErr(new PrintWriter(Writer.nullWriter()))
+            .execute("scan", "--json", "--limit", "50", "--", prefix);
+    List<String> keys = new ArrayList<>();
+    try {
+      for (String page : answer.toString().lines().toList()) {
+        ClusterCommand.parse(page).path("entries").forEach(entry -> keys.add(KeyText.key(entry)));
+      }
+    } catch (IOException e) {
+      return List.of();
+    }
+    return code == ExitCode.OK ? keys : List.of();
+  }
+
+  /** Only its owner may read what was typed. */
+  private static Path kept(Path history) throws IOException {
+    if (!Files.exists(history)) {
+      Files.createDirectories(history.toAbsolutePath().getParent());
+      if (history.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        var owner =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+        Files.createFile(history, owner);
+      } else {
+        Files.createFile(history); // on Windows, it inherits the rights of the home directory
+      }
+    }
+    return history;
+  }
+
+  /**
+   * Ctrl-C ends the command, and not the program. A virtual thread can be interrupted in a read.
+   */
+  private void runUntilInterrupted(Terminal terminal, String line) {
+    Thread command = Thread.ofVirtual().start(() -> run(line));
+    Terminal.SignalHandler before = terminal.handle(Terminal.Signal.INT, _ -> command.interrupt());
+    try {
+      command.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      terminal.handle(Terminal.Signal.INT, before);
+    }
+  }
+
+  /** Runs the commands in a text until one fails. Text that was pasted may have several. */
+  private int run(String text) {
+    int code = ExitCode.OK;
+    String rest = text;
+    while (code == ExitCode.OK && !rest.isBlank() && !Thread.currentThread().isInterrupted()) {
+      if (rest.stripLeading().startsWith("#")) {
+        rest = rest.stripLeading().replaceFirst("[^\\n]*", "");
+      } else {
+        CommandWords words = CommandWords.of(rest.stripLeading());
+        code = run(words);
+        rest = words.rest();
+      }
+    }
+    return code;
+  }
+
+  private int run(CommandWords words) {
+    if (words.problem().isPresent()) {
+      err.println("memdi: " + words.problem().get());
+      return ExitCode.USAGE;
+    }
+    return commands(words.words().getFirst())
+        .setOut(out)
+        .setErr(err)
+        .setParameterExceptionHandler(this::explain)
+        .setExecutionExceptionHandler(Repl::end)
+        .execute(words.words().toArray(String[]::new));
+  }
+
+  private int explain(CommandLine.ParameterException e, String[] words) {
+    String command = e.getCommandLine().getCommandSpec().qualifiedName();
+    err.println("memdi: " + TerminalText.masked(String.valueOf(e.getMessage())));
+    err.println("Try: " + (command.substring("cli".length()) + " --help").strip());
+    return ExitCode.USAGE;
+  }
+
+  /** Ctrl-C is no failure. */
+  private static int end(Exception e, CommandLine command, CommandLine.ParseResult parsed)
+      throws Exception {
+    if (e instanceof InterruptedException) {
+      Thread.currentThread().interrupt(); // lines that were pasted after it are not run
+      return ExitCode.OK;
+    }
+    throw e;
+  }
+}

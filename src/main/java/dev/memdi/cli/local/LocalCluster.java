@@ -1,0 +1,202 @@
+package dev.memdi.cli.local;
+
+import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterCommand;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Runs nodes as child processes on this machine, and stops them. */
+final class LocalCluster {
+  private static final Duration ASK_PAUSE = Duration.ofMillis(200);
+  private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
+
+  private final List<LocalNode> nodes;
+  private final PrintWriter out;
+  private final String memdi;
+  private final Optional<LocalSecurity> security;
+  private final ClusterCa ca;
+  private final List<Running> running = new ArrayList<>();
+  private final BlockingQueue<Running> ended = new LinkedBlockingQueue<>();
+  private boolean stopping;
+
+  private record Running(LocalNode node, Process process) {}
+
+  /**
+   * Creates a cluster whose nodes are not started yet.
+   *
+   * @param memdi the name of the command, for the examples in the output
+   * @param security empty if clients need neither TLS nor a user
+   */
+  LocalCluster(
+      List<LocalNode> nodes, PrintWriter out, String memdi, Optional<LocalSecurity> security)
+      throws IOException {
+    this.nodes = List.copyOf(nodes);
+    this.out = out;
+    this.memdi = memdi;
+    this.security = security;
+    this.ca = security.isPresent() ? ClusterCa.in(security.get().ca()) : ClusterCa.USUAL;
+  }
+
+  /**
+   * Starts the nodes, waits until all are ready, and then until all have ended.
+   *
+   * @return whether all nodes became ready, and then were stopped in order
+   */
+  boolean run() throws IOException, InterruptedException {
+    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop-nodes"));
+    long begun = System.nanoTime();
+    startAll();
+    if (!awaitReady(begun)) {
+      stop();
+      return false;
+    }
+    say("ready in " + seconds(begun));
+    say("");
+    hints().forEach(this::say);
+    for (int left = nodes.size(); left > 0; left--) {
+      reportEnd(ended.take());
+    }
+    return endedInOrder();
+  }
+
+  private synchronized boolean endedInOrder() {
+    return stopping || running.stream().allMatch(one -> one.process.exitValue() == 0);
+  }
+
+  private synchronized void startAll() throws IOException {
+    say("starting " + nodes(nodes.size()));
+    for (LocalNode node : nodes) {
+      if (stopping) {
+        return;
+      }
+      Running started = new Running(node, node.start());
+      running.add(started);
+      var _ = started.process.onExit().thenAccept(process -> ended.add(started));
+      say(
+          "  %-8s pid %-8d %s  redis port %d  log %s"
+              .formatted(
+                  node.name(), started.process.pid(), node.url(), node.respPort(), node.log()));
+    }
+  }
+
+  private boolean awaitReady(long begun) throws InterruptedException {
+    List<LocalNode> waiting = new ArrayList<>(nodes);
+    StartupReport slow = new StartupReport();
+    while (true) {
+      List<String> answers = new ArrayList<>();
+      waiting.removeIf(node -> {
+        ReadinessProbe readiness = ReadinessProbe.ask(node.url(), ca);
+        answers.add("  %-8s %s".formatted(node.name(), readiness.answer()));
+        return readiness.ready();
+      });
+      if (waiting.isEmpty()) {
+        return true;
+      }
+      slow.lines(Duration.ofNanos(System.nanoTime() - begun), answers).forEach(this::say);
+      Running dead = ended.poll(ASK_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+      if (dead != null) {
+        reportEnd(dead);
+        return false;
+      }
+    }
+  }
+
+  private void reportEnd(Running one) {
+    if (isStopping()) {
+      return;
+    }
+    say(
+        "%s (pid %d) ended with exit code %d; the end of its log %s:"
+            .formatted(
+                one.node.name(), one.process.pid(), one.process.exitValue(), one.node.log()));
+    one.node.logTail().forEach(line -> say("  | " + line));
+    say("to start it again:\n  " + one.node.commandLine(memdi));
+  }
+
+  private synchronized boolean isStopping() {
+    return stopping;
+  }
+
+  /** Stops all nodes and waits for their end. A shutdown hook calls this on another thread. */
+  private synchronized void stop() {
+    if (stopping) {
+      return;
+    }
+    stopping = true;
+    List<Process> alive = running.stream().map(Running::process).filter(Process::isAlive).toList();
+    if (alive.isEmpty()) {
+      return;
+    }
+    long begun = System.nanoTime();
+    say("stopping " + nodes(alive.size()));
+    alive.forEach(Process::destroy);
+    for (Process process : alive) {
+      awaitEnd(process, STOP_PATIENCE.toNanos() - (System.nanoTime() - begun));
+    }
+    say("stopped in " + seconds(begun));
+  }
+
+  private void awaitEnd(Process process, long nanos) {
+    try {
+      if (!process.waitFor(nanos, TimeUnit.NANOSECONDS)) {
+        say("pid %d did not stop in time: killed".formatted(process.pid()));
+        process.destroyForcibly();
+      }
+    } catch (InterruptedException e) {
+      process.destroyForcibly();
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private List<String> hints() {
+    LocalNode first = nodes.getFirst();
+    LocalNode other = nodes.get(1 % nodes.size());
+    String redisCli = security.map(LocalSecurity::redisCommand).orElse("redis-cli");
+    String curl = security.map(LocalSecurity::curlCommand).orElse("curl");
+    List<String> hints = new ArrayList<>();
+    security.ifPresent(files -> hints.addAll(files.description()));
+    hints.add("try:");
+    hints.add("  %s -X PUT %s/kv/hello -d world".formatted(curl, first.url()));
+    hints.add("  %s %s/kv/hello".formatted(curl, other.url()));
+    hints.add("  %s -p %d get hello".formatted(redisCli, first.respPort()));
+    hints.add("  %s %s/status".formatted(curl, first.url()));
+    hints.add("or, with memdi's own commands:");
+    hints.add(
+        "  export %s=%s%s"
+            .formatted(
+                ClusterCommand.VARIABLE,
+                nodes.stream().map(node -> node.url().toString()).collect(Collectors.joining(",")),
+                security.map(files -> " " + files.variables()).orElse("")));
+    hints.add("  %s status".formatted(memdi));
+    hints.add("  %s cli get hello".formatted(memdi));
+    if (nodes.size() > 1) {
+      hints.add("and after a node has failed:");
+      hints.add("  kill -9 %d".formatted(running.getFirst().process.pid()));
+      hints.add("  %s %s/kv/hello".formatted(curl, other.url()));
+    }
+    hints.add("Ctrl-C stops all nodes.");
+    return hints;
+  }
+
+  private static String nodes(int count) {
+    return count == 1 ? "1 node" : count + " nodes";
+  }
+
+  private static String seconds(long since) {
+    return String.format(Locale.ROOT, "%.1f s", (System.nanoTime() - since) / 1e9);
+  }
+
+  private void say(String line) {
+    out.println(line);
+    out.flush();
+  }
+}

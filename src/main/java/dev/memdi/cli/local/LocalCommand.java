@@ -1,0 +1,247 @@
+package dev.memdi.cli.local;
+
+import com.typesafe.config.ConfigException;
+import dev.memdi.api.Durability;
+import dev.memdi.cli.server.ConfigFile;
+import dev.memdi.cli.server.DurabilityWord;
+import dev.memdi.cli.server.SettingOption;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code memdi local}: runs a cluster of node processes on this machine, to try memdi and its
+ * failovers.
+ */
+@Command(
+    name = "local",
+    description = {
+      "Runs a cluster on this machine, each node in its own process.",
+      "",
+      "Only clients on this machine can connect. Ctrl-C stops all nodes. If they all end"
+          + " otherwise, and one has failed or was killed, the exit code is 1."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false)
+public final class LocalCommand implements Callable<Integer> {
+  private static final int LARGEST_PORT = 65535;
+
+  private static final String EXPECT = "memdi.cluster.expect";
+
+  /** The default of {@code memdi.cluster.expect}. With fewer nodes, they would wait for ever. */
+  private static final int USUAL_EXPECT = 3;
+
+  private final Class<?> mainClass;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = {"-n", "--nodes"},
+      paramLabel = "N",
+      description = "Number of nodes (default: ${DEFAULT-VALUE}).")
+  private int nodes = 3;
+
+  @Option(
+      names = "--base-http-port",
+      paramLabel = "PORT",
+      description = "HTTP port of the first node; the others count up from it (${DEFAULT-VALUE}).")
+  private int baseHttpPort = 3001;
+
+  @Option(
+      names = "--base-resp-port",
+      paramLabel = "PORT",
+      description =
+          "Redis protocol port of the first node; the others count up from it (${DEFAULT-VALUE}).")
+  private int baseRespPort = 6381;
+
+  @Option(
+      names = "--base-cluster-port",
+      paramLabel = "PORT",
+      description =
+          "Cluster port of the first node; the others count up from it (${DEFAULT-VALUE}).")
+  private int baseClusterPort = 25521;
+
+  @Option(
+      names = "--logs",
+      paramLabel = "DIR",
+      description = "Directory for the nodes' log files (default: ${DEFAULT-VALUE}).")
+  private Path logs = Path.of("logs");
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description =
+          "Directory for the nodes' data, with a subdirectory for each node. The next start loads"
+              + " it again (default: ${DEFAULT-VALUE}).")
+  private Path data = Path.of("data");
+
+  @Option(
+      names = "--in-memory",
+      description = "Keep nothing on disk. Faster, but all data is lost when the cluster stops.")
+  private boolean inMemory;
+
+  @Option(
+      names = "--durability",
+      paramLabel = "WORD",
+      converter = DurabilityWord.class,
+      description =
+          "When a replica acknowledges a write: memory (in memory only, the same as --in-memory),"
+              + " async (in memory, and on disk soon after) or sync (on disk; the default).")
+  private Optional<Durability> durability = Optional.empty();
+
+  @Option(
+      names = "--secure",
+      description =
+          "Encrypt all connections, and let clients in only if they sign in. The first start makes"
+              + " the certificates, the user admin and its secret in the subdirectory access of"
+              + " --data. The output has commands that use them.")
+  private boolean secure;
+
+  @Option(
+      names = {"-c", "--config"},
+      paramLabel = "FILE",
+      description = "Configuration file for all nodes, without names, addresses and seeds.")
+  private Optional<Path> config = Optional.empty();
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      converter = SettingOption.Converter.class,
+      description = "Any other setting, for all nodes. Can be repeated.")
+  private List<SettingOption> settings = List.of();
+
+  /**
+   * Creates the command.
+   *
+   * @param mainClass the main class of the child processes; it must have the subcommand {@code
+   *     node}
+   */
+  public LocalCommand(Class<?> mainClass) {
+    this.mainClass = mainClass;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    List<LocalNode> all = plan();
+    PrintWriter err = spec.commandLine().getErr();
+    config.map(this::doubts).orElse(List.of()).forEach(doubt -> err.println("memdi: " + doubt));
+    List<String> taken = LocalNode.takenPorts(all);
+    if (!taken.isEmpty()) {
+      taken.forEach(problem -> err.println("memdi: " + problem));
+      err.println(
+          "memdi: nothing was started. Stop the cluster that uses these ports, or choose others:"
+              + " --base-http-port, --base-resp-port, --base-cluster-port");
+      return 1;
+    }
+    Files.createDirectories(logs);
+    Optional<LocalSecurity> security =
+        secure
+            ? Optional.of(
+                LocalSecurity.in(accessFiles(), all.stream().map(LocalNode::name).toList()))
+            : Optional.empty();
+    return new LocalCluster(all, spec.commandLine().getOut(), typed(), security).run() ? 0 : 1;
+  }
+
+  /** Checks the file here, so that an error is not reported only in the log of each node. */
+  private List<String> doubts(Path file) {
+    try {
+      return ConfigFile.doubts(file, ConfigFile.read(file));
+    } catch (ConfigException e) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private Path accessFiles() {
+    return data.resolve("access");
+  }
+
+  /** The command that the user typed. The launcher passes it on. */
+  private static String typed() {
+    return Optional.ofNullable(System.getenv("MEMDI_COMMAND")).orElse("memdi");
+  }
+
+  /** Returns the nodes to start. Throws if the options are wrong. */
+  List<LocalNode> plan() {
+    if (nodes < 1) {
+      throw new ParameterException(spec.commandLine(), "--nodes " + nodes + ": must be at least 1");
+    }
+    if (inMemory && durability.filter(chosen -> chosen != Durability.MEMORY).isPresent()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--in-memory and --durability " + DurabilityWord.of(durability.get()) + ": choose one");
+    }
+    checkRange("--base-http-port", baseHttpPort);
+    checkRange("--base-resp-port", baseRespPort);
+    checkRange("--base-cluster-port", baseClusterPort);
+    checkApart("--base-http-port", baseHttpPort, "--base-cluster-port", baseClusterPort);
+    checkApart("--base-http-port", baseHttpPort, "--base-resp-port", baseRespPort);
+    checkApart("--base-resp-port", baseRespPort, "--base-cluster-port", baseClusterPort);
+    String seeds =
+        IntStream.range(0, nodes)
+            .mapToObj(i -> "127.0.0.1:" + (baseClusterPort + i))
+            .collect(Collectors.joining(","));
+    return IntStream.range(0, nodes).mapToObj(i -> node(i, seeds)).toList();
+  }
+
+  private void checkRange(String option, int first) {
+    if (first < 1 || first + nodes - 1 > LARGEST_PORT) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "%s %d: the %d ports from there on must be between 1 and %d"
+              .formatted(option, first, nodes, LARGEST_PORT));
+    }
+  }
+
+  private void checkApart(String option, int first, String otherOption, int other) {
+    if (Math.abs(first - other) < nodes) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "%s %d and %s %d are too close for %d nodes"
+              .formatted(option, first, otherOption, other, nodes));
+    }
+  }
+
+  private LocalNode node(int index, String seeds) {
+    String name = "node-" + (index + 1);
+    List<String> options = new ArrayList<>(List.of("--name", name));
+    options.addAll(List.of("--http", "127.0.0.1:" + (baseHttpPort + index)));
+    options.addAll(List.of("--resp", "127.0.0.1:" + (baseRespPort + index)));
+    options.addAll(List.of("--cluster", "127.0.0.1:" + (baseClusterPort + index)));
+    options.addAll(List.of("--seeds", seeds));
+    if (nodes < USUAL_EXPECT && settings.stream().noneMatch(set -> set.key().equals(EXPECT))) {
+      options.addAll(List.of("--set", EXPECT + "=" + nodes));
+    }
+    boolean onDisk = !inMemory && durability.filter(Durability.MEMORY::equals).isEmpty();
+    if (onDisk) {
+      options.addAll(List.of("--data", data.resolve(name).toString()));
+      durability.ifPresent(
+          chosen -> options.addAll(List.of("--durability", DurabilityWord.of(chosen))));
+    }
+    if (secure) {
+      options.addAll(new LocalSecurity(accessFiles()).options(name));
+    }
+    config.ifPresent(file -> options.addAll(List.of("--config", file.toString())));
+    settings.forEach(set -> options.addAll(List.of("--set", set.key() + "=" + set.value())));
+    return new LocalNode(
+        name,
+        baseHttpPort + index,
+        baseRespPort + index,
+        baseClusterPort + index,
+        secure,
+        logs.resolve(name + ".log"),
+        ThisJvm.running(mainClass),
+        options);
+  }
+}

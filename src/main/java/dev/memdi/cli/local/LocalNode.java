@@ -1,0 +1,107 @@
+package dev.memdi.cli.local;
+
+import dev.memdi.cli.server.ParentWatch;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The ports, log file and command line of a node in a local cluster.
+ *
+ * @param encrypted whether clients use TLS
+ * @param program the command that runs memdi in another process
+ * @param options the options of {@code memdi node}
+ */
+record LocalNode(
+    String name,
+    int httpPort,
+    int respPort,
+    int clusterPort,
+    boolean encrypted,
+    Path log,
+    List<String> program,
+    List<String> options) {
+  private static final int TAIL_LINES = 20;
+
+  LocalNode {
+    program = List.copyOf(program);
+    options = List.copyOf(options);
+  }
+
+  /** Returns a line for each port of {@code nodes} that is in use, with its purpose. */
+  static List<String> takenPorts(List<LocalNode> nodes) {
+    return nodes.stream()
+        .flatMap(node ->
+            Stream.of(
+                    new Use(node.httpPort, "HTTP of " + node.name),
+                    new Use(node.respPort, "Redis protocol of " + node.name),
+                    new Use(node.clusterPort, "cluster port of " + node.name))
+                .filter(use -> isTaken(use.port)))
+        .map(use -> "port %d (%s) is in use".formatted(use.port, use.what))
+        .toList();
+  }
+
+  private record Use(int port, String what) {}
+
+  private static boolean isTaken(int port) {
+    try (ServerSocket socket = new ServerSocket()) {
+      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      return false;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  URI url() {
+    return URI.create((encrypted ? "https" : "http") + "://127.0.0.1:" + httpPort);
+  }
+
+  /** Starts the node with its output in its log file. Keeps the previous log as {@code .old}. */
+  Process start() throws IOException {
+    if (Files.exists(log)) {
+      Path last = log.resolveSibling(log.getFileName() + ".old");
+      Files.move(log, last, StandardCopyOption.REPLACE_EXISTING);
+    }
+    List<String> command = new ArrayList<>(program);
+    command.addAll(List.of("node", ParentWatch.OPTION));
+    command.addAll(options);
+    File output = log.toFile();
+    return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output).start();
+  }
+
+  /** The command with which a user can start this node, where {@code memdi} runs the program. */
+  String commandLine(String memdi) {
+    StringBuilder line = new StringBuilder(memdi + " node");
+    for (String option : options) {
+      line.append(' ').append(quote(option));
+    }
+    return line.toString();
+  }
+
+  /** A word as a shell reads it. */
+  static String quote(String word) {
+    return word.matches("[A-Za-z0-9_./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  /** The last lines of the node's log. */
+  List<String> logTail() {
+    try {
+      // Latin-1 accepts any bytes, even those of a process that died within a character.
+      List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
+      return lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

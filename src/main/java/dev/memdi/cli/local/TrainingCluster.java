@@ -1,0 +1,168 @@
+package dev.memdi.cli.local;
+
+import com.typesafe.config.Config;
+import dev.memdi.api.Durability;
+import dev.memdi.cli.server.DurabilityWord;
+import dev.memdi.cli.server.NodeOptions;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Three nodes in this process that serve a {@link TrainingLoad}, so that the JVM loads and compiles
+ * the code of requests. They share nothing with other nodes: they have their own settings, free
+ * ports on the loopback address, and a temporary directory.
+ */
+public final class TrainingCluster {
+  /** Starts a node in this process. */
+  public interface Start {
+    Node start(Config config);
+  }
+
+  /** A node that runs. */
+  public interface Node {
+    /** Completes when the node has ended. */
+    CompletionStage<?> stop();
+  }
+
+  private static final int NODES = 3;
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final String ORIGIN = "the rehearsal";
+
+  /**
+   * The nodes take little memory and disk space, and end without ending the process. Nobody waits
+   * for their answers, and three cold nodes on a small machine may take long for the first ones.
+   */
+  private static final String SETTINGS =
+      """
+      memdi.node.resp.enabled = on
+      memdi.requests.timeout = 25s
+      memdi.store.history-bytes = 256KiB
+      memdi.raft.snapshot { log-bytes = 4MiB, memory-log-bytes = 1MiB }
+      memdi-journal.segment-bytes = 4MiB
+      pekko.stdout-loglevel = OFF
+      pekko.coordinated-shutdown {
+        exit-jvm = off
+        run-by-jvm-shutdown-hook = off
+        run-by-actor-system-terminate = off
+      }
+      """;
+
+  private final Start start;
+  private final Durability durability;
+
+  public TrainingCluster(Start start, Durability durability) {
+    this.start = start;
+    this.durability = durability;
+  }
+
+  /**
+   * Starts the nodes, puts them under load for that time, and stops them.
+   *
+   * @throws IOException if they did not become ready, or a request failed
+   */
+  public void run(Duration time) throws IOException, InterruptedException {
+    if (durability == Durability.MEMORY) {
+      run(time, "");
+      return;
+    }
+    Path data = Files.createTempDirectory("memdi-rehearsal");
+    Thread atExit = new Thread(() -> delete(data));
+    Runtime.getRuntime().addShutdownHook(atExit);
+    try {
+      run(time, data.toString());
+    } finally {
+      delete(data);
+      Runtime.getRuntime().removeShutdownHook(atExit);
+    }
+  }
+
+  private void run(Duration time, String data) throws IOException, InterruptedException {
+    List<Integer> ports = freePorts(3 * NODES);
+    List<Integer> http = ports.subList(0, NODES);
+    List<Integer> redis = ports.subList(NODES, 2 * NODES);
+    List<Integer> cluster = ports.subList(2 * NODES, 3 * NODES);
+    List<Node> nodes = new ArrayList<>();
+    try (TrainingLoad load = new TrainingLoad()) {
+      for (int i = 0; i < NODES; i++) {
+        nodes.add(start.start(config(i, http, redis, cluster, data)));
+      }
+      awaitReady(http);
+      for (int i = 0; i < NODES; i++) {
+        load.add(http.get(i), redis.get(i));
+      }
+      long begun = System.nanoTime();
+      do {
+        load.round();
+      } while (System.nanoTime() - begun < time.toNanos());
+    } finally {
+      List<? extends CompletableFuture<?>> stopped =
+          nodes.stream().map(node -> node.stop().toCompletableFuture()).toList();
+      stopped.forEach(end -> end.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join());
+    }
+  }
+
+  private Config config(
+      int node, List<Integer> http, List<Integer> redis, List<Integer> cluster, String data) {
+    String name = "rehearsal-" + node;
+    return new NodeOptions()
+        .with(SETTINGS, ORIGIN)
+        .with("memdi.node.name", name, ORIGIN)
+        .with("memdi.node.data", data.isEmpty() ? "" : Path.of(data, name).toString(), ORIGIN)
+        .with("memdi.node.http.port", http.get(node), ORIGIN)
+        .with("memdi.node.resp.port", redis.get(node), ORIGIN)
+        .with("memdi.cluster.port", cluster.get(node), ORIGIN)
+        .with("memdi.cluster.seeds", cluster.stream().map(p -> "127.0.0.1:" + p).toList(), ORIGIN)
+        .with("memdi.cluster.durability", DurabilityWord.of(durability), ORIGIN)
+        .readOverDefaults();
+  }
+
+  private static void awaitReady(List<Integer> http) throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    for (int port : http) {
+      while (!ReadinessProbe.ask(URI.create("http://127.0.0.1:" + port)).ready()) {
+        if (System.nanoTime() - begun > PATIENCE.toNanos()) {
+          throw new IOException("the nodes of the rehearsal did not become ready in time");
+        }
+        Thread.sleep(20);
+      }
+    }
+  }
+
+  /** Deletes as much as it can. The system removes the rest with other temporary files. */
+  private static void delete(Path directory) {
+    try (Stream<Path> files = Files.walk(directory)) {
+      files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+    } catch (IOException | UncheckedIOException e) {
+      // a node that still runs at the exit of the JVM has deleted a file itself
+    }
+  }
+
+  /** Opens all sockets at the same time, so that the ports differ. */
+  private static List<Integer> freePorts(int count) throws IOException {
+    List<ServerSocket> sockets = new ArrayList<>();
+    try {
+      for (int i = 0; i < count; i++) {
+        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+      }
+      return sockets.stream().map(ServerSocket::getLocalPort).toList();
+    } finally {
+      for (ServerSocket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+}

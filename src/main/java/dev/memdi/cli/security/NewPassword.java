@@ -1,0 +1,64 @@
+package dev.memdi.cli.security;
+
+import dev.memdi.access.Secrets;
+import dev.memdi.api.Bytes;
+import dev.memdi.config.TextFile;
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Optional;
+
+/** Asks for a new password. It is never an option, since everyone can list those. */
+final class NewPassword {
+  private static final int LEAST_CHARACTERS = 8;
+
+  private NewPassword() {}
+
+  /** Reads it from the terminal, twice, or else the first line of standard input. */
+  static String ask(PrintWriter err) throws IOException {
+    Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+    if (terminal.isEmpty()) {
+      return checked(firstLine());
+    }
+    String first = read(terminal.get(), err, "Password: ");
+    if (!first.equals(read(terminal.get(), err, "Again: "))) {
+      throw new IOException("the two passwords differ: try again");
+    }
+    return checked(first);
+  }
+
+  /** Reads a generated secret or a password from the first line of standard input. */
+  static String given() throws IOException {
+    String secret = firstLine();
+    return Secrets.isGenerated(Bytes.utf8(secret)) ? secret : checked(secret);
+  }
+
+  private static String firstLine() throws IOException {
+    try {
+      return new TextFile(System.in).nextLine().orElse("");
+    } catch (TextFile.NotUtf8Exception e) {
+      throw new IOException("standard input: " + e.getMessage(), e);
+    }
+  }
+
+  private static String read(Console console, PrintWriter err, String prompt) {
+    err.print(prompt);
+    err.flush();
+    char[] typed = console.readPassword();
+    return typed == null ? "" : new String(typed);
+  }
+
+  static String checked(String password) throws IOException {
+    if (password.length() < LEAST_CHARACTERS) {
+      throw new IOException("a password needs at least %d characters".formatted(LEAST_CHARACTERS));
+    }
+    Optional<String> flaw = Secrets.flaw(password);
+    if (flaw.isPresent()) {
+      throw new IOException("the password " + flaw.get());
+    }
+    if (Secrets.isGenerated(Bytes.utf8(password))) {
+      throw new IOException("this is a generated secret: choose another password");
+    }
+    return password;
+  }
+}

@@ -1,0 +1,258 @@
+package dev.memdi.cli.security;
+
+import dev.memdi.access.Grant;
+import dev.memdi.access.Secrets;
+import dev.memdi.access.UserFileEditor;
+import dev.memdi.access.UserFileException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code memdi user}: changes the file of users. */
+@Command(
+    name = "user",
+    description = {
+      "Adds, lists and removes the users that may sign in at nodes.",
+      "",
+      "Changes a file on this machine. Nodes with this file in memdi.access.file read it again"
+          + " within two seconds. Comments in the file stay."
+    },
+    mixinStandardHelpOptions = true)
+public final class UserCommand implements Runnable {
+  /** Changes or reads the file. */
+  private interface Work {
+    void run(UserFileEditor editor) throws IOException;
+  }
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      scope = ScopeType.INHERIT,
+      description = "The file of users (default: users.conf in this directory).")
+  private Path file = Path.of("users.conf");
+
+  @Override
+  public void run() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+  }
+
+  @Command(
+      name = "add",
+      description = {
+        "Adds a user, and prints its secret. It is not stored, so keep it now.",
+        "",
+        "Built-in roles: reader, writer, monitor (status and metrics), operator, admin.",
+        "",
+        "  memdi user add ada --role admin",
+        "  memdi user add shop --grant 'read,write default/orders:'",
+        ""
+      },
+      mixinStandardHelpOptions = true)
+  int add(
+      @Parameters(paramLabel = "NAME", description = "The name to sign in with.") String name,
+      @Option(
+              names = "--role",
+              paramLabel = "ROLE",
+              description = "What the user may do. Can be repeated.")
+          List<String> roles,
+      @Option(
+              names = "--grant",
+              paramLabel = "GRANT",
+              converter = GrantText.class,
+              description =
+                  "Verbs and the start of the keys or channels that they apply to, such as 'read"
+                      + " cache/' or 'subscribe news.'. Can be repeated.")
+          List<Grant> grants,
+      @Option(
+              names = "--password",
+              description =
+                  "Ask for a password in place of a generated secret, or read it from standard"
+                      + " input.")
+          boolean password) {
+    return change(editor -> {
+      editor.requireNew(name); // before it asks for a password
+      boolean isNew = !Files.exists(file);
+      List<String> all = roles == null ? List.of() : roles;
+      List<Grant> own = grants == null ? List.of() : grants;
+      requireRoles(all, editor.roles());
+      newSecret(password, stored -> editor.add(name, all, own, stored));
+      explain(name, all.isEmpty() && own.isEmpty(), isNew);
+    });
+  }
+
+  /** Reads the value of {@code --grant}. */
+  static final class GrantText implements ITypeConverter<Grant> {
+    @Override
+    public Grant convert(String text) {
+      try {
+        return Grant.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private void requireRoles(List<String> wanted, List<String> known) throws IOException {
+    for (String role : wanted) {
+      if (!known.contains(role)) {
+        throw new IOException(
+            ("there is no role %s: choose one of %s. For keys with one prefix, use --grant"
+                    + " 'read,write default/PREFIX'. Roles of your own stand in %s")
+                .formatted(role, String.join(", ", known), file));
+      }
+    }
+  }
+
+  /** Stores a secret in the file. */
+  private interface Storing {
+    void store(String secret) throws IOException;
+  }
+
+  /** Asks for a password, or prints a generated secret once it is stored. */
+  private void newSecret(boolean password, Storing storing) throws IOException {
+    if (password) {
+      storing.store(Secrets.storedPassword(NewPassword.ask(spec.commandLine().getErr())));
+    } else {
+      String secret = Secrets.generate();
+      storing.store(Secrets.storedGenerated(secret));
+      spec.commandLine().getOut().println(secret);
+    }
+  }
+
+  /** Standard output has the secret alone, for scripts. */
+  private void explain(String name, boolean hasNoRights, boolean isNew) {
+    PrintWriter err = spec.commandLine().getErr();
+    Path path = file.toAbsolutePath().normalize();
+    err.println("Added user " + name + " to " + path + ".");
+    if (hasNoRights) {
+      err.println(
+          "It has no role and may do nothing: remove it, and add it with --role or --grant.");
+    }
+    if (isNew) {
+      err.println(
+          "Next: copy the file to each node, and set memdi.access.file = \"" + path + "\".");
+      err.println("From then on, only its users are let in.");
+    } else {
+      err.println("Next: if nodes have copies of this file, replace them too.");
+    }
+  }
+
+  @Command(
+      name = "list",
+      description = "Lists the users with their roles.",
+      mixinStandardHelpOptions = true)
+  int list() {
+    return change(editor -> {
+      if (!Files.exists(file)) {
+        throw new IOException("there is no file " + file + ": name it with --file");
+      }
+      PrintWriter out = spec.commandLine().getOut();
+      for (UserFileEditor.Entry user : editor.users()) {
+        out.printf(
+            "%-20s %-30s %s%n",
+            user.name(),
+            String.join(",", user.roles()),
+            secrets(user.generated(), user.passwords()));
+      }
+    });
+  }
+
+  private static String secrets(long generated, long passwords) {
+    if (generated + passwords == 0) {
+      return "no secret";
+    }
+    String first = generated == 0 ? "" : generated == 1 ? "secret" : generated + " secrets";
+    String second = passwords == 0 ? "" : passwords == 1 ? "password" : passwords + " passwords";
+    return first + (first.isEmpty() || second.isEmpty() ? "" : ", ") + second;
+  }
+
+  @Command(
+      name = "secret",
+      description = {
+        "Adds another secret to a user, and prints it. The earlier ones stay valid.",
+        "",
+        "When all clients have the new one, remove the earlier ones with --keep-newest."
+      },
+      mixinStandardHelpOptions = true)
+  int secret(
+      @Parameters(paramLabel = "NAME", description = "The name of the user.") String name,
+      @Option(
+              names = "--password",
+              description = "Ask for a password in place of a generated secret.")
+          boolean password,
+      @Option(
+              names = "--stdin",
+              description = "Add the secret or password in the first line of standard input.")
+          boolean stdin,
+      @Option(
+              names = "--keep-newest",
+              description = "Add none. Remove all secrets but the one that was added last.")
+          boolean keepNewest) {
+    if (keepNewest && (stdin || password)) {
+      throw new ParameterException(
+          spec.subcommands().get("secret"),
+          "--keep-newest adds no secret: add it first, in a command of its own");
+    }
+    return change(editor -> {
+      editor.requireUser(name);
+      PrintWriter err = spec.commandLine().getErr();
+      if (keepNewest) {
+        int removed = editor.keepNewestSecret(name);
+        err.printf("User %s keeps its newest secret. Removed: %d.%n", name, removed);
+        return;
+      }
+      if (stdin) {
+        editor.addSecret(name, Secrets.stored(NewPassword.given()));
+      } else {
+        newSecret(password, stored -> editor.addSecret(name, stored));
+      }
+      err.println("Added a secret to user " + name + ". Its earlier ones stay valid.");
+    });
+  }
+
+  @Command(
+      name = "remove",
+      description = "Removes a user. Its connections lose their rights at once.",
+      mixinStandardHelpOptions = true)
+  int remove(@Parameters(paramLabel = "NAME", description = "The name of the user.") String name) {
+    return change(editor -> {
+      editor.remove(name);
+      PrintWriter err = spec.commandLine().getErr();
+      err.println("Removed user " + name + " from " + file.toAbsolutePath().normalize() + ".");
+      if (editor.users().isEmpty()) {
+        err.println("No user is left. Nodes that run keep the users that they know.");
+      }
+    });
+  }
+
+  private int change(Work work) {
+    PrintWriter err = spec.commandLine().getErr();
+    try {
+      work.run(new UserFileEditor(file));
+      return ExitCode.OK;
+    } catch (UserFileException e) {
+      e.problems().forEach(problem -> err.println("memdi: " + problem));
+    } catch (FileSystemException e) {
+      throw new UncheckedIOException(e); // Main explains it
+    } catch (IOException e) {
+      err.println("memdi: " + e.getMessage());
+    }
+    return ExitCode.SOFTWARE;
+  }
+}

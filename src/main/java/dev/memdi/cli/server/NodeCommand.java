@@ -1,0 +1,251 @@
+package dev.memdi.cli.server;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import dev.memdi.api.Durability;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code memdi node}: runs one node in this process. */
+@Command(
+    name = "node",
+    description = {
+      "Runs one node, in the foreground.",
+      "",
+      "Options override the configuration file. All settings with their defaults are in"
+          + " reference.conf; conf/ has examples."
+    },
+    footer = {
+      "",
+      "Three nodes on one machine (or use memdi local):",
+      "  memdi node --name a --http 127.0.0.1:3001 --cluster 127.0.0.1:25521 \\",
+      "             --seeds 127.0.0.1:25521,127.0.0.1:25522,127.0.0.1:25523",
+      "  memdi node --name b --http 127.0.0.1:3002 --cluster 127.0.0.1:25522 --seeds …",
+      "  memdi node --name c --http 127.0.0.1:3003 --cluster 127.0.0.1:25523 --seeds …",
+      "",
+      "A node on a machine of its own that finds the others through a registry:",
+      "  memdi node --registry 10.0.0.9:3100"
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false)
+public final class NodeCommand implements Callable<Integer> {
+  /** Starts a node, and returns when it serves. The node's threads keep the process alive. */
+  public interface Start {
+    void start(Config config);
+  }
+
+  /** Makes the checks of a start without starting. */
+  public interface Check {
+    /** Returns the warnings, and throws if the node could not start. */
+    List<String> run(Config config);
+  }
+
+  private static final String NAME = "memdi.node.name";
+  private static final String DURABILITY = "memdi.cluster.durability";
+
+  private final Start start;
+  private final Check check;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = {"-c", "--config"},
+      paramLabel = "FILE",
+      description = "Configuration file (HOCON).")
+  private Optional<Path> config = Optional.empty();
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "Unique name of the node. Keep it when the node restarts (memdi.node.name).")
+  private Optional<String> name = Optional.empty();
+
+  @Option(
+      names = "--http",
+      paramLabel = "HOST:PORT",
+      description = "Listen address for HTTP (memdi.node.http.host, port).")
+  private Optional<String> http = Optional.empty();
+
+  @Option(
+      names = "--resp",
+      paramLabel = "HOST:PORT",
+      description = "Listen address for the Redis protocol (memdi.node.resp.host, port).")
+  private Optional<String> resp = Optional.empty();
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "HOST:PORT",
+      description = "Address at which other nodes connect to this one (memdi.cluster.host, port).")
+  private Optional<String> cluster = Optional.empty();
+
+  @Option(
+      names = "--seeds",
+      paramLabel = "HOST:PORT,…",
+      hideParamSyntax = true,
+      split = ",",
+      description =
+          "Nodes to join the cluster through, the same list on every node. The first one starts the"
+              + " cluster (memdi.cluster.seeds).")
+  private List<String> seeds = List.of();
+
+  @Option(
+      names = "--registry",
+      paramLabel = "HOST:PORT,…",
+      hideParamSyntax = true,
+      split = ",",
+      description =
+          "Registries to find the other nodes through, in place of --seeds: memdi registry, or the"
+              + " HTTP port of any node (memdi.cluster.registries).")
+  private List<String> registries = List.of();
+
+  @Option(
+      names = "--dns",
+      paramLabel = "NAME:PORT",
+      description =
+          "A DNS name with the addresses of all nodes, in place of --seeds, and the cluster port"
+              + " that they have in common (memdi.cluster.dns).")
+  private Optional<String> dns = Optional.empty();
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description =
+          "Keep all data on disk in this directory, which is created if it does not exist"
+              + " (memdi.node.data). Also sets memdi.cluster.durability = sync, unless the file"
+              + " sets it.")
+  private Optional<Path> data = Optional.empty();
+
+  @Option(
+      names = "--durability",
+      paramLabel = "WORD",
+      converter = DurabilityWord.class,
+      description =
+          "When a replica acknowledges a write: memory (in memory only), async (in memory, and on"
+              + " disk soon after) or sync (on disk). The same on every node; async and sync need"
+              + " --data (memdi.cluster.durability).")
+  private Optional<Durability> durability = Optional.empty();
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "TIME",
+      description =
+          "Rehearse requests for this time before the node starts, such as 10s. The first real ones are then faster (memdi.node.warm-up).")
+  private Optional<String> warmUp = Optional.empty();
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      converter = SettingOption.Converter.class,
+      description = "Any other setting, such as --set memdi.cluster.expect=1. Can be repeated.")
+  private List<SettingOption> settings = List.of();
+
+  @Option(
+      names = "--check",
+      description =
+          "Check the settings, certificates, users, addresses and the data directory, and end."
+              + " Changes nothing and asks no other node or database. The node may be running.")
+  private boolean checkOnly;
+
+  @Option(names = ParentWatch.OPTION, hidden = true)
+  private boolean stopWithParent;
+
+  public NodeCommand(Start start, Check check) {
+    this.start = start;
+    this.check = check;
+  }
+
+  @Override
+  public Integer call() {
+    if (stopWithParent) {
+      ParentWatch.begin();
+    }
+    Optional<Config> file = asWritten(() -> config.map(ConfigFile::read));
+    Config whole = asWritten(() -> read(file));
+    System.setProperty(NAME, asWritten(() -> name(whole))); // the log prints it in every line
+    List<String> doubts =
+        file.map(read -> ConfigFile.doubts(config.orElseThrow(), read)).orElse(List.of());
+    if (checkOnly) {
+      check(whole, doubts);
+      return 0;
+    }
+    Logger log = LoggerFactory.getLogger(NodeCommand.class); // before several threads need it
+    doubts.forEach(log::warn);
+    start.start(whole);
+    Exposure.warning(whole).ifPresent(log::warn);
+    G1Heap.watch();
+    return 0;
+  }
+
+  private void check(Config whole, List<String> doubts) {
+    PrintWriter out = spec.commandLine().getOut();
+    Consumer<String> warn = warning -> out.println("warning: " + warning);
+    doubts.forEach(warn); // they may explain a problem
+    check.run(whole).forEach(warn);
+    Exposure.warning(whole).ifPresent(warn);
+    out.println("The configuration of node " + name(whole) + " is valid.");
+  }
+
+  private static String name(Config config) {
+    String given = config.getString(NAME);
+    return given.isEmpty()
+        ? config.getString("memdi.cluster.host") + ":" + config.getString("memdi.cluster.port")
+        : given;
+  }
+
+  /** Reports errors in the configuration as errors in the command line, without a stack trace. */
+  private <T> T asWritten(Supplier<T> reading) {
+    try {
+      return reading.get();
+    } catch (ConfigException e) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Returns the whole configuration: the options, the file and all defaults. */
+  private Config read(Optional<Config> file) {
+    NodeOptions flags = new NodeOptions();
+    name.ifPresent(n -> flags.with(NAME, n, "--name"));
+    http.ifPresent(text -> flags.address("memdi.node.http", text, "--http", spec));
+    resp.ifPresent(text -> {
+      flags.address("memdi.node.resp", text, "--resp", spec);
+      flags.with("memdi.node.resp.enabled", true, "--resp");
+    });
+    cluster.ifPresent(text -> flags.address("memdi.cluster", text, "--cluster", spec));
+    if (!seeds.isEmpty()) {
+      flags.with("memdi.cluster.seeds", seeds, "--seeds");
+    }
+    if (!registries.isEmpty()) {
+      flags.with("memdi.cluster.registries", registries, "--registry");
+    }
+    dns.ifPresent(name -> flags.with("memdi.cluster.dns", name, "--dns"));
+    data.ifPresent(directory -> keepIn(directory, flags, file));
+    durability.ifPresent(
+        chosen -> flags.with(DURABILITY, DurabilityWord.of(chosen), "--durability"));
+    warmUp.ifPresent(time -> flags.with("memdi.node.warm-up", time, "--warm-up"));
+    settings.forEach(set -> flags.with(set.key() + " = " + set.value(), "--set " + set.key()));
+    Config whole = flags.read(file);
+    return OwnAddress.of(whole, !checkOnly)
+        .map(host -> flags.with(OwnAddress.HOST, host, "this machine's address").read(file))
+        .orElse(whole);
+  }
+
+  private void keepIn(Path directory, NodeOptions flags, Optional<Config> file) {
+    flags.with("memdi.node.data", directory.toString(), "--data");
+    boolean chosen = file.map(read -> read.hasPath(DURABILITY)).orElse(false);
+    if (!chosen && durability.isEmpty()) {
+      flags.with(DURABILITY, "sync", "--data");
+    }
+  }
+}

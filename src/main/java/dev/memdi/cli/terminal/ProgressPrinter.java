@@ -1,0 +1,49 @@
+package dev.memdi.cli.terminal;
+
+import java.io.PrintWriter;
+import java.util.Locale;
+
+/** Prints the progress of a long task every few seconds. */
+public final class ProgressPrinter {
+  private static final long EVERY_NANOS = 2_000_000_000L;
+
+  private final PrintWriter out;
+  private long saidAt = System.nanoTime();
+
+  public ProgressPrinter(PrintWriter out) {
+    this.out = out;
+  }
+
+  /** Prints a line if the last one is more than two seconds old. */
+  public void at(String what) {
+    if (System.nanoTime() - saidAt > EVERY_NANOS) {
+      say(what);
+    }
+  }
+
+  public void say(String what) {
+    saidAt = System.nanoTime();
+    out.println(what);
+    out.flush();
+  }
+
+  /** As in {@code 1 key} or {@code 12 keys}. */
+  public static String keys(long keys) {
+    return keys + (keys == 1 ? " key" : " keys");
+  }
+
+  /** As in {@code 1.5 MiB}. */
+  public static String bytes(long bytes) {
+    if (bytes < 1024) {
+      return bytes + " B";
+    }
+    String[] units = {"KiB", "MiB", "GiB", "TiB"};
+    double size = bytes / 1024.0;
+    int unit = 0;
+    while (size >= 1024 && unit < units.length - 1) {
+      size /= 1024;
+      unit++;
+    }
+    return String.format(Locale.ROOT, "%.1f %s", size, units[unit]);
+  }
+}

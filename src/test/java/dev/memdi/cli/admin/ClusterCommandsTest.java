@@ -1,0 +1,309 @@
+package dev.memdi.cli.admin;
+
+import static java.util.stream.Collectors.toCollection;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.Ports;
+import dev.memdi.access.FixedAccess;
+import dev.memdi.api.ClusterPlacement;
+import dev.memdi.api.ClusterSetting;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.testing.Await;
+import dev.memdi.testkit.MemdiTestKit;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+
+/** The commands for operators, against four nodes with one shard of three replicas. */
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("cluster")
+@Tag("long")
+class ClusterCommandsTest {
+  private static final Map<String, String> ALICE =
+      Map.of("MEMDI_USER", "alice", "MEMDI_SECRET", "s3cret");
+
+  private MemdiTestKit cluster;
+  private String first = "";
+  private String last = "";
+
+  @BeforeAll
+  void start() throws Exception {
+    cluster = MemdiTestKit.start(4, ConfigFactory.parseString("memdi.cluster.shards = 1"));
+    FixedAccess access =
+        new FixedAccess().with("alice", "s3cret", "status", "operate").with("bob", "b0b", "status");
+    first = HttpOf.url(cluster.node(0), access);
+    last = HttpOf.url(cluster.node(3), access);
+    Await.until(
+        "all nodes in both copies",
+        () -> Await.unless(hasWholeCatalog(first) && hasWholeCatalog(last), "one is missing"));
+  }
+
+  /** Whether a node's copy of the catalog has all nodes. */
+  private static boolean hasWholeCatalog(String url) {
+    return run(new NodesCommand(ALICE), url)
+            .out()
+            .lines()
+            .filter(line -> line.matches("node-\\d +up .*"))
+            .count()
+        == 4;
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  private static Ended run(ClusterCommand command, String url, String... arguments) {
+    return Ended.run(
+        command,
+        Stream.concat(Stream.of("--at", url), Stream.of(arguments)).toArray(String[]::new));
+  }
+
+  /** Asks again while the cluster is not well: a busy node may report too late. */
+  private static Ended whenWell(ClusterCommand command, String url) {
+    return Await.value(
+        "the cluster is well",
+        () -> run(command, url),
+        ended -> !ended.out().startsWith("Not well"));
+  }
+
+  private Set<String> members() {
+    return cluster
+        .node(0)
+        .administration()
+        .cluster()
+        .toCompletableFuture()
+        .join()
+        .shard(0)
+        .replicas()
+        .stream()
+        .map(replica -> replica.node().name())
+        .collect(toCollection(TreeSet::new));
+  }
+
+  @Test
+  void replicaMovesAndTheCommandWaitsForIt() {
+    Set<String> before = members();
+    String from = before.iterator().next();
+    String to =
+        Stream.of("node-0", "node-1", "node-2", "node-3")
+            .filter(node -> !before.contains(node))
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(run(new MovesCommand(ALICE), first).out()).startsWith("No replica is moving.\n");
+    Ended order = run(new MoveCommand(ALICE), first, "0", from, to);
+    assertThat(order)
+        .isEqualTo(new Ended(0, "shard 0 moves from %s to %s\n".formatted(from, to), ""));
+
+    Ended wait = run(new MovesCommand(ALICE), last, "--wait");
+    assertThat(wait.code()).as(wait.err()).isZero();
+    assertThat(wait.out()).isEqualTo("All moves have ended.\n");
+
+    assertThat(members()).contains(to).doesNotContain(from).hasSize(3);
+    assertThat(run(new OperationsCommand(ALICE), first).out().lines())
+        .anyMatch(line ->
+            line.matches(
+                "\\d+ +\\S+Z +node-0 +alice +move-replica +shard 0 from %s to %s"
+                    .formatted(from, to)));
+  }
+
+  @Test
+  void topShowsWhatEachNodeDoes() {
+    Ended top = whenWell(new TopCommand(ALICE), first);
+
+    assertThat(top.err()).isEmpty();
+    assertThat(top.out().lines().findFirst().orElseThrow()).startsWith("All is well");
+    assertThat(top.out())
+        .contains("NODE    REQUESTS/S")
+        .containsPattern("node-3 +\\d+ .* of .* of .* \\d\n");
+    assertThat(run(new TopCommand(ALICE), first, "--json").out()).startsWith("{\"nodes\":[");
+  }
+
+  @Test
+  void statusIsASentence() {
+    assertThat(whenWell(new StatusCommand(ALICE), last))
+        .isEqualTo(
+            new Ended(
+                0, "All is well: 4 nodes, 1 shard; every shard has a leader and 3 copies.\n", ""));
+  }
+
+  @Test
+  void theFirstNodeThatCanBeReachedIsAsked() {
+    String dead = "http://127.0.0.1:" + Ports.free();
+
+    assertThat(whenWell(new StatusCommand(ALICE), dead + "," + last).code()).isZero();
+    assertThat(run(new StatusCommand(ALICE), dead + "," + dead).err())
+        .startsWith("memdi: %s/, %s/: cannot connect: ".formatted(dead, dead));
+  }
+
+  @Test
+  void anotherNodeLeadsAShardWhenAskedTo() {
+    String next = members().iterator().next();
+    assertThat(run(new LeadCommand(ALICE), first, "0", next).out())
+        .contains(next)
+        .contains("shard 0");
+    assertThat(run(new LeadCommand(ALICE), first, "0", "nobody").err())
+        .isEqualTo("memdi: there is no node nobody\n");
+  }
+
+  @Test
+  void nodesAndShardsAreTables() {
+    List<String> nodes = run(new NodesCommand(ALICE), first).out().lines().toList();
+    assertThat(nodes.getFirst()).matches("NODE +STATE +ZONE +MEMORY +DISK +REPLICAS +LEADERS");
+    assertThat(nodes.subList(1, 5))
+        .allMatch(line -> line.matches("node-\\d +up +\\S+ +\\S+ \\w+ of .*iB +.* [01] +[01]"));
+    assertThat(nodes.subList(1, 5)).filteredOn(line -> line.matches(".* 1 +1")).hasSize(1);
+    assertThat(run(new ShardsCommand(ALICE), last).out())
+        .matches(
+            "SHARD +KEYSPACE +LEADER +REPLICAS +MOVING TO +KEYS +SIZE +LAST CHANGE\n"
+                + "0 +default +node-\\d +node-\\d,node-\\d,node-\\d +\\S+ +0 +0 B +\\S.*\n");
+  }
+
+  /**
+   * It may have a replica of the cluster's catalog, which can't move before the others have been in
+   * the cluster for half a minute: {@code OperatorCommandsIT} waits for the end of a drain.
+   */
+  @Test
+  void aNodeWithoutReplicasIsDrainedAndBack() throws Exception {
+    Set<String> holders = members();
+    String spare =
+        Stream.of("node-0", "node-1", "node-2", "node-3")
+            .filter(node -> !holders.contains(node))
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(run(new DrainCommand(ALICE), first, spare))
+        .isEqualTo(new Ended(0, spare + " has no replicas, and gets none\n", ""));
+    assertThat(draining()).containsExactly(spare);
+    assertThat(run(new DrainCommand(ALICE), first, "--undo", spare).out())
+        .isEqualTo(spare + " keeps its replicas, and may get others\n");
+    assertThat(draining()).isEmpty();
+    assertThat(run(new DrainCommand(ALICE), first, "--undo", spare))
+        .isEqualTo(new Ended(1, "", "memdi: %s is not draining\n".formatted(spare)));
+  }
+
+  private List<String> draining() {
+    return cluster
+        .node(0)
+        .administration()
+        .placement()
+        .toCompletableFuture()
+        .join()
+        .nodes()
+        .stream()
+        .filter(node -> node.state().equals("draining"))
+        .map(ClusterPlacement.Node::name)
+        .toList();
+  }
+
+  @Test
+  void aSettingIsChangedListedAndTakenBack() {
+    String timeout = "memdi.requests.timeout";
+    assertThat(run(new SettingsCommand(ALICE), last).out())
+        .isEqualTo("No setting was changed for the cluster.\n");
+    assertThat(run(new ChangeSettingCommand(ALICE), first, timeout, "9s"))
+        .isEqualTo(new Ended(0, timeout + " = 9s for the cluster\n", ""));
+    String table = "SETTING                 VALUE  DIFFERS\n" + timeout + "  9s     -\n";
+    Await.until(
+        "the setting at another node",
+        () -> {
+          String shown = run(new SettingsCommand(ALICE), last).out();
+          return Await.unless(shown.equals(table), shown);
+        });
+    assertThat(cluster.node(3).administration().settings().toCompletableFuture().join())
+        .containsExactly(new ClusterSetting(timeout, "9s", new TreeMap<>()));
+
+    assertThat(run(new ChangeSettingCommand(ALICE), first, timeout, "61s").err())
+        .startsWith(
+            "memdi: %s = \"61s\": must be positive and at most 1 minute".formatted(timeout));
+    assertThat(run(new ChangeSettingCommand(ALICE), first, "memdi.raft.lease", "1s").err())
+        .contains("can't change while nodes run");
+    assertThat(run(new ChangeSettingCommand(ALICE), first, timeout).code()).isEqualTo(2);
+
+    assertThat(run(new ChangeSettingCommand(ALICE), last, timeout, "--default").code()).isZero();
+    assertThat(run(new SettingsCommand(ALICE), last).out()).startsWith("No setting was changed");
+    assertThat(run(new ChangeSettingCommand(ALICE), last, timeout, "--default").err())
+        .isEqualTo("memdi: " + timeout + " is not set for the cluster\n");
+  }
+
+  @Test
+  void answersCanBePrintedAsTheNodeGaveThem() {
+    assertThat(run(new MovesCommand(ALICE), first, "--json").out()).isEqualTo("{\"moves\":[]}\n");
+    assertThat(run(new OperationsCommand(ALICE), first, "--json", "--from", "1000000000").out())
+        .isEqualTo("{\"operations\":[],\"next\":1000000000}\n");
+  }
+
+  @Test
+  void whatIsImpossibleIsExplained() {
+    for (Ended refused :
+        List.of(
+            run(new MoveCommand(ALICE), first, "7", "node-0", "node-1"),
+            run(new MoveCommand(ALICE), first, "--undo", "0"),
+            run(new RemoveCommand(ALICE), first, ""),
+            run(new RemoveCommand(ALICE), first, "node-9"))) {
+      assertThat(refused.code()).isEqualTo(1);
+      assertThat(refused.out()).isEmpty();
+      assertThat(refused.err())
+          .matches(
+              "memdi: (there is no shard 7|shard 0 is not moving|there is no node (node-9)?)\n");
+    }
+  }
+
+  /** Nodes name the parameters of their routes. */
+  @Test
+  void aRefusedRemovalNamesTheOptionOfTheCommand() {
+    Ended alive = run(new RemoveCommand(ALICE), first, "node-1", "--gone");
+    assertThat(alive.code()).isEqualTo(1);
+    assertThat(alive.err())
+        .isEqualTo("memdi: node-1 answers, so its process is running: remove it without --gone\n");
+  }
+
+  @Test
+  void whoMayNotIsTold() {
+    Map<String, String> bob = Map.of("MEMDI_USER", "bob", "MEMDI_SECRET", "b0b");
+    assertThat(run(new MovesCommand(bob), first).code()).isZero();
+    assertThat(run(new RemoveCommand(bob), first, "node-1").err())
+        .contains("bob does not have the right 'operate'", "sign in as another user");
+    Ended nobody = run(new MovesCommand(Map.of()), first);
+    assertThat(nobody.code()).isEqualTo(1);
+    assertThat(nobody.err()).contains("set MEMDI_USER and MEMDI_SECRET");
+  }
+
+  @Test
+  void urlCanComeFromTheEnvironment() {
+    Map<String, String> environment = Map.of("MEMDI_URL", first.replace("//", "//alice:s3cret@"));
+    assertThat(Ended.run(new MovesCommand(environment)).code()).isZero();
+    Ended wrong = Ended.run(new MovesCommand(Map.of("MEMDI_URL", "localhost")));
+    assertThat(wrong.code()).isEqualTo(2);
+    assertThat(wrong.err()).contains("MEMDI_URL localhost: expected the address of a node");
+  }
+
+  @Test
+  void nodeThatIsNotThereIsNamed() throws Exception {
+    String nowhere = "http://127.0.0.1:" + Ports.free();
+    Ended ended = run(new MovesCommand(Map.of()), nowhere, "--wait");
+    assertThat(ended.code()).isEqualTo(1);
+    assertThat(ended.err()).contains(nowhere, "cannot connect", "name a running node with --at");
+  }
+
+  @Test
+  void wrongCommandLinesAreExplained() {
+    assertThat(run(new MoveCommand(ALICE), first, "0", "node-0"))
+        .satisfies(ended -> assertThat(ended.code()).isEqualTo(2))
+        .satisfies(ended -> assertThat(ended.err()).contains("name the shard and two nodes"));
+    assertThat(run(new MoveCommand(ALICE), first, "--undo", "0", "node-0", "node-1").err())
+        .contains("--undo takes a shard and no nodes");
+  }
+}

@@ -1,0 +1,44 @@
+package dev.memdi.cli.admin;
+
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.Memdi;
+import dev.memdi.access.Access;
+import dev.memdi.config.LiveSettings;
+import dev.memdi.edge.http.HttpEdge;
+import dev.memdi.link.LoopExecutor;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.concurrent.TimeUnit;
+
+/** HTTP for a node of a test kit, which has none, until its actor system ends. */
+public final class HttpOf {
+  private static final LiveSettings SETTINGS =
+      LiveSettings.of(
+          ConfigFactory.parseString(
+              """
+              memdi { node.http { host = "127.0.0.1", port = 0 }, requests.timeout = 1m }
+              """));
+
+  private HttpOf() {}
+
+  /** Where it is served. */
+  public static String url(Memdi node) throws Exception {
+    return url(node, Access.OPEN);
+  }
+
+  public static String url(Memdi node, Access access) throws Exception {
+    int port =
+        HttpEdge.serve(
+                node.system(),
+                LoopExecutor.threadsOf(node.system()).toCompletableFuture().join(),
+                SETTINGS,
+                node.routers(),
+                node.administration(),
+                access,
+                new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
+            .toCompletableFuture()
+            .get(60, TimeUnit.SECONDS)
+            .getPort();
+    return "http://127.0.0.1:" + port;
+  }
+}

@@ -1,0 +1,83 @@
+package dev.memdi.cli.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Commands that describe a cluster, typed just while a shard changes its leader. */
+@Tag("cluster")
+class LeaderChangeTest {
+  private static final String UNWELL = "{\"well\":false,\"summary\":\"Not well.\"}";
+
+  private HttpServer node;
+
+  @BeforeEach
+  void start() throws IOException {
+    node = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+    node.start();
+  }
+
+  @AfterEach
+  void stop() {
+    node.stop(0);
+  }
+
+  @Test
+  void statusIsWellIfTheShardHasALeaderAgain() {
+    answer("/cluster/health", UNWELL, "{\"well\":true,\"summary\":\"All is well.\"}");
+
+    assertThat(run(new StatusCommand(Map.of()))).isEqualTo(new Ended(0, "All is well.\n", ""));
+  }
+
+  @Test
+  void statusReportsAProblemThatLasts() {
+    answer("/cluster/health", UNWELL, UNWELL);
+
+    assertThat(run(new StatusCommand(Map.of()))).isEqualTo(new Ended(1, "Not well.\n", ""));
+  }
+
+  @Test
+  void listHasTheSizeThatTheNextLeaderReports() {
+    String keyspaces = "{\"keyspaces\":[{\"keyspace\":\"carts\"}]}";
+    answer("/cluster/keyspaces", keyspaces, keyspaces);
+    String placement = "{\"shards\":[{\"keyspace\":\"carts\",\"keys\":%s,\"bytes\":%s}]}";
+    answer(PlacementAnswer.ROUTE, placement.formatted("null", "null"), placement.formatted(7, 13));
+
+    assertThat(run(new ListKeyspacesCommand(Map.of())).out()).containsPattern("carts .* 7 +13 B");
+  }
+
+  @Test
+  void listWarnsOfUnusedDataWithoutTheSizesOfShards() {
+    String keyspaces = "{\"unused\":[{\"keyspace\":\"carts\",\"nodes\":[\"n1\",\"n2\"]}]}";
+    answer("/cluster/keyspaces", keyspaces, keyspaces);
+
+    assertThat(run(new ListKeyspacesCommand(Map.of())).out())
+        .contains("keyspace carts has unused data on the disks of n1, n2", "keyspace drop carts");
+  }
+
+  private void answer(String route, String first, String later) {
+    AtomicBoolean asked = new AtomicBoolean();
+    node.createContext(
+        route,
+        exchange -> {
+          byte[] body = (asked.getAndSet(true) ? later : first).getBytes(UTF_8);
+          exchange.sendResponseHeaders(200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+  }
+
+  private Ended run(Object command) {
+    return Ended.run(command, "--at", "http://127.0.0.1:" + node.getAddress().getPort());
+  }
+}

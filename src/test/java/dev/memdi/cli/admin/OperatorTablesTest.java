@@ -1,0 +1,103 @@
+package dev.memdi.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import dev.memdi.cli.backup.BackupText;
+import dev.memdi.cli.backup.Part;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.placement.core.ShardAssignment;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The words in which the commands show nodes, shards and backups. */
+class OperatorTablesTest {
+  private static final String PLACEMENT =
+      """
+      {"nodes": [
+        {"node": "a", "state": "in", "reachable": true, "memory": {"used": 1}, "holds": 2},
+        {"node": "b", "state": "in", "reachable": true, "memory": {"used": null}, "holds": 2},
+        {"node": "c", "state": "down", "reachable": false, "memory": {"used": null}, "holds": 1},
+        {"node": "d", "state": "draining", "drained": true, "reachable": true,
+         "memory": {"used": 1}, "holds": 1},
+        {"node": "e", "state": "draining", "drained": true, "reachable": true,
+         "memory": {"used": 1}, "holds": 0}],
+       "shards": [
+        {"shard": 0, "seats": ["a", "b"], "members": ["a", "b"], "why": "adopted"},
+        {"shard": 1, "seats": ["a", "b"], "members": ["a", "c"], "why": "space"}]}
+      """;
+
+  /** The cells of one column, with its title. */
+  private static List<String> column(TextTable table, int index) {
+    StringWriter text = new StringWriter();
+    table.print(new PrintWriter(text));
+    return text.toString().lines().map(line -> line.split(" {2,}", -1)[index]).toList();
+  }
+
+  @Test
+  void nodesHaveTheStatesOfTheConsoleAndAnEmptyOneIsDrained() throws IOException {
+    assertThat(column(NodesCommand.table(ClusterCommand.parse(PLACEMENT)), 1))
+        .containsExactly("STATE", "up", "no answer", "down, no answer", "draining", "drained");
+  }
+
+  @Test
+  void shardsSayWhereTheyMoveAndWhy() throws IOException {
+    TextTable table = ShardsCommand.table(ClusterCommand.parse(PLACEMENT));
+
+    assertThat(column(table, 4)).containsExactly("MOVING TO", "-", "a,b");
+    assertThat(column(table, 7)).containsExactly("LAST CHANGE", "-", "more room elsewhere");
+  }
+
+  @Test
+  void internalKeyspaceIsExplainedWhereItExists() {
+    StringWriter out = new StringWriter();
+    ShardsCommand.explainReferee(List.of("default"), new PrintWriter(out));
+    assertThat(out.toString()).isEmpty();
+    ShardsCommand.explainReferee(List.of("default", ".referee"), new PrintWriter(out));
+    assertThat(out.toString()).contains("internal keyspace .referee", "conditional writes");
+  }
+
+  @Test
+  void everyReasonOfTheBalancerHasWords() {
+    for (ShardAssignment.Reason reason : ShardAssignment.Reason.values()) {
+      String word = reason.name().toLowerCase(Locale.ROOT);
+      assertThat(PlacementAnswer.reason(new TextNode(word)).equals(word))
+          .as(word)
+          .isEqualTo(reason == ShardAssignment.Reason.OPERATOR);
+    }
+  }
+
+  @Test
+  void topListsNodesThatDoNotAnswerAndGivesCpuAUnit() throws IOException {
+    JsonNode load =
+        ClusterCommand.parse(
+            "{\"nodes\": [{\"node\": \"a\", \"requestsPerSecond\": 7, \"processors\": 0.02}]}");
+
+    TextTable table = TopCommand.table(load, ClusterCommand.parse(PLACEMENT));
+
+    assertThat(column(table, 0)).containsExactly("NODE", "a", "b", "c", "d", "e");
+    assertThat(column(table, 1)).startsWith("REQUESTS/S", "7", "no answer");
+    assertThat(column(table, 4)).startsWith("CPU", "0.02 cores");
+  }
+
+  @Test
+  void backupCountsShardsAndPartitionsApart() {
+    List<Part.Keyspace> keyspaces =
+        List.of(
+            new Part.Keyspace("default", 8),
+            new Part.Keyspace("carts", 16, new TreeMap<>(Map.of("mode", "leaderless"))));
+
+    assertThat(BackupText.contents(keyspaces))
+        .isEqualTo("8 shards and 16 partitions (default, carts)");
+    assertThat(BackupText.part(keyspaces, 7)).isEqualTo("default, shard 8 of 8");
+    assertThat(BackupText.part(keyspaces, 8)).isEqualTo("carts, partition 1 of 16");
+  }
+}

@@ -1,0 +1,50 @@
+package dev.memdi.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.cli.admin.Ended;
+import dev.memdi.cli.admin.HttpOf;
+import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.testkit.MemdiTestKit;
+import dev.memdi.tls.TestCertificates;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+@Tag("cluster")
+class BackupOverTlsTest {
+  @TempDir Path directory;
+
+  @Test
+  void backupIsTakenAndRestoredWhenTheCaIsGiven() throws Exception {
+    TestCertificates certificates = TestCertificates.in(directory.resolve("certs"));
+    TestCertificates second = TestCertificates.in(directory.resolve("second"));
+    Config config = second.issueServer(Duration.ofDays(1)).withFallback(certificates.config());
+    Map<String, String> ca = Map.of(ClusterCa.VARIABLE, second.file("ca.crt").toString());
+    String file = directory.resolve("backup").toString();
+    Key key = Key.utf8("k");
+    try (MemdiTestKit cluster = MemdiTestKit.start(1, config)) {
+      String plain = HttpOf.url(cluster.node(0));
+      String url = plain.replace("http:", "https:");
+      cluster.keyValues(0).set(key, Bytes.utf8("v")).toCompletableFuture().join();
+
+      assertThat(Ended.run(new BackupCommand(), "--from", plain, file).err())
+          .contains("this port needs TLS: use an https URL");
+      assertThat(Ended.run(new BackupCommand(), "--from", url, file).err())
+          .contains("no secure connection: ", ClusterCa.VARIABLE);
+      assertThat(Ended.run(new BackupCommand(ca), "--from", url, file).code()).isZero();
+
+      cluster.keyValues(0).delete(key).toCompletableFuture().join();
+      assertThat(Ended.run(new RestoreCommand(ca), "--to", url, file).code()).isZero();
+      assertThat(cluster.keyValues(0).get(key).toCompletableFuture().join()).isPresent();
+    }
+  }
+}

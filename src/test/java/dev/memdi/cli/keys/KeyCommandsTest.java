@@ -1,0 +1,481 @@
+package dev.memdi.cli.keys;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.Ports;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.cli.admin.Ended;
+import dev.memdi.cli.admin.HttpOf;
+import dev.memdi.cli.terminal.StandardStreams;
+import dev.memdi.testkit.MemdiTestKit;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jline.terminal.Size;
+import org.jline.terminal.impl.LineDisciplineTerminal;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code memdi cli}, against a node. */
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("cluster")
+class KeyCommandsTest {
+  private MemdiTestKit cluster;
+  private String url = "";
+
+  @BeforeAll
+  void start() throws Exception {
+    cluster =
+        MemdiTestKit.start(
+            1,
+            ConfigFactory.parseString(
+                """
+                memdi.cluster.shards = 2
+                memdi.keyspaces = [
+                  { name = default }
+                  { name = lists, mode = leaderless, merge = siblings }
+                ]
+                """));
+    url = HttpOf.url(cluster.node(0));
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  private static Ended at(String url, String... words) {
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    int code =
+        CliCommand.create(Map.of("MEMDI_URL", url), words.length > 0 ? words[0] : "")
+            .setOut(new PrintWriter(out, true))
+            .setErr(new PrintWriter(err, true))
+            .execute(words);
+    return new Ended(code, out.toString(), err.toString());
+  }
+
+  private String cli(String... words) {
+    Ended ended = at(url, words);
+    assertThat(ended.err()).isEmpty();
+    assertThat(ended.code()).isZero();
+    return ended.out().strip();
+  }
+
+  private String refused(String... words) {
+    Ended ended = at(url, words);
+    assertThat(ended.out()).isEmpty();
+    assertThat(ended.code()).isEqualTo(1);
+    return ended.err().strip();
+  }
+
+  /** Returns all bytes that a command writes to its standard output. */
+  private byte[] output(boolean isTerminal, byte[] input, String... words) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    PrintWriter text = new PrintWriter(bytes, true, UTF_8);
+    StandardStreams streams =
+        new StandardStreams(
+            Optional.of(new ByteArrayInputStream(input)),
+            new PrintStream(bytes, true, UTF_8),
+            () -> isTerminal);
+    CliCommand.create(Map.of("MEMDI_URL", url), streams, List.of(), "")
+        .setOut(text)
+        .setErr(text)
+        .execute(words);
+    return bytes.toByteArray();
+  }
+
+  private String onTerminal(String... words) {
+    return new String(output(true, new byte[0], words), UTF_8);
+  }
+
+  private Ended script(byte[] commands) throws IOException {
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    int code =
+        new Repl(
+                new TreeMap<>(Map.of("MEMDI_URL", url)),
+                new PrintWriter(out, true),
+                new PrintWriter(err, true))
+            .run(new ByteArrayInputStream(commands));
+    return new Ended(code, out.toString(), err.toString());
+  }
+
+  /** Types at a terminal. The error text of the result is what the terminal has shown. */
+  private Ended type(String typed, Path history) throws IOException {
+    ByteArrayOutputStream shown = new ByteArrayOutputStream();
+    StringWriter out = new StringWriter();
+    try (var terminal =
+        new LineDisciplineTerminal("test", "ansi", shown, UTF_8) {
+          /** A reader that has missed the exit then ends, and does not wait for more. */
+          void endInput() throws IOException {
+            slaveInputPipe.close();
+          }
+        }) {
+      terminal.setSize(Size.of(200, 50));
+      terminal.processInputBytes(typed.getBytes(UTF_8));
+      terminal.endInput();
+      new Repl(
+              new TreeMap<>(Map.of("MEMDI_URL", url)),
+              new PrintWriter(out, true),
+              new PrintWriter(out, true))
+          .run(terminal, history);
+    }
+    return new Ended(0, out.toString(), shown.toString(UTF_8));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"default", "lists"})
+  void hashesAndSetsAreListedShownChangedAndDeleted(String keyspace) {
+    Function<String, String> cli = line -> cli(("--keyspace " + keyspace + " " + line).split(" "));
+    assertThat(cli.apply("hset t:hash name Ada city London")).isEqualTo("2");
+    assertThat(cli.apply("sadd t:set red green")).isEqualTo("2");
+    var _ = cli.apply("set t:plain x");
+
+    assertThat(cli.apply("count t:")).isEqualTo("3");
+    assertThat(cli.apply("scan t:"))
+        .matches("KEY.*\nt:hash +\\(hash\\) .*\nt:plain +x .*\nt:set +\\(set\\) .*");
+    assertThat(cli.apply("keys t:*a*")).isEqualTo("t:hash\nt:plain");
+    assertThat(cli.apply("type t:set")).isEqualTo("set");
+    assertThat(cli.apply("hget t:hash name")).isEqualTo("Ada");
+    assertThat(cli.apply("hgetall t:hash")).isEqualTo("city London\nname Ada");
+    assertThat(cli.apply("hdel t:hash city none")).isEqualTo("1");
+    assertThat(cli.apply("srem t:set red")).isEqualTo("1");
+    assertThat(cli.apply("smembers t:set")).isEqualTo("green");
+    assertThat(refused("get", "t:hash", "--keyspace", keyspace))
+        .endsWith("holds a hash; hgetall reads it");
+
+    for (String key : List.of("t:hash", "t:set", "t:plain")) {
+      assertThat(cli.apply("expire " + key + " 7200")).isEqualTo("ok");
+      assertThat(cli.apply("ttl " + key)).matches("2h|1h59m\\d+s");
+      var _ = cli.apply("persist " + key);
+      var _ = cli.apply("persist " + key);
+      assertThat(cli.apply("ttl " + key)).isEqualTo("it does not expire");
+    }
+    assertThat(cli.apply("get t:plain")).isEqualTo("x");
+    assertThat(refused("expire", "t:none", "1h", "--keyspace", keyspace)).contains("not exist");
+    assertThat(cli.apply("exists t:hash t:none t:plain")).isEqualTo("2");
+    assertThat(cli.apply("del t:hash t:none")).isEqualTo("1");
+    var _ = cli.apply("set t x");
+    assertThat(cli.apply("del --prefix t:")).isEqualTo("2");
+    assertThat(cli.apply("exists t t:hash t:set t:plain")).isEqualTo("1");
+  }
+
+  @Test
+  void largeSetIsReadInPages() {
+    List<String> members = IntStream.range(100, 350).mapToObj(Integer::toString).toList();
+    cli(Stream.concat(Stream.of("sadd", "large"), members.stream()).toArray(String[]::new));
+
+    assertThat(cli("smembers", "large").lines()).isEqualTo(members);
+    Ended some = at(url, "smembers", "large", "--limit", "130");
+    assertThat(some.out().lines()).isEqualTo(members.subList(0, 130));
+    assertThat(some.err()).contains("There are more");
+  }
+
+  @Test
+  void storedTextDoesNotControlATerminal(@TempDir Path home) throws IOException {
+    String evil = "\u001b]0;title\u0007\u009b\u202e\ndel evil:x";
+    String shown = "$'\\x1b]0;title\\x07\\u009b\\u202e\\ndel evil:x'";
+    cli("set", "evil:" + evil, evil);
+    cli("hset", "evil:hash", evil, evil);
+    cli("sadd", "evil:set", evil);
+
+    assertThat(onTerminal("get", "evil:" + evil)).isEqualTo(shown + "\n");
+    assertThat(cli("watch", "evil:", "--from-start", "--count", "1").lines()).hasSize(1);
+    Ended listed = type("exists evil:\t\u0015exit\n", home.resolve("listed"));
+    assertThat(listed.err()).contains("hash", "set", "$'evil:" + shown.substring(2));
+    Ended completed = type("exists $'evil:\\x1b\t\nexit\n", home.resolve("completed"));
+    assertThat(completed.out()).as("the completed key exists").isEqualTo("1\n");
+    assertThat(
+            List.of(
+                listed.err(),
+                completed.err(),
+                onTerminal("get", "evil:" + evil, "--json"),
+                onTerminal("get", "evil:" + evil, "--all"),
+                onTerminal("get", "none" + evil),
+                onTerminal("append", "evil:" + evil, "x"),
+                onTerminal("hget", "evil:hash", evil),
+                onTerminal("hgetall", "evil:hash"),
+                onTerminal("smembers", "evil:set"),
+                onTerminal("scan", "evil:"),
+                onTerminal("keys", "evil:*"),
+                onTerminal("watch", "evil:", "--from-start", "--count", "1")))
+        .allSatisfy(text ->
+            assertThat(text).isNotBlank().doesNotContain("\u001b]", "\u009b", "\u202e", "\ndel"));
+  }
+
+  @Test
+  void pipesCarryTheExactBytes(@TempDir Path folder) throws IOException {
+    byte[] none = new byte[0];
+    byte[] binary = {0, -1, 27, 13, 10, -61};
+    output(false, binary, "set", "bin", "--file", "-");
+    assertThat(output(false, none, "get", "bin")).isEqualTo(binary);
+    assertThat(onTerminal("get", "bin")).isEqualTo("$'\\x00\\xff\\x1b\\r\\n\\xc3'\n");
+
+    Path file = Files.writeString(folder.resolve("value"), "\uFEFFü\u001b\r\n");
+    cli("set", "bin", "--file", file.toString());
+    assertThat(output(false, none, "get", "bin", "--raw")).isEqualTo(Files.readAllBytes(file));
+    assertThat(output(false, none, "get", "bin")).asString(UTF_8).isEqualTo("\uFEFFü\u001b\r\n\n");
+    cli("set", "bin", "-");
+    assertThat(cli("get", "bin")).isEqualTo("-");
+  }
+
+  @Test
+  void typedTextIsStoredAsItIs(@TempDir Path home) throws IOException {
+    cli("set", "odd:\udcff it's", "completed");
+    String typed =
+        """
+        set typed '{"a":"x\\"y\\n"}'
+        get typed
+        set typed C:\\temp\\new
+        get typed
+        set typed "Hello!!"
+        get typed
+        get odd:\t
+        set typed M\uFFFDller
+        EXIT
+        """;
+
+    assertThat(type(typed, home.resolve("history")).out())
+        .startsWith(
+            """
+            ok
+            {"a":"x\\"y\\n"}
+            ok
+            C:\\temp\\new
+            ok
+            Hello!!
+            completed
+            memdi: the line has bytes that are no text\
+            """);
+  }
+
+  @Test
+  void pastedLinesAreCommandsOfTheirOwn(@TempDir Path home) throws IOException {
+    String pasted = "\u001b[200~sadd pasted a\n# it's a set\nsadd pasted 'b\nc'\u001b[201~\nexit\n";
+
+    assertThat(type(pasted, home.resolve("history")).out()).isEqualTo("1\n1\n");
+    assertThat(cli("smembers", "pasted")).isEqualTo("a\n$'b\\nc'");
+  }
+
+  @Test
+  void filesFromWindowsAreReadOrRefusedWithTheCause(@TempDir Path folder) throws IOException {
+    String commands = "set win a\r\nset win Müller\r\nget win\r\n";
+    Charset western = Charset.forName("windows-1252");
+
+    assertThat(script(("\uFEFF" + commands).getBytes(UTF_8)).out()).isEqualTo("ok\nok\nMüller\n");
+    assertThat(script(commands.getBytes(UTF_16)).err()).contains("is in UTF-16");
+    Ended refused = script(commands.getBytes(western));
+    assertThat(refused.err()).contains("line 2 is not valid UTF-8");
+    assertThat(refused.code()).isEqualTo(2);
+    assertThat(cli("get", "win")).isEqualTo("a");
+
+    String batch = "{\"operations\": [{\"op\": \"set\", \"key\": \"win\", \"value\": \"ü\"}]}";
+    Path file = Files.writeString(folder.resolve("batch.json"), batch, western);
+    assertThat(at(url, "batch", file.toString()).err()).contains("line 1 is not valid UTF-8");
+    cli("batch", Files.writeString(file, "\uFEFF" + batch).toString());
+    assertThat(cli("get", "win")).isEqualTo("ü");
+  }
+
+  @Test
+  void wordsOfRedisWork() throws IOException {
+    cli("set", "help", "get");
+    assertThat(cli("get", "help")).isEqualTo("get");
+    assertThat(cli("ping")).isEqualTo("PONG");
+    assertThat(cli("PUT", "redis:a", "b", "EX", "7200", "nx")).isEqualTo("ok");
+    assertThat(cli("TTL", "redis:a")).matches("2h|1h59m\\d+s");
+    assertThat(refused("set", "redis:a", "c", "nx")).contains("condition");
+    assertThat(at(url, "set", "redis:a", "two", "words").err()).contains("in quotes");
+    assertThat(at(url, "scan", "redis:*").err()).contains("this is a prefix");
+    assertThat(at(url, "set", "memdi.requests.timeout", "9s").err()).contains("this set a key");
+    assertThat(script("help\nHELP set\n".getBytes(UTF_8)).out())
+        .contains("hgetall", "Changes the keyspace.", "--if-absent");
+    assertThat(script("set a --file -\n".getBytes(UTF_8)).err()).contains("has the commands");
+  }
+
+  @Test
+  void nodeIsNamedBeforeTheCommandForAllCommands() throws IOException {
+    String dead = "http://127.0.0.1:" + Ports.free();
+
+    assertThat(at(dead, "--at", url, "set", "early", "b").out()).isEqualTo("ok\n");
+    assertThat(at(dead, "--at", url, "keyspace", "list").out()).contains("lists");
+    assertThat(output(false, "get early".getBytes(UTF_8), "--at", dead))
+        .asString(UTF_8)
+        .contains(dead);
+  }
+
+  @Test
+  void siblingsAreReadAndReplaced() throws IOException {
+    String twice = "use lists\nset milk '1 l'\nset milk '2 l'\nget milk\n";
+    assertThat(script(twice.getBytes(UTF_8)).err()).contains("get --all reads them");
+    List<String> lines = cli("--keyspace", "lists", "get", "milk", "--all").lines().toList();
+    assertThat(lines).hasSize(3).startsWith("value 2 l", "value 1 l");
+    assertThat(cli("--keyspace", "lists", "ttl", "milk")).isEqualTo("it does not expire");
+
+    String context = "--context=" + lines.getLast().substring("context ".length());
+    cli("--keyspace", "lists", "set", "milk", "3 l", context);
+    assertThat(cli("--keyspace", "lists", "get", "milk", "--all")).matches("value 3 l\ncontext .+");
+  }
+
+  @Test
+  void keysAreSetReadAndDeleted() {
+    assertThat(cli("set", "größe/1", "12 cm")).isEqualTo("ok");
+    assertThat(cli("get", "größe/1")).isEqualTo("12 cm");
+    assertThat(cli("del", "größe/1")).isEqualTo("ok");
+    assertThat(refused("get", "größe/1")).isEqualTo("memdi: the key 'größe/1' does not exist");
+    assertThat(refused("del", "größe/1")).isEqualTo("memdi: the key 'größe/1' does not exist");
+  }
+
+  @Test
+  void conditionsHoldOrNothingIsDone() {
+    String revision = cli("set", "owner", "alice", "--if-absent", "--json").replaceAll("\\D", "");
+    assertThat(refused("set", "owner", "bob", "--if-absent")).contains("condition on key 'owner'");
+    assertThat(refused("set", "owner", "bob", "--if-revision", "999")).contains("condition");
+    cli("set", "owner", "bob", "--if-revision", revision);
+    assertThat(cli("cas", "owner", "bob", "carol")).isEqualTo("carol");
+    assertThat(refused("cas", "owner", "bob", "dave")).contains("condition");
+  }
+
+  @Test
+  void numbersAndTextsGrow() {
+    assertThat(cli("incr", "visits")).isEqualTo("1");
+    assertThat(cli("incr", "visits", "41")).isEqualTo("42");
+    assertThat(cli("incr", "--", "visits", "-2")).isEqualTo("40");
+    assertThat(cli("append", "log", "one;")).isEqualTo("one;");
+    assertThat(cli("append", "log", "two;")).isEqualTo("one;two;");
+    assertThat(refused("incr", "log")).contains("integer");
+  }
+
+  @Test
+  void keysAreListedWithWhatTheyHaveLeft() {
+    cli("set", "list:1", "x".repeat(100), "--ttl", "2h");
+    cli("set", "list:2", "a\nb", "--ttl", "", "--ack", ""); // a script's variables may be empty
+
+    assertThat(cli("ttl", "list:1")).matches("2h|1h59m\\d+s");
+    assertThat(cli("ttl", "list:2")).isEqualTo("it does not expire");
+    assertThat(cli("count", "list:")).isEqualTo("2");
+    List<String> lines = cli("scan", "list:").lines().toList();
+    assertThat(lines).hasSize(3);
+    assertThat(lines.get(1)).matches("list:1 +x{59}… +\\d+ +(2h|1h59m\\d+s)");
+    assertThat(lines.get(2)).matches("list:2 +a\\?b +\\d+ +-");
+    assertThat(cli("scan", "list:", "--limit", "1")).endsWith("longer prefix.");
+  }
+
+  @Test
+  void keysWithSpacesAreListedInPages() {
+    for (int i = 100; i < 205; i++) {
+      cluster.keyValues(0).set(Key.utf8("my key " + i), Bytes.EMPTY).toCompletableFuture().join();
+    }
+    assertThat(cli("scan", "my key", "--limit", "1000").lines()).hasSize(106);
+  }
+
+  @Test
+  void changesArePrintedAsTheyHappen() {
+    cli("set", "watched:1", "a");
+    cli("del", "watched:1");
+    assertThat(cli("watch", "watched:", "--from-start", "--count", "2"))
+        .isEqualTo("set watched:1 a\ndel watched:1");
+  }
+
+  @Test
+  void linesOfAFileAreRunUntilOneFails() throws IOException {
+    String commands = "# two\nset 'a b' \"c d\"\n\nget 'a b'\nget none\ndel 'a b'\n";
+    Ended ended = script(commands.getBytes(UTF_8));
+
+    assertThat(ended.code()).isEqualTo(1);
+    assertThat(ended.out()).isEqualTo("ok\nc d\n");
+    assertThat(ended.err())
+        .isEqualTo(
+            "memdi: the key 'none' does not exist\n"
+                + "memdi: line 5 failed: what follows it was not run\n");
+  }
+
+  @Test
+  @ResourceLock("System.in")
+  void withoutATerminalItReadsStandardInput() {
+    InputStream before = System.in;
+    try {
+      System.setIn(new ByteArrayInputStream("set piped yes\nget piped".getBytes(UTF_8)));
+      assertThat(cli()).isEqualTo("ok\nyes");
+      System.setIn(new ByteArrayInputStream("set piped '' \nscan piped".getBytes(UTF_8)));
+      assertThat(cli()).matches("(?s)ok\n.*piped  -  .*");
+      System.setIn(new ByteArrayInputStream("set piped".getBytes(UTF_8)));
+      assertThat(at(url).err())
+          .startsWith("memdi: Missing required parameter: 'VALUE'\nTry: set --help\n");
+    } finally {
+      System.setIn(before);
+    }
+  }
+
+  @Test
+  void aTerminalCompletesCommandsAndKeys(@TempDir Path home) throws Exception {
+    cli("set", "complete:this", "yes");
+    Path history = home.resolve(".memdi/history");
+    Ended ended = type("ge\tcomplete:t\t\nuse none\nuse lists\ngett a\nexit\n", history);
+
+    assertThat(ended.out().lines())
+        .containsExactly(
+            "yes",
+            "memdi: there is no keyspace 'none' that you may use; there are: default, lists",
+            "memdi: there is no command 'gett'",
+            "Try: --help");
+    assertThat(ended.err()).contains("default> ", "lists> ").doesNotContain("none> ");
+    assertThat(history).content().contains("get complete:this");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(history)))
+        .isEqualTo("rw-------");
+  }
+
+  @Test
+  void theExitCodeTellsWhetherAWriteMayHaveBeenDone() throws Exception {
+    String dead = "http://127.0.0.1:" + Ports.free();
+    assertThat(at(dead, "incr", "visits").code()).isEqualTo(1);
+
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Thread.ofVirtual().start(() -> hangUp(server));
+      String deaf = "http://127.0.0.1:" + server.getLocalPort();
+      assertThat(at(deaf, "incr", "visits").code()).isEqualTo(3);
+      assertThat(at(deaf, "get", "visits").code()).isEqualTo(1);
+    }
+  }
+
+  /** Reads a part of each request, and closes the connection. */
+  private static void hangUp(ServerSocket server) {
+    while (!server.isClosed()) {
+      try (var connection = server.accept()) {
+        var _ = connection.getInputStream().read();
+      } catch (IOException e) {
+        return; // the test is over
+      }
+    }
+  }
+}

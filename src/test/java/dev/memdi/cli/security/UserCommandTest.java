@@ -1,0 +1,249 @@
+package dev.memdi.cli.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.Main;
+import dev.memdi.access.AccessControl;
+import dev.memdi.access.Grant;
+import dev.memdi.access.Origin;
+import dev.memdi.access.Secrets;
+import dev.memdi.access.SignIn;
+import dev.memdi.api.Bytes;
+import dev.memdi.config.AccessSettings;
+import dev.memdi.node.SystemClock;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+class UserCommandTest {
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+
+  @TempDir private Path directory;
+
+  private Path file() {
+    return directory.resolve("users.conf");
+  }
+
+  private int user(String... arguments) {
+    out.getBuffer().setLength(0);
+    err.getBuffer().setLength(0);
+    List<String> all = new ArrayList<>(List.of("user"));
+    all.addAll(List.of(arguments));
+    all.addAll(List.of("--file", file().toString()));
+    return Main.commandLine(_ -> {})
+        .setOut(new PrintWriter(out, true))
+        .setErr(new PrintWriter(err, true))
+        .execute(all.toArray(String[]::new));
+  }
+
+  private SignIn signIn(String name, String secret) {
+    AccessSettings settings = new AccessSettings(file().toString(), false, "", false, false);
+    try (AccessControl access =
+        new AccessControl(settings, "a", new SystemClock(), new SimpleMeterRegistry())) {
+      return access
+          .signIn(new Origin("http", "192.0.2.1"), name, Bytes.utf8(secret))
+          .toCompletableFuture()
+          .join();
+    }
+  }
+
+  @Test
+  void aNewUserSignsInWithThePrintedSecret() throws IOException {
+    assertThat(user("add", "shop", "--role", "writer", "--role", "monitor")).isZero();
+    String secret = out.toString().strip();
+
+    assertThat(signIn("shop", secret)).isInstanceOf(SignIn.Accepted.class);
+    assertThat(Files.readString(file())).doesNotContain(secret);
+    assertThat(err.toString()).contains("memdi.access.file = \"" + file() + "\"");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
+        .isEqualTo("rw-------");
+    assertThat(user("list")).isZero();
+    assertThat(out.toString()).matches("shop +writer,monitor +secret\n");
+  }
+
+  @Test
+  @ResourceLock("System.in")
+  void aPasswordIsReadFromStandardInput() {
+    InputStream before = System.in;
+    try {
+      System.setIn(new ByteArrayInputStream("correct horse\n".getBytes(UTF_8)));
+      assertThat(user("add", "ada", "--role=admin", "--password")).isZero();
+      System.setIn(new ByteArrayInputStream("short\n".getBytes(UTF_8)));
+      assertThat(user("add", "bob", "--role=admin", "--password")).isEqualTo(1);
+    } finally {
+      System.setIn(before);
+    }
+    assertThat(err.toString()).isEqualTo("memdi: a password needs at least 8 characters\n");
+    assertThat(signIn("ada", "correct horse")).isInstanceOf(SignIn.Accepted.class);
+  }
+
+  @Test
+  void whatPeopleWroteStays() throws IOException {
+    String written =
+        """
+        # our roles
+        roles.shop = ["read default/orders:"]
+        users {
+          # the shop
+          shop { roles = [shop] }
+        }\
+        """;
+    Files.writeString(file(), written);
+    Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-r-----"));
+
+    assertThat(user("add", "ada@shop.example", "--role=shop")).isZero();
+    assertThat(Files.readString(file())).startsWith(written + "\n");
+    assertThat(user("list")).isZero();
+    assertThat(out.toString()).contains("ada@shop.example").contains("shop  ");
+
+    assertThat(user("remove", "ada@shop.example")).isZero();
+    assertThat(Files.readString(file())).isEqualTo(written + "\n");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
+        .isEqualTo("rw-r-----");
+
+    assertThat(user("remove", "shop")).isZero();
+    assertThat(Files.readString(file())).contains("# our roles", "read default/orders:");
+    assertThat(user("list")).isZero();
+    assertThat(out.toString()).isEmpty();
+  }
+
+  @Test
+  void aFileInBracesIsWrittenAnew() throws IOException {
+    Files.writeString(file(), "# all\n{ users { shop { roles = [reader] } } # the shop\n}");
+    assertThat(user("add", "ada", "--role=admin")).isZero();
+    assertThat(user("list")).isZero();
+    assertThat(out.toString().lines()).hasSize(2);
+    assertThat(Files.readString(file())).contains("# the shop");
+  }
+
+  @Test
+  void aSecretIsReplacedInTwoSteps() throws IOException {
+    user("add", "ada", "--role=admin");
+    user("add", "shop", "--role=reader");
+    String first = out.toString().strip();
+    List<String> before = Files.readAllLines(file());
+
+    assertThat(user("secret", "shop")).isZero();
+    String second = out.toString().strip();
+    assertThat(signIn("shop", first)).isInstanceOf(SignIn.Accepted.class);
+    assertThat(signIn("shop", second)).isInstanceOf(SignIn.Accepted.class);
+    assertThat(Files.readAllLines(file())).hasSameSizeAs(before).contains(before.getFirst());
+
+    assertThat(user("secret", "shop", "--keep-newest")).isZero();
+    assertThat(err.toString()).isEqualTo("User shop keeps its newest secret. Removed: 1.\n");
+    assertThat(signIn("shop", first)).isNotInstanceOf(SignIn.Accepted.class);
+    assertThat(signIn("shop", second)).isInstanceOf(SignIn.Accepted.class);
+    assertThat(user("secret", "shap")).isEqualTo(1);
+    assertThat(err.toString()).startsWith("memdi: there is no user shap in ");
+  }
+
+  @Test
+  void aSecretIsAddedToAUserThatPeopleWrote() throws IOException {
+    Files.writeString(file(), "users {\n  # the shop\n  shop { roles = [reader] }\n}\n");
+    assertThat(user("secret", "shop")).isZero();
+    assertThat(signIn("shop", out.toString().strip())).isInstanceOf(SignIn.Accepted.class);
+    assertThat(Files.readString(file())).contains("# the shop");
+  }
+
+  @Test
+  void aMistakeIsNamedAndChangesNothing() throws IOException {
+    assertThat(user("list")).isEqualTo(1);
+    assertThat(err.toString()).startsWith("memdi: there is no file ");
+    assertThat(user("add", "shop", "--role=boss")).isEqualTo(1);
+    assertThat(err.toString()).contains("there is no role boss: choose one of reader, writer");
+    assertThat(user("add", "a b")).isEqualTo(1);
+    assertThat(err.toString()).contains("a name has 1 to 128 letters");
+    assertThat(file()).doesNotExist();
+
+    user("add", "shop", "--role=reader");
+    String before = Files.readString(file());
+    assertThat(user("add", "shop", "--role=admin")).isEqualTo(1);
+    assertThat(err.toString()).contains("there is a user shop in ").contains("remove it first");
+    assertThat(out.toString()).isEmpty();
+    assertThat(user("remove", "shap")).isEqualTo(1);
+    assertThat(Files.readString(file())).isEqualTo(before);
+  }
+
+  @Test
+  void grantsBecomeARoleThatIsRemovedWithItsUser() throws IOException {
+    for (String before : List.of("# ours\n", "# ours\r\n")) {
+      Files.writeString(file(), before);
+      assertThat(user("add", "shop", "--grant=read, write default/a]:", "--grant=status")).isZero();
+
+      SignIn shop = signIn("shop", out.toString().strip());
+      assertThat(((SignIn.Accepted) shop).caller().user().grants().list())
+          .containsExactly(Grant.parse("read,write default/a]:"), Grant.parse("status"));
+      assertThat(err.toString()).doesNotContain("may do nothing");
+      assertThat(user("remove", "shop")).isZero();
+      assertThat(Files.readString(file())).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void grantsOfAUserStayWhileAnotherUserHasThem() throws IOException {
+    Files.writeString(file(), "{ users {} }");
+    assertThat(user("add", "shop", "--grant=read cache/")).isZero();
+    assertThat(user("add", "till", "--role=grants-of-shop")).isZero();
+
+    assertThat(user("remove", "shop")).isZero();
+
+    assertThat(Files.readString(file())).contains("read cache/");
+    assertThat(user("add", "shop", "--grant=write")).isEqualTo(1);
+    assertThat(err.toString()).contains("there is a role grants-of-shop already");
+  }
+
+  @Test
+  void unknownRoleAndWrongGrantSayWhatToWrite() {
+    assertThat(user("add", "shop", "--role=shop")).isEqualTo(1);
+    assertThat(err.toString()).contains("--grant 'read,write default/PREFIX'");
+    assertThat(user("add", "shop", "--grant=read orders:")).isEqualTo(2);
+    assertThat(err.toString()).contains("write keys as KEYSPACE/PREFIX");
+    assertThat(file()).doesNotExist();
+  }
+
+  @Test
+  void fileInAnotherEncodingIsNamedAndNotChanged() throws IOException {
+    String text = "users.ada.roles = [admin]\n# für den Laden\n";
+    Files.writeString(file(), text, StandardCharsets.ISO_8859_1);
+    assertThat(user("add", "shop", "--role=reader")).isEqualTo(1);
+    assertThat(err.toString()).startsWith("memdi: " + file() + ": line 2 is not valid UTF-8");
+    assertThat(Files.readString(file(), StandardCharsets.ISO_8859_1)).isEqualTo(text);
+
+    Files.writeString(file(), text, StandardCharsets.UTF_16LE);
+    assertThat(user("list")).isEqualTo(1);
+    assertThat(err.toString()).startsWith("memdi: " + file() + ": is in UTF-16");
+  }
+
+  @Test
+  @ResourceLock("System.in")
+  void secretsFromWindowsAreReadOrRefusedWithTheCause() {
+    String generated = Secrets.generate();
+    user("add", "ada", "--role=admin");
+    InputStream before = System.in;
+    try {
+      System.setIn(new ByteArrayInputStream(("\uFEFF" + generated + "\r\n").getBytes(UTF_8)));
+      assertThat(user("secret", "ada", "--stdin")).isZero();
+      System.setIn(
+          new ByteArrayInputStream("Grüße aus Köln".getBytes(StandardCharsets.ISO_8859_1)));
+      assertThat(user("secret", "ada", "--password")).isEqualTo(1);
+    } finally {
+      System.setIn(before);
+    }
+    assertThat(err.toString()).startsWith("memdi: standard input: line 1 is not valid UTF-8");
+    assertThat(signIn("ada", generated)).isInstanceOf(SignIn.Accepted.class);
+  }
+}
