@@ -12,6 +12,42 @@ import dev.memdi.config.Limits;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.http.admin.AccessRoute;
+import dev.memdi.edge.http.admin.CatalogRoutes;
+import dev.memdi.edge.http.admin.ClusterRoutes;
+import dev.memdi.edge.http.admin.ConsoleRoutes;
+import dev.memdi.edge.http.admin.KeyspaceRoutes;
+import dev.memdi.edge.http.admin.LoadRoute;
+import dev.memdi.edge.http.admin.ProbeRoutes;
+import dev.memdi.edge.http.admin.RegistryRoutes;
+import dev.memdi.edge.http.admin.SettingRoutes;
+import dev.memdi.edge.http.data.AnyKeyRoutes;
+import dev.memdi.edge.http.data.BatchRoutes;
+import dev.memdi.edge.http.data.CollectionsRoute;
+import dev.memdi.edge.http.data.CopyRoute;
+import dev.memdi.edge.http.data.FieldRoutes;
+import dev.memdi.edge.http.data.KeyRoutes;
+import dev.memdi.edge.http.data.MemberRoutes;
+import dev.memdi.edge.http.data.PlainTextRoutes;
+import dev.memdi.edge.http.data.RevisionsRoute;
+import dev.memdi.edge.http.data.ScanRoutes;
+import dev.memdi.edge.http.data.UpdateRoutes;
+import dev.memdi.edge.http.route.HttpBackend;
+import dev.memdi.edge.http.route.Route;
+import dev.memdi.edge.http.route.ShutdownSignal;
+import dev.memdi.edge.http.route.UploadBudget;
+import dev.memdi.edge.http.server.ConnectionSignIn;
+import dev.memdi.edge.http.server.ConnectionStreams;
+import dev.memdi.edge.http.server.CrossOriginGuard;
+import dev.memdi.edge.http.server.HttpDispatcher;
+import dev.memdi.edge.http.server.HttpServer;
+import dev.memdi.edge.http.server.RequestTimers;
+import dev.memdi.edge.http.server.RouteTable;
+import dev.memdi.edge.http.server.ServerDrain;
+import dev.memdi.edge.http.server.Sockets;
+import dev.memdi.edge.http.server.UnguardedServices;
+import dev.memdi.edge.http.watch.WatchPositions;
+import dev.memdi.edge.http.watch.WatchRoute;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
 import dev.memdi.tls.ClientTls;
@@ -43,7 +79,7 @@ public final class HttpEdge {
 
   private static final Duration BEAT = Duration.ofSeconds(15);
 
-  static final String SERVER = "memdi";
+  public static final String SERVER = "memdi";
 
   private HttpEdge() {}
 
@@ -128,7 +164,7 @@ public final class HttpEdge {
   }
 
   /** Starts a server that the caller stops, with its own heartbeat interval for watches. */
-  static CompletionStage<HttpServer> bind(
+  public static CompletionStage<HttpServer> bind(
       ActorSystem<?> system,
       EventLoopGroup threads,
       LiveSettings settings,
@@ -211,7 +247,7 @@ public final class HttpEdge {
   }
 
   /** Creates the table of all routes. */
-  static RouteTable routes(
+  public static RouteTable routes(
       Administration administration, PrometheusMeterRegistry meters, Duration beat) {
     List<Route> routes = new ArrayList<>();
     routes.addAll(KeyRoutes.routes());

@@ -1,5 +1,7 @@
 package dev.memdi.edge.http;
 
+import dev.memdi.edge.http.route.Problem;
+import dev.memdi.edge.http.route.ProblemType;
 import org.apache.pekko.event.LoggingAdapter;
 import org.apache.pekko.http.ParsingErrorHandler;
 import org.apache.pekko.http.javadsl.model.HttpResponse;

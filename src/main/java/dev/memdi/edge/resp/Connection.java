@@ -2,6 +2,16 @@ package dev.memdi.edge.resp;
 
 import dev.memdi.access.Need;
 import dev.memdi.access.Origin;
+import dev.memdi.edge.resp.dispatch.Client;
+import dev.memdi.edge.resp.dispatch.ClientStats;
+import dev.memdi.edge.resp.dispatch.GuardedNode;
+import dev.memdi.edge.resp.dispatch.PushedAnswers;
+import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.dispatch.UnguardedNode;
+import dev.memdi.edge.resp.protocol.ConnectionActivity;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.ReplyWriter;
+import dev.memdi.edge.resp.protocol.RequestQueue;
 import dev.memdi.tls.ClientTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;

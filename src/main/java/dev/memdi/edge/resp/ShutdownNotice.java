@@ -1,5 +1,9 @@
 package dev.memdi.edge.resp;
 
+import dev.memdi.edge.resp.dispatch.PushedAnswers;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.ReplyWriter;
+import dev.memdi.edge.resp.protocol.RequestQueue;
 import dev.memdi.tls.ConnectionEnd;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.DuplexChannel;

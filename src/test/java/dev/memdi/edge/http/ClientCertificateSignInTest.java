@@ -33,12 +33,12 @@ class ClientCertificateSignInTest extends HttpEdgeFixture {
   }
 
   @Override
-  Access access() {
+  public Access access() {
     return access;
   }
 
   @Override
-  Config config() {
+  public Config config() {
     return ConfigFactory.parseString("memdi.tls.client-certificates = required")
         .withFallback(CERTIFICATES.config());
   }
@@ -49,7 +49,7 @@ class ClientCertificateSignInTest extends HttpEdgeFixture {
   }
 
   @Override
-  String origin() {
+  public String origin() {
     return "https://127.0.0.1:" + port();
   }
 

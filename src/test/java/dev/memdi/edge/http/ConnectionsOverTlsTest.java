@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import dev.memdi.edge.http.server.ConnectionsTest;
 import dev.memdi.tls.TestCertificates;
 import java.io.IOException;
 import java.net.Socket;
@@ -22,7 +23,7 @@ class ConnectionsOverTlsTest extends ConnectionsTest {
   private static final TestCertificates CERTIFICATES = TestCertificates.create();
 
   @Override
-  Config config() {
+  public Config config() {
     return CERTIFICATES.config().withFallback(super.config());
   }
 
@@ -32,12 +33,12 @@ class ConnectionsOverTlsTest extends ConnectionsTest {
   }
 
   @Override
-  String origin() {
+  public String origin() {
     return "https://127.0.0.1:" + port();
   }
 
   @Override
-  Socket connect() throws IOException {
+  public Socket connect() throws IOException {
     return CERTIFICATES.client().getSocketFactory().createSocket("127.0.0.1", port());
   }
 

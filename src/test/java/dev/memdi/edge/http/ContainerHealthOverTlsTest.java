@@ -12,7 +12,7 @@ class ContainerHealthOverTlsTest extends ContainerHealthTest {
   private static final TestCertificates CERTIFICATES = TestCertificates.create();
 
   @Override
-  Config config() {
+  public Config config() {
     return CERTIFICATES.config();
   }
 
@@ -22,7 +22,7 @@ class ContainerHealthOverTlsTest extends ContainerHealthTest {
   }
 
   @Override
-  String origin() {
+  public String origin() {
     return "https://127.0.0.1:" + port();
   }
 }

@@ -2,6 +2,7 @@ package dev.memdi.edge.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.edge.http.route.Route;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;

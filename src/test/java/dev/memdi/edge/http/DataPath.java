@@ -11,11 +11,11 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The threads of the data path in an actor system without a node. */
-final class DataPath {
+public final class DataPath {
   private DataPath() {}
 
   /** They live as long as an actor runs on them: there is one that does nothing. */
-  static EventLoopGroup threadsOf(ActorSystem<?> system) throws Exception {
+  public static EventLoopGroup threadsOf(ActorSystem<?> system) throws Exception {
     CompletableFuture<Done> lives = new CompletableFuture<>();
     var _ =
         system.systemActorOf(

@@ -28,22 +28,22 @@ class DocumentedExamplesTest extends HttpEdgeFixture {
 
   /** Most examples are of a node without users. */
   @Override
-  Access access() {
+  public Access access() {
     return access;
   }
 
   @Override
-  LiveSettings settings() {
+  public LiveSettings settings() {
     return LiveSettings.of(ConfigFactory.parseString("memdi.node.http.port = 0"));
   }
 
   @Override
-  Routers routers() {
+  public Routers routers() {
     return new Routers(List.of(router, InMemoryRouter.cache()));
   }
 
   @Override
-  Duration beat() {
+  public Duration beat() {
     return Duration.ofSeconds(5); // when curl learns that nobody reads it any more
   }
 

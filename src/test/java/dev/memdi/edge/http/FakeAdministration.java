@@ -27,13 +27,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** A cluster of two nodes, n1 (this one) and n2, and one shard that n1 leads. */
-final class FakeAdministration implements Administration {
+public final class FakeAdministration implements Administration {
   static final NodeId N1 = new NodeId("n1", 0xfeedL);
   static final NodeId N2 = new NodeId("n2:25521", -1L);
 
-  volatile boolean ready = true;
-  volatile boolean silent;
-  volatile Map<String, StoredData> stored = Map.of();
+  public volatile boolean ready = true;
+  public volatile boolean silent;
+  public volatile Map<String, StoredData> stored = Map.of();
 
   /** How long it takes to change a setting. */
   volatile long settingMillis;

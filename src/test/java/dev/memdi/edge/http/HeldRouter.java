@@ -7,19 +7,19 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
 /** Answers when the test does. */
-final class HeldRouter extends StandInRouter {
-  final BlockingQueue<Consumer<Outcome>> held = new LinkedBlockingQueue<>();
+public final class HeldRouter extends StandInRouter {
+  public final BlockingQueue<Consumer<Outcome>> held = new LinkedBlockingQueue<>();
 
   @Override
   public void submit(Request request, Consumer<Outcome> whenDone) {
     held.add(whenDone);
   }
 
-  void answer() throws InterruptedException {
+  public void answer() throws InterruptedException {
     answer(held.take());
   }
 
-  static void answer(Consumer<Outcome> request) {
+  public static void answer(Consumer<Outcome> request) {
     request.accept(REFUSED);
   }
 }

@@ -8,6 +8,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
 import dev.memdi.config.LiveSettings;
+import dev.memdi.edge.http.server.HttpServer;
 import dev.memdi.routing.Routers;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -34,8 +35,8 @@ import org.junit.jupiter.api.TestInstance;
 /** A real server on a port of its own, in front of a keyspace in memory, and a real client. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
-abstract class HttpEdgeFixture {
-  static final LiveSettings SETTINGS =
+public abstract class HttpEdgeFixture {
+  public static final LiveSettings SETTINGS =
       LiveSettings.of(
           ConfigFactory.parseString(
               """
@@ -47,10 +48,11 @@ abstract class HttpEdgeFixture {
               }
               """));
 
-  final InMemoryRouter router = new InMemoryRouter();
-  final FakeAdministration administration = new FakeAdministration();
-  final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  final HttpClient client = httpClient().version(HttpClient.Version.HTTP_1_1).build();
+  public final InMemoryRouter router = new InMemoryRouter();
+  public final FakeAdministration administration = new FakeAdministration();
+  public final PrometheusMeterRegistry meters =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  public final HttpClient client = httpClient().version(HttpClient.Version.HTTP_1_1).build();
   private final ActorSystem<Void> system =
       ActorSystem.create(
           Behaviors.empty(),
@@ -60,7 +62,7 @@ abstract class HttpEdgeFixture {
               .withFallback(ConfigFactory.load()));
   private HttpServer binding;
 
-  ActorSystem<Void> system() {
+  public ActorSystem<Void> system() {
     return system;
   }
 
@@ -81,26 +83,26 @@ abstract class HttpEdgeFixture {
   }
 
   /** Of the actor system. */
-  Config config() {
+  public Config config() {
     return ConfigFactory.empty();
   }
 
   /** The keyspaces that are served. */
-  Routers routers() {
+  public Routers routers() {
     return new Routers(List.of(router));
   }
 
   /** Who may use the server: everyone. */
-  Access access() {
+  public Access access() {
     return Access.OPEN;
   }
 
   /** Between the signs of life of a watch. */
-  Duration beat() {
+  public Duration beat() {
     return Duration.ofMillis(50);
   }
 
-  LiveSettings settings() {
+  public LiveSettings settings() {
     return SETTINGS;
   }
 
@@ -119,7 +121,7 @@ abstract class HttpEdgeFixture {
     administration.silent = false;
   }
 
-  int port() {
+  public int port() {
     return binding.localAddress().getPort();
   }
 
@@ -129,23 +131,23 @@ abstract class HttpEdgeFixture {
   }
 
   /** Where the server is, as in {@code http://127.0.0.1:3001}. */
-  String origin() {
+  public String origin() {
     return "http://127.0.0.1:" + port();
   }
 
   /** A new connection to the server. */
-  Socket connect() throws IOException {
+  public Socket connect() throws IOException {
     return new Socket("127.0.0.1", port());
   }
 
-  HttpRequest.Builder request(String method, String target, byte[] body) {
+  public HttpRequest.Builder request(String method, String target, byte[] body) {
     return HttpRequest.newBuilder(URI.create(origin() + target))
         .timeout(Duration.ofSeconds(20))
         .method(
             method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
   }
 
-  Answer send(HttpRequest.Builder request) {
+  public Answer send(HttpRequest.Builder request) {
     try {
       return new Answer(client.send(request.build(), BodyHandlers.ofByteArray()));
     } catch (IOException e) {
@@ -157,29 +159,29 @@ abstract class HttpEdgeFixture {
   }
 
   /** {@code headers} are names and values by turns. */
-  Answer send(String method, String target, String body, String... headers) {
+  public Answer send(String method, String target, String body, String... headers) {
     HttpRequest.Builder request = request(method, target, body.getBytes(StandardCharsets.UTF_8));
     return send(headers.length == 0 ? request : request.headers(headers));
   }
 
-  Answer get(String target, String... headers) {
+  public Answer get(String target, String... headers) {
     return send("GET", target, "", headers);
   }
 
-  Answer put(String target, String body, String... headers) {
+  public Answer put(String target, String body, String... headers) {
     return send("PUT", target, body, headers);
   }
 
-  Answer post(String target, String body, String... headers) {
+  public Answer post(String target, String body, String... headers) {
     return send("POST", target, body, headers);
   }
 
-  Answer delete(String target, String... headers) {
+  public Answer delete(String target, String... headers) {
     return send("DELETE", target, "", headers);
   }
 
   /** Sends bytes that no client would, and gives all that comes back. */
-  String raw(String bytes) throws IOException {
+  public String raw(String bytes) throws IOException {
     try (Socket socket = new Socket("127.0.0.1", port())) {
       socket.setSoTimeout(20_000);
       socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
@@ -189,23 +191,23 @@ abstract class HttpEdgeFixture {
   }
 
   /** What came back. */
-  record Answer(HttpResponse<byte[]> response) {
+  public record Answer(HttpResponse<byte[]> response) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    int status() {
+    public int status() {
       return response.statusCode();
     }
 
-    String text() {
+    public String text() {
       return new String(response.body(), StandardCharsets.UTF_8);
     }
 
     /** Empty text where there is no such header. */
-    String header(String name) {
+    public String header(String name) {
       return response.headers().firstValue(name).orElse("");
     }
 
-    JsonNode json() {
+    public JsonNode json() {
       try {
         return JSON.readTree(response.body());
       } catch (IOException e) {
@@ -213,12 +215,12 @@ abstract class HttpEdgeFixture {
       }
     }
 
-    Answer is(int status) {
+    public Answer is(int status) {
       assertThat(status()).as(text()).isEqualTo(status);
       return this;
     }
 
-    Answer isJson(int status, String json) {
+    public Answer isJson(int status, String json) {
       is(status);
       assertThat(header("Content-Type")).isEqualTo("application/json");
       assertThat(text()).isEqualTo(json + "\n");
@@ -226,7 +228,7 @@ abstract class HttpEdgeFixture {
     }
 
     /** A problem of which the detail contains {@code detail}. */
-    Answer isProblem(int status, String type, String outcome, String detail) {
+    public Answer isProblem(int status, String type, String outcome, String detail) {
       is(status);
       assertThat(header("Content-Type")).isEqualTo("application/problem+json");
       assertThat(text()).endsWith("}\n");

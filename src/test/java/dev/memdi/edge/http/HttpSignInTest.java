@@ -21,18 +21,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
-class HttpSignInTest extends HttpEdgeFixture {
+public class HttpSignInTest extends HttpEdgeFixture {
   private static final String SHOP = basic("shop", "s1");
 
   private final FixedAccess access = new FixedAccess();
 
-  static String basic(String user, String secret) {
+  public static String basic(String user, String secret) {
     byte[] pair = (user + ":" + secret).getBytes(StandardCharsets.UTF_8);
     return "Basic " + Base64.getEncoder().encodeToString(pair);
   }
 
   @Override
-  Access access() {
+  public Access access() {
     return access;
   }
 

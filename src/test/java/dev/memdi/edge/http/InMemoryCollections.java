@@ -19,17 +19,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The hashes and sets of {@link InMemoryRouter}, beside its values. */
-final class InMemoryCollections {
+public final class InMemoryCollections {
   private record Collection(CollectionType type, TreeMap<Bytes, Bytes> elements) {}
 
   private final Map<Key, Collection> table = new HashMap<>();
   private long revision;
 
   /** Whether all nodes know hashes and sets. */
-  boolean allowed = true;
+  public boolean allowed = true;
 
   /** Adds an element with the value 1. */
-  void add(String key, CollectionType type, String name) {
+  public void add(String key, CollectionType type, String name) {
     Element element = new Element(Bytes.utf8(name), Bytes.utf8("1"));
     write(new Step.Alter(Key.utf8(key), type, new ElementEdit.Put(List.of(element), true)));
   }

@@ -20,6 +20,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
+import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
@@ -36,13 +37,13 @@ import java.util.function.Consumer;
  * per shard, conditions, times to live by a manual clock, and histories to watch. Outcomes that it
  * would never give by itself can be put in its mouth.
  */
-final class InMemoryRouter implements Router {
-  static final int SHARDS = 3;
+public final class InMemoryRouter implements Router {
+  public static final int SHARDS = 3;
   static final Duration STALENESS = Duration.ofMillis(7);
 
-  final ManualClock clock = new ManualClock();
-  final List<Request> requests = new ArrayList<>();
-  InMemoryCollections collections = new InMemoryCollections();
+  public final ManualClock clock = new ManualClock();
+  public final List<Request> requests = new ArrayList<>();
+  public InMemoryCollections collections = new InMemoryCollections();
   private final Keyspace keyspace;
   private final Deque<Outcome> scripted = new ArrayDeque<>();
   private final InMemoryShard[] shards = new InMemoryShard[SHARDS];
@@ -51,12 +52,12 @@ final class InMemoryRouter implements Router {
   private int pagesOfCopies = Integer.MAX_VALUE;
   private int asked;
 
-  InMemoryRouter() {
+  public InMemoryRouter() {
     this(Keyspaces.single(SHARDS, Durability.SYNC).byDefault());
   }
 
   /** Of a keyspace in memory that stands behind the default one. */
-  static InMemoryRouter cache() {
+  public static InMemoryRouter cache() {
     return new InMemoryRouter(
         new Keyspace(
             "cache",
@@ -74,7 +75,7 @@ final class InMemoryRouter implements Router {
     reset();
   }
 
-  synchronized void reset() {
+  public synchronized void reset() {
     requests.clear();
     scripted.clear();
     noCopies = Optional.empty();
@@ -90,16 +91,16 @@ final class InMemoryRouter implements Router {
     scripted.add(outcome);
   }
 
-  synchronized void next(Refusal refusal) {
+  public synchronized void next(Refusal refusal) {
     scripted.add(new Outcome.Refused(refusal));
   }
 
-  synchronized Request lastRequest() {
+  public synchronized Request lastRequest() {
     return requests.getLast();
   }
 
   /** Drops the history of a shard up to and with revision {@code last}. */
-  synchronized void forget(int shard, long last) {
+  public synchronized void forget(int shard, long last) {
     shards[shard].forget(last);
   }
 
@@ -109,11 +110,11 @@ final class InMemoryRouter implements Router {
   }
 
   /** How often it was asked for changes. */
-  synchronized int asked() {
+  public synchronized int asked() {
     return asked;
   }
 
-  void set(String key, String value) {
+  public void set(String key, String value) {
     submit(
         new Request(
             Operation.Set.of(Key.utf8(key), Bytes.utf8(value)),
@@ -165,16 +166,16 @@ final class InMemoryRouter implements Router {
   }
 
   /** Nobody gets a copy, for that reason. */
-  synchronized void refuseCopies(Refusal refusal) {
+  public synchronized void refuseCopies(Refusal refusal) {
     noCopies = Optional.of(refusal);
   }
 
   /** Copies are lost after so many pages. */
-  synchronized void loseCopiesAfter(int pages) {
+  public synchronized void loseCopiesAfter(int pages) {
     pagesOfCopies = pages;
   }
 
-  int openCopies() {
+  public int openCopies() {
     return openCopies.get();
   }
 

@@ -13,12 +13,12 @@ class OpenPortsWarningTest extends HttpEdgeFixture {
   private final FixedAccess access = new FixedAccess().withAnonymous("read", "status");
 
   @Override
-  Access access() {
+  public Access access() {
     return access;
   }
 
   @Override
-  LiveSettings settings() {
+  public LiveSettings settings() {
     return LiveSettings.of(
         ConfigFactory.parseString(
             "memdi.node { http.port = 0, resp { enabled = on, host = 0.0.0.0 } }"));

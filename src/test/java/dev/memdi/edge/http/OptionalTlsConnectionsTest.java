@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.edge.http.server.ConnectionsTest;
 import dev.memdi.tls.TestCertificates;
 import java.net.Socket;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +19,7 @@ class OptionalTlsConnectionsTest extends ConnectionsTest {
   private static final TestCertificates CERTIFICATES = TestCertificates.create();
 
   @Override
-  Config config() {
+  public Config config() {
     return ConfigFactory.parseString("memdi.tls.clients = optional")
         .withFallback(CERTIFICATES.config())
         .withFallback(super.config());

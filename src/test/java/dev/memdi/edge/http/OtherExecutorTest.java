@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 /** An application may have its own dispatcher run the data path: connections have threads then. */
 class OtherExecutorTest extends HttpEdgeFixture {
   @Override
-  Config config() {
+  public Config config() {
     return ConfigFactory.parseString("memdi-dispatcher.executor = fork-join-executor");
   }
 

@@ -11,39 +11,39 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A connection, and what is sent on it byte by byte. */
-final class RawHttpClient implements AutoCloseable {
-  static final String GET = "GET /kv/a HTTP/1.1\r\nHost: a\r\n\r\n";
+public final class RawHttpClient implements AutoCloseable {
+  public static final String GET = "GET /kv/a HTTP/1.1\r\nHost: a\r\n\r\n";
 
-  final Socket socket;
+  public final Socket socket;
   private final InputStream in;
 
-  RawHttpClient(InetSocketAddress address) throws IOException {
+  public RawHttpClient(InetSocketAddress address) throws IOException {
     this(new Socket(address.getAddress(), address.getPort()));
   }
 
-  RawHttpClient(Socket connected) throws IOException {
+  public RawHttpClient(Socket connected) throws IOException {
     socket = connected;
     socket.setSoTimeout(20_000);
     in = new BufferedInputStream(socket.getInputStream());
   }
 
   /** The head of an answer, and its body, where it has a length. */
-  record Answer(List<String> head, String body) {
-    String status() {
+  public record Answer(List<String> head, String body) {
+    public String status() {
       return head.getFirst();
     }
 
-    boolean isLast() {
+    public boolean isLast() {
       return head.contains("Connection: close");
     }
   }
 
-  void send(String bytes) throws IOException {
+  public void send(String bytes) throws IOException {
     socket.getOutputStream().write(bytes.getBytes(StandardCharsets.UTF_8));
     socket.getOutputStream().flush();
   }
 
-  Answer answer() throws IOException {
+  public Answer answer() throws IOException {
     List<String> head = new ArrayList<>();
     int length = 0;
     for (String line = line(); !line.isEmpty(); line = line()) {
@@ -56,7 +56,7 @@ final class RawHttpClient implements AutoCloseable {
   }
 
   /** Up to the end of a line, or of everything. */
-  String line() throws IOException {
+  public String line() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int b = in.read(); b >= 0 && b != '\n'; b = in.read()) {
       line.write(b);
@@ -64,7 +64,7 @@ final class RawHttpClient implements AutoCloseable {
     return line.toString(StandardCharsets.UTF_8).stripTrailing();
   }
 
-  boolean isAtEnd() throws IOException {
+  public boolean isAtEnd() throws IOException {
     return in.read() < 0;
   }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 /** The timeout for requests is so short that hardly any is answered. */
 class ShortTimeoutTest extends HttpEdgeFixture {
   @Override
-  LiveSettings settings() {
+  public LiveSettings settings() {
     return LiveSettings.of(
         ConfigFactory.parseString("memdi { node.http.port = 0, requests.timeout = 1ms }"));
   }

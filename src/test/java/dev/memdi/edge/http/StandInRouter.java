@@ -13,8 +13,8 @@ import dev.memdi.routing.ShardCopy;
 import java.util.function.Consumer;
 
 /** One shard without anything in it: what becomes of a request is the test's to say. */
-abstract class StandInRouter implements Router {
-  static final Outcome REFUSED = new Outcome.Refused(new Refusal.Unavailable("a stand-in"));
+public abstract class StandInRouter implements Router {
+  public static final Outcome REFUSED = new Outcome.Refused(new Refusal.Unavailable("a stand-in"));
 
   @Override
   public final Keyspace keyspace() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.access.Access;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.edge.http.watch.EventStreamReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
@@ -20,7 +21,7 @@ class WatchAccessTest extends HttpEdgeFixture {
   private final FixedAccess access = new FixedAccess();
 
   @Override
-  Access access() {
+  public Access access() {
     return access;
   }
 

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.memdi.edge.resp.dispatch.RedisServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,12 +5,12 @@ import dev.memdi.access.FixedAccess;
 import dev.memdi.testing.SharedClusters;
 
 /** A server whose users a test adds and removes. It ends with its node. */
-final class GuardedRespNode {
+public final class GuardedRespNode {
   private final FixedAccess access = new FixedAccess();
   private final int port;
 
   /** A server of the single node of {@link SharedClusters}. */
-  GuardedRespNode() {
+  public GuardedRespNode() {
     this(SharedClusters.oneNode().node(0));
   }
 
@@ -18,7 +18,7 @@ final class GuardedRespNode {
     port = RespNode.serve(node, "memdi.access.file = users.conf", node.routers(), access);
   }
 
-  FixedAccess access() {
+  public FixedAccess access() {
     return access;
   }
 
@@ -27,12 +27,12 @@ final class GuardedRespNode {
   }
 
   /** A client that has not signed in. */
-  RawRespClient stranger() {
+  public RawRespClient stranger() {
     return new RawRespClient(port);
   }
 
   /** A client of a new user with these grants. */
-  RawRespClient user(String name, String... grants) {
+  public RawRespClient user(String name, String... grants) {
     access.with(name, "secret of " + name, grants);
     RawRespClient client = stranger();
     String answer = client.call("AUTH", name, "secret of " + name);

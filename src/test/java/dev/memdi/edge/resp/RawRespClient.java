@@ -17,13 +17,13 @@ import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 
 /** A client that shows answers as they came: nothing of them is lost, bytes are Latin-1. */
-final class RawRespClient implements AutoCloseable {
+public final class RawRespClient implements AutoCloseable {
   private final long connected = System.nanoTime();
   private final Socket socket;
   private final InputStream in;
   private final OutputStream out;
 
-  RawRespClient(int port) {
+  public RawRespClient(int port) {
     this(port, SocketFactory.getDefault());
   }
 
@@ -39,7 +39,7 @@ final class RawRespClient implements AutoCloseable {
   }
 
   /** The answer to one command. */
-  String call(String... words) {
+  public String call(String... words) {
     send(words);
     return read();
   }
@@ -52,7 +52,7 @@ final class RawRespClient implements AutoCloseable {
     write(request.toString());
   }
 
-  void write(String bytes) {
+  public void write(String bytes) {
     try {
       out.write(bytes.getBytes(StandardCharsets.ISO_8859_1));
       out.flush();
@@ -88,7 +88,7 @@ final class RawRespClient implements AutoCloseable {
   }
 
   /** One answer, as in {@code [+OK, :1]}; {@code closed} if there is none to come. */
-  String read() {
+  public String read() {
     try {
       return answer();
     } catch (EOFException e) {

@@ -3,10 +3,10 @@ package dev.memdi.edge.resp;
 import java.io.IOException;
 
 /** What Redis brings along, where it is installed. */
-final class RedisTools {
+public final class RedisTools {
   private RedisTools() {}
 
-  static boolean isInstalled(String program) throws InterruptedException {
+  public static boolean isInstalled(String program) throws InterruptedException {
     try {
       return new ProcessBuilder(program, "--version")
               .redirectErrorStream(true)

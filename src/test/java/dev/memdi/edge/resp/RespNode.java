@@ -30,7 +30,7 @@ import javax.net.SocketFactory;
 import redis.clients.jedis.Jedis;
 
 /** Real nodes in this JVM that serve the Redis protocol. */
-final class RespNode implements AutoCloseable {
+public final class RespNode implements AutoCloseable {
   private static final String SETTINGS =
       """
       memdi.cluster.shards = 4
@@ -64,7 +64,7 @@ final class RespNode implements AutoCloseable {
   }
 
   /** The single node of {@link SharedClusters}, with a new server that no client has used. */
-  static RespNode sharedOne() {
+  public static RespNode sharedOne() {
     RespNode node = new RespNode(SharedClusters.oneNode(), SocketFactory.getDefault(), false);
     node.addresses.add(node.cluster.node(0).serveResp());
     return node;
@@ -113,12 +113,12 @@ final class RespNode implements AutoCloseable {
         .getPort();
   }
 
-  static RespNode start(int nodes) {
+  public static RespNode start(int nodes) {
     return start(nodes, "");
   }
 
   /** Those that tell clients which of them leads what, and go on leading it. All know it. */
-  static RespNode startRedirecting(int nodes) {
+  public static RespNode startRedirecting(int nodes) {
     RespNode started =
         startAtPorts(nodes, _ -> SharedClusters.STEADY + "memdi.node.resp.redirect = on");
     for (int node = 0; node < nodes; node++) {
@@ -153,7 +153,7 @@ final class RespNode implements AutoCloseable {
                     .withFallback(ConfigFactory.parseString(SETTINGS))));
   }
 
-  static RespNode start(int nodes, String settings) {
+  public static RespNode start(int nodes, String settings) {
     return new RespNode(
         MemdiTestKit.start(
             nodes,
@@ -171,7 +171,7 @@ final class RespNode implements AutoCloseable {
         certificates.client().getSocketFactory());
   }
 
-  MemdiTestKit cluster() {
+  public MemdiTestKit cluster() {
     return cluster;
   }
 
@@ -222,7 +222,7 @@ final class RespNode implements AutoCloseable {
     return addresses.get(node).isPresent();
   }
 
-  int port(int node) {
+  public int port(int node) {
     return addresses.get(node).orElseThrow().getPort();
   }
 
@@ -230,7 +230,7 @@ final class RespNode implements AutoCloseable {
     return new Jedis("127.0.0.1", port(node), 70_000);
   }
 
-  RawRespClient raw(int node) {
+  public RawRespClient raw(int node) {
     return new RawRespClient(port(node), sockets);
   }
 

@@ -1,30 +1,31 @@
 package dev.memdi.edge.resp.command;
 
 import dev.memdi.access.Need;
-import dev.memdi.edge.resp.Category;
-import dev.memdi.edge.resp.Command;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Command;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Creates the rows of the {@link dev.memdi.edge.resp.CommandTable} for one group of commands.
+ * Creates the rows of the {@link dev.memdi.edge.resp.dispatch.CommandTable} for one group of
+ * commands.
  *
  * @param named the ACL categories of the commands that do not follow from their flags
  */
-record CommandRow(String group, Set<Category> named) {
-  CommandRow(String group, Category... named) {
+public record CommandRow(String group, Set<Category> named) {
+  public CommandRow(String group, Category... named) {
     this(group, Set.of(named));
   }
 
   /** A copy for commands that are also in another category. */
-  CommandRow also(Category other) {
+  public CommandRow also(Category other) {
     EnumSet<Category> all = EnumSet.of(other);
     all.addAll(named);
     return new CommandRow(group, all);
   }
 
-  Command batched(
+  public Command batched(
       String name,
       int arity,
       String flags,
@@ -36,17 +37,17 @@ record CommandRow(String group, Set<Category> named) {
   }
 
   /** A command without keys. */
-  Command batched(
+  public Command batched(
       String name, int arity, String flags, Need needs, String summary, Command.Action action) {
     return batched(name, arity, flags, needs, Command.Keys.NONE, summary, action);
   }
 
-  Command alone(
+  public Command alone(
       String name, int arity, String flags, Need needs, String summary, Command.Action action) {
     return alone(name, arity, flags, needs, Command.Keys.NONE, summary, action);
   }
 
-  Command alone(
+  public Command alone(
       String name,
       int arity,
       String flags,
@@ -57,12 +58,12 @@ record CommandRow(String group, Set<Category> named) {
     return row(name, arity, flags, needs, keys, summary, Command.Turn.ALONE, action);
   }
 
-  Command noMulti(
+  public Command noMulti(
       String name, int arity, String flags, Need needs, String summary, Command.Action action) {
     return noMulti(name, arity, flags, needs, Command.Keys.NONE, summary, action);
   }
 
-  Command noMulti(
+  public Command noMulti(
       String name,
       int arity,
       String flags,
@@ -73,7 +74,7 @@ record CommandRow(String group, Set<Category> named) {
     return row(name, arity, flags, needs, keys, summary, Command.Turn.NO_MULTI, action);
   }
 
-  Command transaction(
+  public Command transaction(
       String name,
       int arity,
       String flags,
@@ -85,7 +86,7 @@ record CommandRow(String group, Set<Category> named) {
   }
 
   /** A command that only has subcommands. */
-  Command parent(String name, String summary) {
+  public Command parent(String name, String summary) {
     return new CommandRow(group)
         .batched(
             name,

@@ -1,19 +1,19 @@
 package dev.memdi.edge.resp.command;
 
-import dev.memdi.edge.resp.Call;
-import dev.memdi.edge.resp.Command;
-import dev.memdi.edge.resp.CommandTable;
-import dev.memdi.edge.resp.Plan;
-import dev.memdi.edge.resp.Reply;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.CommandTable;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /** Creates the reply to {@code HELP} from the summaries of the subcommands. */
-final class HelpText {
+public final class HelpText {
   private HelpText() {}
 
-  static Plan plan(Call call) {
+  public static Plan plan(Call call) {
     String parent = call.command().name().substring(0, call.command().name().indexOf('|'));
     CommandTable commands = call.backend().commands();
     List<Reply> lines = new ArrayList<>();

@@ -2,14 +2,14 @@ package dev.memdi.edge.resp.command;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
-import dev.memdi.edge.resp.Call;
-import dev.memdi.edge.resp.Errors;
-import dev.memdi.edge.resp.Reply;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Errors;
+import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Collects keys for a reply, up to its maximum size. */
-final class KeyList {
+public final class KeyList {
   private static final int OVERHEAD = 16;
 
   private final List<Reply> keys = new ArrayList<>();
@@ -20,27 +20,27 @@ final class KeyList {
     this.most = most;
   }
 
-  static KeyList of(Call call) {
+  public static KeyList of(Call call) {
     return new KeyList(call.backend().settings().limits().sessionPendingBytes());
   }
 
   /** Adds a key; returns false if the reply is then too large. */
-  boolean add(Bytes key) {
+  public boolean add(Bytes key) {
     bytes += key.length() + OVERHEAD;
     keys.add(Reply.bulk(key));
     return bytes <= most;
   }
 
-  int size() {
+  public int size() {
     return keys.size();
   }
 
-  Reply reply() {
+  public Reply reply() {
     return Reply.array(keys);
   }
 
   /** The error reply if the keys did not fit. */
-  Reply tooLarge(String advice) {
+  public Reply tooLarge(String advice) {
     Refusal refusal = new Refusal.TooLarge("the answer", bytes, most);
     return Reply.error(Errors.line(refusal) + ": " + advice);
   }

@@ -1,0 +1,115 @@
+package dev.memdi.edge.http.admin;
+
+import dev.memdi.access.Need;
+import dev.memdi.edge.http.route.Problem;
+import dev.memdi.edge.http.route.ProblemType;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.Probe;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * Routes for monitoring: liveness, readiness, whether a node serves clients, and Prometheus
+ * metrics.
+ */
+public final class ProbeRoutes {
+  private static final ContentType PROMETHEUS =
+      ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
+
+  private final Administration node;
+  private final PrometheusMeterRegistry meters;
+
+  /** {@code node} checks no rights, since probes need no user. */
+  public ProbeRoutes(Administration node, PrometheusMeterRegistry meters) {
+    this.node = node;
+    this.meters = meters;
+  }
+
+  public List<Route> routes() {
+    Set<String> none = Set.of();
+    return List.of(
+        new Route(HttpMethods.GET, "/health/live", Need.NOTHING, none, this::live),
+        new Route(
+            HttpMethods.GET,
+            "/health/ready",
+            Need.NOTHING,
+            Set.of("ignore", "timeout"),
+            this::ready),
+        new Route(
+            HttpMethods.GET,
+            "/health/serving",
+            Need.NOTHING,
+            Set.of("keyspace", "timeout"),
+            this::serving),
+        new Route(HttpMethods.GET, "/metrics", Need.STATUS, none, this::metrics));
+  }
+
+  /** Always succeeds: a node that can answer is alive. Readiness is a separate probe. */
+  private CompletionStage<HttpResponse> live(RequestContext context) {
+    return CompletableFuture.completedFuture(status("live"));
+  }
+
+  private CompletionStage<HttpResponse> ready(RequestContext context) {
+    Optional<String> ignore = context.text("ignore");
+    if (ignore.isEmpty()) {
+      return answer(
+          context,
+          "ready",
+          node.node()
+              .thenApply(own -> own.ready() ? Optional.empty() : Optional.of(own.readiness())));
+    }
+    if (!ignore.get().equals("majority-lost")) {
+      throw Rejection.invalid("parameter 'ignore' can only be majority-lost");
+    }
+    return answer(context, "ready", node.probe(new Probe.ReadyButForLostMajority()));
+  }
+
+  private CompletionStage<HttpResponse> serving(RequestContext context) {
+    return answer(context, "serving", node.probe(new Probe.Serving(context.text("keyspace"))));
+  }
+
+  private static CompletionStage<HttpResponse> answer(
+      RequestContext context, String status, CompletionStage<Optional<String>> obstacle) {
+    return context
+        .sending()
+        .await(obstacle, ProblemType.NOT_READY)
+        .thenApply(why -> {
+          if (why.isPresent()) {
+            throw new Rejection(Problem.of(ProblemType.NOT_READY, why.get()));
+          }
+          return status(status);
+        });
+  }
+
+  private static HttpResponse status(String status) {
+    return Responses.json(
+        200,
+        json -> {
+          json.writeStartObject();
+          json.writeStringField("status", status);
+          json.writeEndObject();
+        });
+  }
+
+  private CompletionStage<HttpResponse> metrics(RequestContext context) {
+    return CompletableFuture.supplyAsync(meters::scrape, context.backend().executor())
+        .thenApply(text ->
+            HttpResponse.create()
+                .withEntity(
+                    HttpEntities.create(PROMETHEUS, text.getBytes(StandardCharsets.UTF_8))));
+  }
+}

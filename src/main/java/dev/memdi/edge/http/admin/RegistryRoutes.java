@@ -1,0 +1,125 @@
+package dev.memdi.edge.http.admin;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.cluster.NodeRegistry;
+import dev.memdi.config.Address;
+import dev.memdi.edge.http.route.Json;
+import dev.memdi.edge.http.route.JsonFields;
+import dev.memdi.edge.http.route.Problem;
+import dev.memdi.edge.http.route.ProblemType;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** Routes through which nodes report themselves and find each other. */
+public final class RegistryRoutes {
+  private static final int LONGEST_NAME = 255;
+  private static final int LONGEST_BODY = 4096;
+
+  private RegistryRoutes() {}
+
+  /** Those of every node. */
+  public static List<Route> routes() {
+    return at("/registry");
+  }
+
+  /** Those of a registry that runs by itself. */
+  public static List<Route> routesOfItsOwn() {
+    return at("/");
+  }
+
+  private static List<Route> at(String path) {
+    return List.of(
+        new Route(HttpMethods.POST, path, Need.OPERATE, Set.of(), RegistryRoutes::report),
+        new Route(HttpMethods.GET, path, Need.STATUS, Set.of(), RegistryRoutes::list));
+  }
+
+  private static CompletionStage<HttpResponse> report(RequestContext context) {
+    return context
+        .body()
+        .read("the report", LONGEST_BODY)
+        .thenApply(body -> {
+          NodeRegistry.Entry entry = entry(body, context.node().caller().origin().address());
+          if (!context.backend().registry().report(entry, now())) {
+            throw new Rejection(Problem.of(ProblemType.BUSY, "too many nodes have reported"));
+          }
+          return nodes(context.backend().registry().listFor(entry, now()));
+        });
+  }
+
+  private static NodeRegistry.Entry entry(Bytes body, String client) {
+    JsonFields fields = Json.read(body);
+    String name = fields.text("name");
+    String host = fields.optionalText("host").orElse(client);
+    long port = fields.integer("port");
+    Optional<String> cluster = fields.optionalText("cluster");
+    String clusterName = fields.optionalText("clusterName").orElse("");
+    fields.end();
+    if (name.isEmpty() || name.length() > LONGEST_NAME) {
+      throw fields.wrong("name", "must have 1 to " + LONGEST_NAME + " characters");
+    }
+    if (cluster.filter(given -> given.length() > LONGEST_NAME).isPresent()) {
+      throw fields.wrong("cluster", "has more than " + LONGEST_NAME + " characters");
+    }
+    if (clusterName.length() > LONGEST_NAME) {
+      throw fields.wrong("clusterName", "has more than " + LONGEST_NAME + " characters");
+    }
+    String written = host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
+    Address address =
+        Address.parse(written + ":" + port)
+            .filter(given -> host.length() <= LONGEST_NAME)
+            .orElseThrow(() ->
+                Rejection.invalid(
+                    "'%s:%d' is not the address of a node: give its host and its port"
+                        .formatted(host, port)));
+    return new NodeRegistry.Entry(name, address, cluster, clusterName);
+  }
+
+  private static CompletionStage<HttpResponse> list(RequestContext context) {
+    return CompletableFuture.completedFuture(nodes(context.backend().registry().list(now())));
+  }
+
+  private static HttpResponse nodes(List<NodeRegistry.Entry> nodes) {
+    return Responses.json(
+        200,
+        json -> {
+          json.writeStartObject();
+          json.writeArrayFieldStart("nodes");
+          for (NodeRegistry.Entry node : nodes) {
+            write(json, node);
+          }
+          json.writeEndArray();
+          json.writeEndObject();
+        });
+  }
+
+  private static void write(JsonGenerator json, NodeRegistry.Entry node) throws IOException {
+    json.writeStartObject();
+    json.writeStringField("name", node.name());
+    json.writeStringField("host", node.address().host());
+    json.writeNumberField("port", node.address().port());
+    if (node.cluster().isPresent()) {
+      json.writeStringField("cluster", node.cluster().get());
+    }
+    if (!node.clusterName().isEmpty()) {
+      json.writeStringField("clusterName", node.clusterName());
+    }
+    json.writeEndObject();
+  }
+
+  private static Duration now() {
+    return Duration.ofNanos(System.nanoTime());
+  }
+}

@@ -1,0 +1,268 @@
+package dev.memdi.edge.http.data;
+
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.edge.http.route.Json;
+import dev.memdi.edge.http.route.JsonFields;
+import dev.memdi.edge.http.route.Problem;
+import dev.memdi.edge.http.route.ProblemType;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.RequestContext.Sending;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.routing.CollectionUse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * A request for the elements of a key: the members of a set or the fields of a hash.
+ *
+ * @param element what an element of this type is called
+ */
+record CollectionRequest(
+    RequestContext context, Sending sending, Key key, CollectionType type, String element) {
+  static final Set<String> LISTING =
+      Set.of("keyspace", "limit", "after", "count", "read", "timeout");
+  static final Set<String> READING = Set.of("keyspace", "read", "timeout");
+  static final Set<String> WRITING = Set.of("keyspace", "ttl", "ack", "timeout");
+
+  static CollectionRequest of(RequestContext context, CollectionType type) {
+    Key key = context.key();
+    context.refuseHeaders("If-Match", "If-None-Match", VersionResponses.CONTEXT);
+    Sending sending = context.sending();
+    return new CollectionRequest(
+        context,
+        sending,
+        key,
+        type,
+        switch (type) {
+          case HASH -> "field";
+          case SET -> "member";
+        });
+  }
+
+  private CompletionStage<Outcome.Done> read(ElementQuery query) {
+    return submit(new Operation.Elements(key, type, query));
+  }
+
+  private CompletionStage<Outcome.Done> submit(Operation operation) {
+    CollectionUse.refuse(sending.router(), operation)
+        .ifPresent(refusal -> {
+          throw new Rejection(Problem.of(refusal));
+        });
+    return sending.submit(operation);
+  }
+
+  private static Result.Elements elements(Outcome.Done done) {
+    if (!(done.result() instanceof Result.Elements elements)) {
+      throw Responses.unexpected(done.result());
+    }
+    return elements;
+  }
+
+  /** Answers with a page of elements, or with their number, and with the TTL of the key. */
+  CompletionStage<HttpResponse> list(Function<List<Element>, Json.Writing> page) {
+    CompletionStage<HttpResponse> list = listed(page);
+    return list.thenCombine(
+        sending.submit(new Operation.Contains(key)),
+        (response, key) ->
+            key.result() instanceof Result.Found found
+                ? KeyRoutes.withTtl(response, found)
+                : response);
+  }
+
+  private CompletionStage<HttpResponse> listed(Function<List<Element>, Json.Writing> page) {
+    if (ScanRoutes.isCount(context)) {
+      return read(new ElementQuery.Size()).thenApply(ScanRoutes::counted);
+    }
+    return read(new ElementQuery.Page(
+            context.bytes("after").flatMap(ElementToken::name), ScanRoutes.limit(context)))
+        .thenApplyAsync(done -> page(done, page), context.backend().executor());
+  }
+
+  private static HttpResponse page(
+      Outcome.Done done, Function<List<Element>, Json.Writing> writing) {
+    Result.Elements page = elements(done);
+    return Responses.json(
+            200,
+            json -> {
+              json.writeStartObject();
+              writing.apply(page.elements()).to(json);
+              if (page.more() && !page.elements().isEmpty()) {
+                ScanRoutes.writeNext(json, ElementToken.after(page.elements().getLast().name()));
+              }
+              json.writeEndObject();
+            })
+        .addHeaders(Responses.assurance(done.assurance()));
+  }
+
+  /** The name of the element in the path. */
+  Bytes name() {
+    return checked(context.path().bytes(1));
+  }
+
+  private Bytes checked(Bytes name) {
+    int limit = context.limits().value();
+    if (name.length() > limit) {
+      throw new Rejection(Problem.of(new Refusal.TooLarge("the " + element, name.length(), limit)));
+    }
+    return name;
+  }
+
+  /** Answers with the element in the path; rejects the request if the key does not have it. */
+  CompletionStage<HttpResponse> one(Function<Element, HttpResponse> response) {
+    Bytes name = name();
+    return read(new ElementQuery.Named(List.of(name)))
+        .thenApply(done -> {
+          List<Element> found = elements(done).elements();
+          if (found.isEmpty()) {
+            String detail = "the key '%s' has no %s '%s'".formatted(key, element, name);
+            throw new Rejection(
+                Problem.of(ProblemType.NOT_FOUND, detail)
+                    .with(Responses.assurance(done.assurance())));
+          }
+          return response.apply(found.getFirst()).addHeaders(Responses.assurance(done.assurance()));
+        });
+  }
+
+  /** Answers with what {@code change} makes of the JSON object in the body. */
+  CompletionStage<HttpResponse> body(Function<JsonFields, CompletionStage<HttpResponse>> change) {
+    return context
+        .body()
+        .read("the body", context.limits().sessionPendingBytes())
+        .thenCompose(body -> change.apply(Json.read(body)));
+  }
+
+  /**
+   * Adds elements and removes others. Where there are leaders, all of it is done or nothing; in a
+   * leaderless keyspace, each element is changed by itself. The key keeps its TTL, unless the
+   * request has one.
+   */
+  CompletionStage<HttpResponse> change(ElementEdit.Put put, List<Bytes> removed) {
+    Set<Bytes> added = new HashSet<>();
+    put.elements().forEach(element -> added.add(checked(element.name())));
+    for (Bytes name : removed) {
+      if (added.contains(checked(name))) {
+        throw Rejection.invalid(
+            "the body adds and removes the %s '%s': do one of them".formatted(element, name));
+      }
+    }
+    List<ElementEdit> edits = new ArrayList<>();
+    if (!added.isEmpty()) {
+      edits.add(put);
+    }
+    if (!removed.isEmpty()) {
+      edits.add(new ElementEdit.Remove(removed));
+    }
+    retiming().ifPresent(edits::add);
+    return submit(edits)
+        .thenApply(done -> {
+          List<Result> counts = results(done);
+          return changed(
+              added.isEmpty() ? 0 : count(counts.getFirst()),
+              removed.isEmpty() ? 0 : count(counts.get(added.isEmpty() ? 0 : 1)),
+              done.assurance());
+        });
+  }
+
+  /** Whether the request changes the TTL. */
+  boolean hasTtl() {
+    return retiming().isPresent();
+  }
+
+  private Optional<ElementEdit> retiming() {
+    return switch (context.text("ttl").isEmpty() ? Expiry.KEEP : context.expiry()) {
+      case Expiry.Keep _ -> Optional.empty();
+      case Expiry.Never _ -> Optional.of(new ElementEdit.Retime(Optional.empty()));
+      case Expiry.After(Duration ttl) -> Optional.of(new ElementEdit.Retime(Optional.of(ttl)));
+    };
+  }
+
+  private static HttpResponse changed(long added, long removed, Assurance assurance) {
+    return Responses.json(
+            200,
+            json -> {
+              json.writeStartObject();
+              json.writeNumberField("added", added);
+              json.writeNumberField("removed", removed);
+              json.writeEndObject();
+            })
+        .addHeaders(Responses.assurance(assurance));
+  }
+
+  /** Adds to the element in the path. */
+  CompletionStage<HttpResponse> increase(long by) {
+    return submit(List.of(new ElementEdit.Increase(name(), by)))
+        .thenApply(done -> {
+          if (!(results(done).getFirst() instanceof Result.Updated updated)) {
+            throw Responses.unexpected(done.result());
+          }
+          return UpdateRoutes.updated(updated, done.assurance());
+        });
+  }
+
+  private CompletionStage<Outcome.Done> submit(List<ElementEdit> edits) {
+    boolean together = edits.size() > 1 && !sending.router().keyspace().isLeaderless();
+    return submit(
+        new Operation.Steps(
+            together ? List.of(new Operation.Check(key, Condition.ALWAYS)) : List.of(),
+            edits.stream().<Step>map(edit -> new Step.Alter(key, type, edit)).toList()));
+  }
+
+  /** The results of all edits; rejects the request if one was refused. */
+  private List<Result> results(Outcome.Done done) {
+    if (!(done.result() instanceof Result.Many(List<Result> results))) {
+      throw Responses.unexpected(done.result());
+    }
+    for (Result result : results) {
+      if (result instanceof Result.Failed(Refusal refusal)) {
+        boolean partly = results.stream().anyMatch(other -> count(other) > 0);
+        throw new Rejection(
+            partly
+                ? Problem.of(new Outcome.Unknown("done in part: " + refusal.message()))
+                : problem(refusal));
+      }
+    }
+    return results;
+  }
+
+  /** Names the element where the refusal only has the key. */
+  private Problem problem(Refusal refusal) {
+    return switch (refusal) {
+      case Refusal.NotAnInteger _ ->
+          Problem.of(
+              ProblemType.NOT_AN_INTEGER,
+              "the %s '%s' of key '%s' is not a signed 64-bit integer"
+                  .formatted(element, name(), key));
+      case Refusal.Overflow _ ->
+          Problem.of(
+              ProblemType.OVERFLOW,
+              "the increment of the %s '%s' of key '%s' would overflow a signed 64-bit integer"
+                  .formatted(element, name(), key));
+      default -> context.node().problem(refusal);
+    };
+  }
+
+  private static long count(Result result) {
+    return result instanceof Result.Counted counted ? counted.keys() : 0;
+  }
+}

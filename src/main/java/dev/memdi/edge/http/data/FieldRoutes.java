@@ -1,0 +1,99 @@
+package dev.memdi.edge.http.data;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.edge.http.route.Json;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import dev.memdi.edge.http.route.Utf8;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** Routes for the fields of a hash. A key that does not exist is an empty hash. */
+public final class FieldRoutes {
+  private FieldRoutes() {}
+
+  public static List<Route> routes() {
+    return List.of(
+        new Route(
+            HttpMethods.GET,
+            "/kv/{key}/fields",
+            Need.READ,
+            CollectionRequest.LISTING,
+            context -> hash(context).list(fields -> json -> write(json, fields))),
+        new Route(
+            HttpMethods.POST,
+            "/kv/{key}/fields",
+            Need.WRITE,
+            CollectionRequest.WRITING,
+            FieldRoutes::change),
+        new Route(
+            HttpMethods.GET,
+            "/kv/{key}/fields/{field}",
+            Need.READ,
+            CollectionRequest.READING,
+            context -> hash(context).one(field -> Responses.bytes(field.value()))),
+        new Route(
+            HttpMethods.POST,
+            "/kv/{key}/fields/{field}/incr",
+            Need.WRITE,
+            Set.of("keyspace", "by", "ack", "timeout"),
+            context -> hash(context).increase(context.integer("by").orElse(1L))));
+  }
+
+  private static CollectionRequest hash(RequestContext context) {
+    return CollectionRequest.of(context, CollectionType.HASH);
+  }
+
+  /** A field whose name or value is not text is written with both in base64. */
+  private static void write(JsonGenerator json, List<Element> fields) throws IOException {
+    List<Element> others = new ArrayList<>();
+    json.writeObjectFieldStart("fields");
+    for (Element field : fields) {
+      Optional<String> name = Utf8.text(field.name());
+      Optional<String> value = Utf8.text(field.value());
+      if (name.isPresent() && value.isPresent()) {
+        json.writeStringField(name.get(), value.get());
+      } else {
+        others.add(field);
+      }
+    }
+    json.writeEndObject();
+    if (!others.isEmpty()) {
+      json.writeObjectFieldStart("fields" + Json.BASE64);
+      for (Element field : others) {
+        json.writeStringField(Json.base64(field.name()), Json.base64(field.value()));
+      }
+      json.writeEndObject();
+    }
+  }
+
+  private static CompletionStage<HttpResponse> change(RequestContext context) {
+    CollectionRequest hash = hash(context);
+    return hash.body(fields -> {
+      int most = context.limits().batchOperations();
+      List<Element> set = new ArrayList<>();
+      fields
+          .optionalMap("set", most)
+          .forEach((name, value) -> set.add(new Element(name, context.value(value))));
+      List<Bytes> removed = fields.optionalStrings("remove", most);
+      fields.end();
+      if (set.isEmpty() && removed.isEmpty() && !hash.hasTtl()) {
+        throw Rejection.invalid("the body: name fields in 'set' or 'remove'");
+      }
+      return hash.change(new ElementEdit.Put(set, true), removed);
+    });
+  }
+}

@@ -1,0 +1,93 @@
+package dev.memdi.edge.http.data;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Result;
+import dev.memdi.config.Limits;
+import dev.memdi.edge.http.route.PercentCoding;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.RequestContext.Sending;
+import dev.memdi.edge.http.route.RequestTarget;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
+
+/** The routes of mmapd: a form to set a key, and plain text to get it. */
+public final class PlainTextRoutes {
+  /** How many bytes of a form an escaped byte takes. */
+  private static final int ESCAPED = 3;
+
+  private static final int NAME = 64;
+
+  private PlainTextRoutes() {}
+
+  public static List<Route> routes() {
+    return List.of(
+        new Route(
+            HttpMethods.POST,
+            "/set/{key}",
+            Need.WRITE,
+            Set.of("keyspace", "ack", "timeout"),
+            PlainTextRoutes::set),
+        new Route(
+            HttpMethods.GET,
+            "/get/{key}",
+            Need.READ,
+            Set.of("keyspace", "read", "timeout"),
+            PlainTextRoutes::get));
+  }
+
+  private static CompletionStage<HttpResponse> set(RequestContext context) {
+    Key key = context.key();
+    context.refuseHeaders("If-Match", "If-None-Match");
+    Sending sending = context.sending();
+    return context
+        .body()
+        .read("the form", longestForm(context.limits()))
+        .thenCompose(form -> sending.submit(Operation.Set.of(key, context.value(value(form)))))
+        .thenApply(
+            done -> Responses.text("OK\n").addHeaders(Responses.assurance(done.assurance())));
+  }
+
+  public static long longestForm(Limits limits) {
+    return (long) ESCAPED * limits.value() + NAME;
+  }
+
+  private static Bytes value(Bytes form) {
+    String text = new String(form.array(), StandardCharsets.ISO_8859_1);
+    Map<String, Bytes> fields = RequestTarget.parameters(PercentCoding.escapeRaw(text));
+    Bytes value = fields.get("value");
+    if (value == null || fields.size() != 1) {
+      throw Rejection.invalid(
+          "the form must have exactly one field, 'value', but it has " + fields.keySet());
+    }
+    return value;
+  }
+
+  private static CompletionStage<HttpResponse> get(RequestContext context) {
+    Key key = context.key();
+    context.refuseHeaders("If-Match", "If-None-Match");
+    return context
+        .sending()
+        .submit(new Operation.Get(key))
+        .thenApply(done -> {
+          Result.Found found = KeyRoutes.found(key, done);
+          ByteString value = ByteString.fromArrayUnsafe(found.value().array());
+          return HttpResponse.create()
+              .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, value))
+              .addHeaders(Responses.assurance(done.assurance()));
+        });
+  }
+}

@@ -1,0 +1,164 @@
+package dev.memdi.edge.http.data;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
+import dev.memdi.edge.http.route.Json;
+import dev.memdi.edge.http.route.PercentCoding;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** Route that lists keys in order, page by page, or counts them. */
+public final class ScanRoutes {
+  private static final int STANDARD_LIMIT = 100;
+
+  /** What a list has. */
+  private enum Show {
+    /** Keys with their values; no hashes and sets. */
+    VALUES,
+    /** All keys with their types. */
+    NAMES,
+    /** All keys with their types, and the values of those that have one. */
+    ALL
+  }
+
+  private ScanRoutes() {}
+
+  public static List<Route> routes() {
+    return List.of(
+        new Route(
+            HttpMethods.GET,
+            "/kv",
+            Need.READ,
+            Set.of("keyspace", "prefix", "limit", "after", "count", "show", "read", "timeout"),
+            ScanRoutes::scanOrCount));
+  }
+
+  private static CompletionStage<HttpResponse> scanOrCount(RequestContext context) {
+    Bytes prefix = context.bytes("prefix").orElse(Bytes.EMPTY);
+    return isCount(context)
+        ? context.sending().submit(new Operation.Count(prefix)).thenApply(ScanRoutes::counted)
+        : scan(context, prefix);
+  }
+
+  /** Whether the request is for a number and not for a page. */
+  static boolean isCount(RequestContext context) {
+    boolean count = context.flag("count");
+    if (count && (context.bytes("limit").isPresent() || context.bytes("after").isPresent())) {
+      throw Rejection.invalid("count=true can't be combined with limit or after");
+    }
+    return count;
+  }
+
+  static HttpResponse counted(Outcome.Done done) {
+    if (!(done.result() instanceof Result.Counted counted)) {
+      throw Responses.unexpected(done.result());
+    }
+    return Responses.json(
+            200,
+            json -> {
+              json.writeStartObject();
+              json.writeNumberField("count", counted.keys());
+              json.writeEndObject();
+            })
+        .addHeaders(Responses.assurance(done.assurance()));
+  }
+
+  /** The number of entries that a page may have. */
+  static int limit(RequestContext context) {
+    int most = context.limits().scan();
+    long limit = context.integer("limit").orElse((long) Math.min(STANDARD_LIMIT, most));
+    if (limit < 1 || limit > most) {
+      throw Rejection.invalid("limit: %d is not from 1 to %d".formatted(limit, most));
+    }
+    return (int) limit;
+  }
+
+  private static CompletionStage<HttpResponse> scan(RequestContext context, Bytes prefix) {
+    int limit = limit(context);
+    Show show = context.choice("show", Show.VALUES);
+    Optional<Key> after = context.bytes("after").map(Key::new);
+    RequestContext.Sending sending = context.sending();
+    Executor executor = context.backend().executor();
+    Operation values = new Operation.Scan(prefix, after, limit);
+    if (show == Show.VALUES || !sending.router().allowsCollections()) {
+      return sending
+          .submit(values)
+          .thenApplyAsync(done -> answer(KeyPage.of(page(done), true), show, done), executor);
+    }
+    return sending
+        .submit(new Operation.Names(prefix, after, limit))
+        .thenComposeAsync(
+            named -> {
+              Result.Page names = page(named);
+              if (show == Show.NAMES
+                  || names.entries().stream().noneMatch(name -> name.value().isEmpty())) {
+                return CompletableFuture.completedFuture(
+                    answer(KeyPage.of(names, false), show, named));
+              }
+              return sending
+                  .submit(values)
+                  .thenApplyAsync(
+                      done -> answer(KeyPage.join(names, page(done), limit), show, done), executor);
+            },
+            executor);
+  }
+
+  private static Result.Page page(Outcome.Done done) {
+    if (!(done.result() instanceof Result.Page page)) {
+      throw Responses.unexpected(done.result());
+    }
+    return page;
+  }
+
+  private static HttpResponse answer(KeyPage page, Show show, Outcome.Done done) {
+    return Responses.json(200, json -> write(json, page, show))
+        .addHeaders(Responses.assurance(done.assurance()));
+  }
+
+  private static void write(JsonGenerator json, KeyPage page, Show show) throws IOException {
+    json.writeStartObject();
+    json.writeArrayFieldStart("entries");
+    for (KeyPage.Row row : page.rows()) {
+      Result.Entry entry = row.entry();
+      json.writeStartObject();
+      Json.writeBytes(json, "key", entry.key().bytes());
+      if (show != Show.VALUES) {
+        AnyKeyRoutes.writeType(json, row.type());
+      }
+      if (row.hasValue() && show != Show.NAMES) {
+        Json.writeBytes(json, "value", entry.value());
+      }
+      Json.writeRevision(json, entry.revision().index());
+      if (entry.ttl().isPresent()) {
+        json.writeNumberField("ttlMillis", entry.ttl().get().toMillis());
+      }
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    if (page.next().isPresent()) {
+      writeNext(json, page.next().get().bytes());
+    }
+    json.writeEndObject();
+  }
+
+  /** Percent-encoded, so that clients can pass any bytes to {@code ?after=} as they are. */
+  static void writeNext(JsonGenerator json, Bytes last) throws IOException {
+    json.writeStringField("next", PercentCoding.encode(last));
+  }
+}

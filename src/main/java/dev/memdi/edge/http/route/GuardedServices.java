@@ -1,0 +1,48 @@
+package dev.memdi.edge.http.route;
+
+import dev.memdi.access.AuditLog;
+import dev.memdi.access.Caller;
+import dev.memdi.access.Need;
+import dev.memdi.access.User;
+import dev.memdi.api.Refusal;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.Routers;
+
+/** The node as one caller may use it. */
+public record GuardedServices(
+    Caller caller, Routers routers, Administration administration, AuditLog audit) {
+
+  /** Rejects the caller if it may do nothing of what the route does. */
+  public void admitTo(Route route) {
+    admitTo(route, route.needs());
+  }
+
+  /** For a request that needs more than others of its route. */
+  public void admitTo(Route route, Need needs) {
+    User user = caller.user();
+    if (user.grants().isUnlimited() || needs.isMetBy(user)) {
+      return;
+    }
+    if (!user.isAnonymous()) { // many clients send their secret only when they are asked to
+      audit.record(
+          caller,
+          "request",
+          route.method().value() + " " + route.template(),
+          AuditLog.Outcome.DENIED);
+    }
+    Refusal refusal =
+        needs
+            .verb()
+            .map(verb -> user.denied(verb, ""))
+            .orElseGet(() -> Refusal.Invalid.denied("this is for users"));
+    throw new Rejection(problem(refusal));
+  }
+
+  /** The problem for a refusal. Who has not signed in is asked to, since that may help. */
+  public Problem problem(Refusal refusal) {
+    Problem problem = Problem.of(refusal);
+    return problem.type() == ProblemType.DENIED && caller.user().isAnonymous()
+        ? Problem.unauthenticated(problem.detail())
+        : problem;
+  }
+}

@@ -1,0 +1,32 @@
+package dev.memdi.edge.http.route;
+
+import dev.memdi.cluster.NodeRegistry;
+import dev.memdi.config.Limits;
+import dev.memdi.config.LiveSettings;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * The services and settings that all routes share.
+ *
+ * @param warnings what operators should know of this node, as in {@link dev.memdi.access.OpenPorts}
+ */
+public record HttpBackend(
+    ActorSystem<?> system,
+    LiveSettings settings,
+    UploadBudget uploads,
+    ShutdownSignal ending,
+    NodeRegistry registry,
+    Supplier<List<String>> warnings) {
+
+  Limits limits() {
+    return settings.get().limits();
+  }
+
+  /** For work that would block the thread that completes an operation. */
+  public Executor executor() {
+    return system.executionContext();
+  }
+}

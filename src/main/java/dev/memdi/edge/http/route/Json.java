@@ -1,0 +1,134 @@
+package dev.memdi.edge.http.route;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.memdi.api.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads and writes JSON. Bytes that are valid UTF-8 become a text field. Other bytes become base64
+ * in a field whose name has the suffix {@code Base64}.
+ */
+public final class Json {
+  public static final String BASE64 = "Base64";
+
+  /** Sets no limit on strings, since the size of the whole body is limited before. */
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder()
+                          .maxNestingDepth(16)
+                          .maxStringLength(Integer.MAX_VALUE)
+                          .build())
+                  .build())
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
+  private Json() {}
+
+  /** Writes a part of a document. */
+  public interface Writing {
+    void to(JsonGenerator json) throws IOException;
+  }
+
+  public static byte[] write(Writing writing) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+    try (JsonGenerator json = MAPPER.createGenerator(bytes)) {
+      writing.to(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e); // can't happen: an array takes any bytes
+    }
+    return bytes.toByteArray();
+  }
+
+  /**
+   * Writes a response body. It ends with a newline, so that a shell's prompt starts on its own
+   * line.
+   */
+  public static byte[] document(Writing writing) {
+    byte[] json = write(writing);
+    byte[] line = Arrays.copyOf(json, json.length + 1);
+    line[json.length] = '\n';
+    return line;
+  }
+
+  public static void writeBytes(JsonGenerator json, String name, Bytes bytes) throws IOException {
+    Optional<String> text = Utf8.text(bytes);
+    if (text.isPresent()) {
+      json.writeStringField(name, text.get());
+    } else {
+      json.writeStringField(name + BASE64, base64(bytes));
+    }
+  }
+
+  /**
+   * Writes the field {@code revision}. JavaScript rounds numbers from 2^53 on, so such a revision
+   * is also written as a string, in {@code revisionText}.
+   */
+  public static void writeRevision(JsonGenerator json, long revision) throws IOException {
+    json.writeNumberField("revision", revision);
+    if (revision >= 1L << 53) {
+      json.writeStringField("revisionText", Long.toString(revision));
+    }
+  }
+
+  /** Writes a list of text and, if some of the bytes are not text, a base64 list of those. */
+  public static void writeStrings(JsonGenerator json, String name, List<Bytes> strings)
+      throws IOException {
+    List<String> others = new ArrayList<>();
+    json.writeArrayFieldStart(name);
+    for (Bytes bytes : strings) {
+      Optional<String> text = Utf8.text(bytes);
+      if (text.isPresent()) {
+        json.writeString(text.get());
+      } else {
+        others.add(base64(bytes));
+      }
+    }
+    json.writeEndArray();
+    if (!others.isEmpty()) {
+      json.writeArrayFieldStart(name + BASE64);
+      for (String other : others) {
+        json.writeString(other);
+      }
+      json.writeEndArray();
+    }
+  }
+
+  public static String base64(Bytes bytes) {
+    return Base64.getEncoder().encodeToString(bytes.array());
+  }
+
+  /** Parses a body that must be a JSON object. */
+  public static JsonFields read(Bytes body) {
+    JsonNode node;
+    try {
+      node = MAPPER.readTree(body.array());
+    } catch (JsonProcessingException e) {
+      String place =
+          e.getLocation() == null
+              ? ""
+              : " (line %d, column %d)"
+                  .formatted(e.getLocation().getLineNr(), e.getLocation().getColumnNr());
+      throw Rejection.invalid("the body is not JSON: " + e.getOriginalMessage() + place);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e); // can't happen: the body is in memory
+    }
+    return JsonFields.of(node, "the body");
+  }
+}

@@ -1,0 +1,192 @@
+package dev.memdi.edge.http.route;
+
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Revision;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpCharsets;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * An error response as {@code application/problem+json} (RFC 9457). The additional field {@code
+ * outcome} is {@code refused} if the operation was not executed and never will be, and {@code
+ * unknown} if it may have been. {@code revision} is the key's current revision if a condition
+ * failed.
+ */
+public record Problem(
+    ProblemType type, int status, String detail, OptionalLong revision, List<HttpHeader> headers) {
+  private static final ContentType JSON =
+      ContentTypes.create(
+          MediaTypes.customWithFixedCharset(
+              "application", "problem+json", HttpCharsets.UTF_8, Map.of(), false));
+  private static final HttpHeader RETRY_SOON = RawHeader.create("Retry-After", "1");
+  private static final List<HttpHeader> SCHEMES =
+      List.of(
+          RawHeader.create("WWW-Authenticate", "Basic realm=\"memdi\", charset=\"UTF-8\""),
+          RawHeader.create("WWW-Authenticate", "Bearer realm=\"memdi\""));
+
+  public Problem {
+    headers = List.copyOf(headers);
+  }
+
+  public static Problem of(ProblemType type, String detail) {
+    return new Problem(type, type.status(), detail, OptionalLong.empty(), List.of());
+  }
+
+  static Problem invalid(String detail) {
+    return of(ProblemType.INVALID, detail);
+  }
+
+  public static Problem of(Outcome.Unknown unknown) {
+    return of(ProblemType.UNKNOWN, unknown.why());
+  }
+
+  /** For a body whose length was not known in advance. */
+  static Problem tooLong(String what, long limit) {
+    return of(ProblemType.TOO_LARGE, "%s is over the limit of %d bytes".formatted(what, limit));
+  }
+
+  static Problem noRoom() {
+    return of(new Refusal.Busy("the memory for request bodies"));
+  }
+
+  /** Asks the client to sign in. Browsers then ask their user for a name and a secret. */
+  public static Problem unauthenticated(String detail) {
+    return of(
+            ProblemType.UNAUTHENTICATED,
+            detail
+                + ": sign in with a user and its secret (curl -u USER:SECRET), or with a generated"
+                + " secret (Authorization: Bearer SECRET)")
+        .with(SCHEMES);
+  }
+
+  public static Problem busy(String detail) {
+    return of(ProblemType.BUSY, detail).with(RETRY_SOON);
+  }
+
+  /** Maps each refusal to its problem. */
+  public static Problem of(Refusal refusal) {
+    return switch (refusal) {
+      case Refusal.Invalid r when r.isAboutKeyspace() ->
+          of(ProblemType.NO_SUCH_KEYSPACE, r.message());
+      case Refusal.Invalid r when r.isWrongType() ->
+          of(ProblemType.WRONG_TYPE, withRoute(r.message()));
+      case Refusal.Invalid r when r.isLackOfLeaders() -> of(ProblemType.NEEDS_LEADER, r.message());
+      case Refusal.Invalid r when r.isAboutSiblings() -> of(ProblemType.SIBLINGS, r.message());
+      case Refusal.Invalid r when r.isLackOfContext() ->
+          of(ProblemType.CONTEXT_MISSING, r.message());
+      case Refusal.Invalid r ->
+          of(r.isDenied() ? ProblemType.DENIED : ProblemType.INVALID, r.message());
+      case Refusal.CrossShard r -> of(ProblemType.CROSS_SHARD, r.message());
+      case Refusal.ConditionFailed r ->
+          of(ProblemType.CONDITION_FAILED, r.message()).at(r.revision());
+      case Refusal.TooLarge r -> of(ProblemType.TOO_LARGE, r.message());
+      case Refusal.NotAnInteger r -> of(ProblemType.NOT_AN_INTEGER, r.message());
+      case Refusal.Overflow r -> of(ProblemType.OVERFLOW, r.message());
+      case Refusal.AckUnavailable r -> of(ProblemType.ACK_UNAVAILABLE, r.message());
+      case Refusal.Busy r -> {
+        ProblemType type =
+            r.equals(Refusal.Busy.QUOTA)
+                ? ProblemType.QUOTA
+                : r.equals(Refusal.Busy.FULL) ? ProblemType.FULL : ProblemType.BUSY;
+        yield of(type, r.message()).with(RETRY_SOON);
+      }
+      case Refusal.Unavailable r -> of(ProblemType.UNAVAILABLE, r.message()).with(RETRY_SOON);
+    };
+  }
+
+  /** Adds the route that reads the key to a message that names the Redis command for it. */
+  private static String withRoute(String wrongType) {
+    String route =
+        wrongType.endsWith(" %s reads it".formatted(CollectionType.HASH.reader()))
+            ? "/fields"
+            : wrongType.endsWith(" %s reads it".formatted(CollectionType.SET.reader()))
+                ? "/members"
+                : "";
+    return wrongType + ", and so does GET /kv/{key}" + route;
+  }
+
+  /** A copy with another status than its type's, such as the one that the HTTP parser chose. */
+  public Problem withStatus(int other) {
+    return new Problem(type, other, detail, revision, headers);
+  }
+
+  public Problem with(HttpHeader header) {
+    return with(List.of(header));
+  }
+
+  public Problem with(List<HttpHeader> more) {
+    List<HttpHeader> all = new ArrayList<>(headers);
+    all.addAll(more);
+    return new Problem(type, status, detail, revision, all);
+  }
+
+  private Problem at(Revision current) {
+    return new Problem(type, status, detail, OptionalLong.of(current.index()), headers);
+  }
+
+  /** Whether the operation may have been executed. */
+  private String outcome() {
+    return switch (type) {
+      case UNKNOWN, INTERNAL -> "unknown";
+      case INVALID,
+          NO_SUCH_KEYSPACE,
+          CROSS_SHARD,
+          UNAUTHENTICATED,
+          DENIED,
+          FOREIGN_ORIGIN,
+          NOT_FOUND,
+          NO_SUCH_ROUTE,
+          METHOD_NOT_ALLOWED,
+          BODY_TIMEOUT,
+          IMPOSSIBLE,
+          SIBLINGS,
+          CONTEXT_MISSING,
+          CONDITION_FAILED,
+          TOO_LARGE,
+          UNSUPPORTED_ENCODING,
+          WRONG_TYPE,
+          NOT_AN_INTEGER,
+          OVERFLOW,
+          ACK_UNAVAILABLE,
+          NEEDS_LEADER,
+          BUSY,
+          NOT_READY,
+          UNAVAILABLE,
+          FULL,
+          QUOTA ->
+          "refused";
+    };
+  }
+
+  public HttpResponse response() {
+    byte[] body =
+        Json.document(json -> {
+          json.writeStartObject();
+          json.writeStringField("type", type.uri());
+          json.writeStringField("title", type.title());
+          json.writeNumberField("status", status);
+          json.writeStringField("detail", detail);
+          json.writeStringField("outcome", outcome());
+          if (revision.isPresent()) {
+            Json.writeRevision(json, revision.getAsLong());
+          }
+          json.writeEndObject();
+        });
+    return HttpResponse.create()
+        .withStatus(StatusCodes.get(status))
+        .addHeaders(headers)
+        .withEntity(HttpEntities.create(JSON, body));
+  }
+}

@@ -1,0 +1,197 @@
+package dev.memdi.edge.http.route;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Refusal;
+import dev.memdi.config.RequestDefaults;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.RequestEntity;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Reads the body of one request, within limits. A body that is too long is rejected by its {@code
+ * Content-Length}, or as soon as it exceeds the limit. Unused input is read and dropped before the
+ * response, up to a bound: a client that is still writing when the connection closes often misses
+ * the response.
+ */
+public final class RequestBody {
+  private static final long DROPPED = 64L << 20;
+  private static final Duration DROPPING = Duration.ofSeconds(10);
+
+  private final HttpRequest request;
+  private final RequestEntity entity;
+  private final HttpBackend backend;
+  private final AtomicLong held = new AtomicLong();
+  private boolean consumed;
+
+  public RequestBody(HttpRequest request, HttpBackend backend) {
+    this.request = request;
+    this.entity = request.entity();
+    this.backend = backend;
+  }
+
+  /**
+   * Reads the whole body, up to {@code limit} bytes, and decompresses gzip. {@code what} names the
+   * body in error messages.
+   */
+  public CompletionStage<Bytes> read(String what, long limit) {
+    if (request.getHeader("Content-Range").isPresent()) {
+      throw Rejection.invalid("%s must be sent whole, without Content-Range".formatted(what));
+    }
+    return Gzip.isUsed(request)
+        ? bytes(what, limit, Gzip.overhead(limit))
+            .thenApplyAsync(packed -> unpacked(packed, what, limit), backend.executor())
+        : bytes(what, limit, 0);
+  }
+
+  private Bytes unpacked(Bytes packed, String what, long limit) {
+    giveBack(); // frees room for the decompressed body: the budget may hold only one
+    return Gzip.unpack(packed, what, limit, this::take);
+  }
+
+  private boolean take(int bytes) {
+    if (!backend.uploads().take(bytes)) {
+      return false;
+    }
+    held.addAndGet(bytes);
+    return true;
+  }
+
+  private void giveBack() {
+    backend.uploads().giveBack(held.getAndSet(0));
+  }
+
+  /** The body as received; it may be {@code more} bytes longer than the limit. */
+  private CompletionStage<Bytes> bytes(String what, long limit, long more) {
+    if (length() > limit + more) {
+      throw new Rejection(Problem.of(new Refusal.TooLarge(what, length(), limit)));
+    }
+    consumed = true;
+    if (entity instanceof HttpEntity.Strict strict) { // arrived together with the headers
+      return CompletableFuture.completedFuture(Bytes.wrap(strict.getData().toArrayUnsafe()));
+    }
+    Gathered gathered = new Gathered(what, limit, more);
+    CompletableFuture<Bytes> whole =
+        entity
+            .withoutSizeLimit()
+            .getDataBytes()
+            .completionTimeout(RequestDefaults.LONGEST)
+            .runWith(Sink.fold(gathered, Gathered::add), backend.system())
+            .handle((all, failure) -> {
+              if (failure != null) {
+                throw new CompletionException(problem(failure));
+              }
+              return all.bytes();
+            })
+            .toCompletableFuture();
+    return untilTheEnd(
+        whole, () -> whole.completeExceptionally(new Rejection(ShutdownReplies.refused())));
+  }
+
+  /**
+   * Runs {@code end} on shutdown. It must not cancel the stream: Pekko would then close the
+   * connection before the response.
+   */
+  private <T> CompletableFuture<T> untilTheEnd(CompletableFuture<T> waiting, Runnable end) {
+    Runnable over = backend.ending().tell(end);
+    return waiting.whenComplete((value, failure) -> over.run());
+  }
+
+  private static Throwable problem(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure;
+    if (cause instanceof Rejection) {
+      return cause;
+    }
+    return cause instanceof TimeoutException
+        ? new Rejection(
+            Problem.of(
+                ProblemType.BODY_TIMEOUT,
+                "the body did not arrive within " + RequestDefaults.LONGEST.toSeconds() + "s"))
+        : Rejection.invalid("the body is incomplete: " + cause.getMessage());
+  }
+
+  /** Whether {@link #close} has nothing to do, as for an empty or short body. */
+  public boolean isSettled() {
+    return entity.isStrict() && request.getHeader("Content-Encoding").isEmpty();
+  }
+
+  /** Releases the memory, and reads and drops the rest of the body. */
+  public CompletionStage<Done> close() {
+    giveBack();
+    // a client that expects "100 Continue" has not sent the body
+    boolean awaited = request.getHeader("Expect").isPresent();
+    if (consumed || awaited || entity.isStrict() || length() > DROPPED) {
+      return CompletableFuture.completedFuture(Done.done());
+    }
+    consumed = true;
+    CompletableFuture<Done> dropped =
+        entity
+            .withSizeLimit(DROPPED)
+            .getDataBytes()
+            .completionTimeout(DROPPING)
+            .runWith(Sink.ignore(), backend.system())
+            .exceptionally(failure -> Done.done())
+            .toCompletableFuture();
+    return untilTheEnd(dropped, () -> dropped.complete(Done.done()));
+  }
+
+  private long length() {
+    return entity.getContentLengthOption().orElse(0);
+  }
+
+  /** The part of a body that has arrived. */
+  private final class Gathered {
+    private final String what;
+    private final long limit;
+    private final long more;
+    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private Optional<Problem> problem = Optional.empty();
+    private long dropped;
+
+    Gathered(String what, long limit, long more) {
+      this.what = what;
+      this.limit = limit;
+      this.more = more;
+    }
+
+    Gathered add(ByteString chunk) {
+      if (problem.isEmpty()) {
+        problem = whyNot(chunk);
+      }
+      if (problem.isEmpty()) {
+        bytes.writeBytes(chunk.toArrayUnsafe());
+      } else {
+        dropped += chunk.size();
+        if (dropped > DROPPED) {
+          throw new Rejection(problem.get());
+        }
+      }
+      return this;
+    }
+
+    private Optional<Problem> whyNot(ByteString chunk) {
+      if (bytes.size() + (long) chunk.size() > limit + more) {
+        return Optional.of(Problem.tooLong(what, limit));
+      }
+      return take(chunk.size()) ? Optional.empty() : Optional.of(Problem.noRoom());
+    }
+
+    Bytes bytes() {
+      if (problem.isPresent()) {
+        throw new Rejection(problem.get());
+      }
+      return Bytes.wrap(bytes.toByteArray());
+    }
+  }
+}

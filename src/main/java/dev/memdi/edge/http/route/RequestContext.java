@@ -1,0 +1,300 @@
+package dev.memdi.edge.http.route;
+
+import dev.memdi.admin.GuardedAdministration.DeniedException;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.config.Limits;
+import dev.memdi.config.RequestDefaults;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.Router;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+
+/**
+ * One request that is being answered, with validated access to its parameters, headers and body.
+ */
+public final class RequestContext {
+  private static final Duration LEAST_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration LONGEST_MARGIN = Duration.ofSeconds(1);
+
+  private final HttpRequest request;
+  private final RequestTarget target;
+  private final PathVariables path;
+  private final HttpBackend backend;
+  private final GuardedServices node;
+  private final RequestBody body;
+
+  public RequestContext(
+      HttpRequest request,
+      RequestTarget target,
+      PathVariables path,
+      HttpBackend backend,
+      GuardedServices node,
+      RequestBody body) {
+    this.request = request;
+    this.target = target;
+    this.path = path;
+    this.backend = backend;
+    this.node = node;
+    this.body = body;
+  }
+
+  public HttpBackend backend() {
+    return backend;
+  }
+
+  /** The node as the request's caller may use it. */
+  public GuardedServices node() {
+    return node;
+  }
+
+  public Limits limits() {
+    return backend.limits();
+  }
+
+  public RequestBody body() {
+    return body;
+  }
+
+  public PathVariables path() {
+    return path;
+  }
+
+  /** The path's first variable as a key. */
+  public Key key() {
+    return key(path.bytes(0));
+  }
+
+  public Key key(Bytes bytes) {
+    if (bytes.isEmpty()) {
+      throw Rejection.invalid("the key is empty");
+    }
+    if (bytes.length() > limits().key()) {
+      throw new Rejection(
+          Problem.of(new Refusal.TooLarge("the key", bytes.length(), limits().key())));
+    }
+    return new Key(bytes);
+  }
+
+  public Bytes value(Bytes bytes) {
+    if (bytes.length() > limits().value()) {
+      throw new Rejection(
+          Problem.of(new Refusal.TooLarge("the value", bytes.length(), limits().value())));
+    }
+    return bytes;
+  }
+
+  public Optional<String> header(String name) {
+    return HeaderLines.joined(request, name);
+  }
+
+  /** Rejects the request if it has one of these headers, which the route can't honor. */
+  public void refuseHeaders(String... names) {
+    for (String name : names) {
+      if (header(name).isPresent()) {
+        throw Rejection.invalid("this route does not take " + name);
+      }
+    }
+  }
+
+  public Optional<Bytes> bytes(String parameter) {
+    return Optional.ofNullable(target.query().get(parameter));
+  }
+
+  public Optional<String> text(String parameter) {
+    return bytes(parameter)
+        .map(bytes ->
+            Utf8.text(bytes).orElseThrow(() -> Rejection.invalid(parameter + " is not UTF-8")));
+  }
+
+  /** Reads a boolean parameter, which is false by default. */
+  public boolean flag(String parameter) {
+    String given = text(parameter).orElse("false");
+    return switch (given) {
+      case "true" -> true;
+      case "false" -> false;
+      default ->
+          throw Rejection.invalid("%s: '%s' is not true or false".formatted(parameter, given));
+    };
+  }
+
+  public Optional<Long> integer(String parameter) {
+    return text(parameter)
+        .map(text -> {
+          try {
+            return Long.valueOf(text);
+          } catch (NumberFormatException e) {
+            throw Rejection.invalid(
+                "%s: '%s' is not a signed 64-bit integer".formatted(parameter, text));
+          }
+        });
+  }
+
+  /**
+   * Reads the TTL for a write: {@code ?ttl=30s}, {@code ?ttl=keep}, {@code ?ttl=never}, or none.
+   */
+  public Expiry expiry() {
+    return expiry(text("ttl"));
+  }
+
+  public static Expiry expiry(Optional<String> ttl) {
+    return switch (ttl.orElse("never")) {
+      case "never" -> Expiry.NEVER;
+      case "keep" -> Expiry.KEEP;
+      case String text -> new Expiry.After(DurationText.require("ttl", text));
+    };
+  }
+
+  /** The router of the keyspace in {@code ?keyspace=cache}, or of the default keyspace. */
+  public Router router() {
+    Optional<String> keyspace = text("keyspace");
+    if (keyspace.isEmpty()) {
+      return node.routers().byDefault();
+    }
+    return node.routers()
+        .named(keyspace.get())
+        .orElseThrow(() ->
+            new Rejection(
+                Problem.of(
+                    ProblemType.NO_SUCH_KEYSPACE,
+                    "there is no keyspace '%s'".formatted(keyspace.get()))));
+  }
+
+  /** The timeout that the client asks for. */
+  private Optional<Duration> timeout() {
+    return text("timeout")
+        .map(text -> DurationText.require("timeout", text))
+        .map(asked ->
+            asked.compareTo(RequestDefaults.LONGEST) > 0 ? RequestDefaults.LONGEST : asked);
+  }
+
+  /** The value of a parameter by its name in lower case, or {@code standard} if it is missing. */
+  public <E extends Enum<E>> E choice(String parameter, E standard) {
+    Optional<String> given = text(parameter);
+    if (given.isEmpty()) {
+      return standard;
+    }
+    E[] all = standard.getDeclaringClass().getEnumConstants();
+    return Stream.of(all)
+        .filter(e -> word(e).equals(given.get()))
+        .findFirst()
+        .orElseThrow(() ->
+            Rejection.invalid(
+                "%s: '%s' is not one of %s"
+                    .formatted(
+                        parameter,
+                        given.get(),
+                        Stream.of(all)
+                            .map(RequestContext::word)
+                            .collect(Collectors.joining(", ")))));
+  }
+
+  public static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * The administration for orders that need the catalog. They end a little before the request's
+   * timeout, so that the client learns what they have waited for.
+   */
+  public Administration orders() {
+    Duration patience = sending().patience;
+    Duration margin = Collections.min(List.of(patience.dividedBy(5), LONGEST_MARGIN));
+    return node.administration().within(patience.minus(margin));
+  }
+
+  /** Reads the parameters that all operations share; rejects the request if one is invalid. */
+  public Sending sending() {
+    Router router = router();
+    RequestDefaults defaults = backend.settings().requests(router.keyspace());
+    Ack ack = choice("ack", defaults.ack());
+    Consistency read = choice("read", defaults.read());
+    return new Sending(router, ack, read, defaults.timeout(), timeout());
+  }
+
+  /** Submits operations with the ack, consistency and timeout of this request. */
+  public final class Sending {
+    private final Router router;
+    private final Ack ack;
+    private final Consistency read;
+    private final Duration timeout;
+    private final Duration patience; // with the cluster's administration
+
+    private Sending(
+        Router router, Ack ack, Consistency read, Duration standard, Optional<Duration> asked) {
+      this.router = router;
+      this.ack = ack;
+      this.read = read;
+      this.timeout = asked.orElse(standard);
+      this.patience =
+          asked.orElse(standard.compareTo(LEAST_PATIENCE) < 0 ? LEAST_PATIENCE : standard);
+    }
+
+    public Router router() {
+      return router;
+    }
+
+    /** How long an administrative answer may take. */
+    public Duration patience() {
+      return patience;
+    }
+
+    /** Submits {@code operation}; completes with a {@link Rejection} unless it was done. */
+    public CompletionStage<Outcome.Done> submit(Operation operation) {
+      CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
+      router.submit(
+          new Request(operation, ack, read, timeout),
+          outcome -> {
+            switch (outcome) {
+              case Outcome.Done d -> done.complete(d);
+              case Outcome.Refused r ->
+                  done.completeExceptionally(new Rejection(node.problem(r.refusal())));
+              case Outcome.Unknown u -> done.completeExceptionally(new Rejection(Problem.of(u)));
+            }
+          });
+      return done;
+    }
+
+    /**
+     * Waits for an administrative answer until the timeout. A short default for requests does not
+     * count, or nobody could take it back. {@code late} is the type of the problem if the answer
+     * fails or is late.
+     */
+    public <T> CompletionStage<T> await(CompletionStage<T> answer, ProblemType late) {
+      return answer
+          .thenApply(a -> a) // a copy, so that the timeout does not complete the caller's future
+          .toCompletableFuture()
+          .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+          .exceptionally(failure -> {
+            throw new Rejection(
+                failure.getCause() instanceof DeniedException denied
+                    ? node.problem(denied.refusal())
+                    : Problem.of(late, "the cluster did not answer: " + reason(failure)));
+          });
+    }
+
+    private String reason(Throwable failure) {
+      Throwable cause = Optional.ofNullable(failure.getCause()).orElse(failure);
+      return cause instanceof TimeoutException
+          ? "not within " + patience.toMillis() + "ms"
+          : String.valueOf(cause.getMessage());
+    }
+  }
+}

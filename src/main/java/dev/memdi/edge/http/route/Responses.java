@@ -1,0 +1,80 @@
+package dev.memdi.edge.http.route;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Result;
+import java.util.List;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** Creates successful responses. */
+public final class Responses {
+  private Responses() {}
+
+  public static HttpResponse empty(int status) {
+    return HttpResponse.create().withStatus(status);
+  }
+
+  public static HttpResponse bytes(Bytes value) {
+    return HttpResponse.create()
+        .withEntity(
+            HttpEntities.create(
+                ContentTypes.APPLICATION_OCTET_STREAM, ByteString.fromArrayUnsafe(value.array())));
+  }
+
+  public static HttpResponse text(String text) {
+    return HttpResponse.create()
+        .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, text));
+  }
+
+  public static HttpResponse json(int status, Json.Writing writing) {
+    byte[] body = Json.document(writing);
+    return HttpResponse.create()
+        .withStatus(status)
+        .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, body));
+  }
+
+  /**
+   * A streamed response. The headers keep proxies from buffering or compressing it, which would
+   * delay the events of a watch. nginx follows {@code X-Accel-Buffering}, others {@code
+   * Cache-Control}.
+   */
+  public static HttpResponse stream(ContentType type, Source<ByteString, ?> bytes) {
+    return HttpResponse.create()
+        .addHeader(RawHeader.create("Cache-Control", "no-store, no-transform"))
+        .addHeader(RawHeader.create("X-Accel-Buffering", "no"))
+        .withEntity(HttpEntities.createChunked(type, bytes));
+  }
+
+  /** Headers with the ack that a write reached, or with the staleness of a local read. */
+  public static List<HttpHeader> assurance(Assurance assurance) {
+    return switch (assurance) {
+      case Assurance.Acknowledged a ->
+          List.of(RawHeader.create("Memdi-Ack", RequestContext.word(a.reached())));
+      case Assurance.Linearizable _ -> List.of();
+      case Assurance.Stale s when s.equals(Assurance.Stale.WITHOUT_LEADER) -> List.of();
+      case Assurance.Replicas(int asked, int all) -> List.of(copies(asked, all));
+      case Assurance.Copies(Ack reached, int have, int all) ->
+          List.of(RawHeader.create("Memdi-Ack", RequestContext.word(reached)), copies(have, all));
+      case Assurance.Stale s ->
+          List.of(
+              RawHeader.create("Memdi-Staleness-Millis", Long.toString(s.staleness().toMillis())));
+    };
+  }
+
+  private static HttpHeader copies(int some, int all) {
+    return RawHeader.create("Memdi-Copies", some + "/" + all);
+  }
+
+  /** For a result that does not belong to the operation, which is a bug. */
+  public static IllegalStateException unexpected(Result result) {
+    return new IllegalStateException("unexpected result: " + result.getClass().getSimpleName());
+  }
+}

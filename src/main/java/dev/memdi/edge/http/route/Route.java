@@ -1,0 +1,35 @@
+package dev.memdi.edge.http.route;
+
+import dev.memdi.access.Need;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * A row of the {@code RouteTable}: method, path template, what its caller needs, query parameters
+ * and handler. The template's variables are in braces, as in {@code /kv/{key}/incr}. Unknown
+ * parameters are rejected, so that a typo never goes unnoticed.
+ */
+public record Route(
+    HttpMethod method, String template, Need needs, Set<String> parameters, Answer answer) {
+  public Route {
+    parameters = Set.copyOf(parameters);
+  }
+
+  /** Answers a request. Problems are thrown as a {@link Rejection}, or fail the result with one. */
+  public interface Answer {
+    CompletionStage<HttpResponse> to(RequestContext context);
+  }
+
+  /** A copy of this route for another method. */
+  public Route by(HttpMethod other) {
+    return new Route(other, template, needs, parameters, answer);
+  }
+
+  /** The template's segments; a variable is in braces. */
+  public List<String> segments() {
+    return List.of(template.substring(1).split("/", -1));
+  }
+}

@@ -1,0 +1,28 @@
+package dev.memdi.edge.http.route;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Signals the end of the server or of a client to code that waits for it. */
+public final class ShutdownSignal {
+  private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
+  private volatile boolean come;
+
+  /**
+   * Runs {@code then} at the end, or at once if it has come. It may run twice.
+   *
+   * @return cancels the registration
+   */
+  public Runnable tell(Runnable then) {
+    waiting.add(then);
+    if (come) {
+      then.run();
+    }
+    return () -> waiting.remove(then);
+  }
+
+  public void come() {
+    come = true;
+    waiting.forEach(Runnable::run);
+  }
+}

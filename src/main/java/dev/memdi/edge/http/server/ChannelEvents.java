@@ -1,0 +1,183 @@
+package dev.memdi.edge.http.server;
+
+import dev.memdi.tls.ConnectionEnd;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Netty handler that passes a channel's events to its {@link ChannelFlow}. It runs on the channel's
+ * event loop, and the flow may run on another thread. So it counts the pieces that the flow has yet
+ * to take.
+ */
+final class ChannelEvents extends ChannelDuplexHandler {
+  /** Reading pauses while the stream has yet to take this many pieces. */
+  private static final int MOST_WAITING = 4;
+
+  /**
+   * Checks for activity in each idle timeout. One check would not do: after a pause of the process,
+   * it would run before the bytes that have arrived are read.
+   */
+  private static final int LOOKS = 4;
+
+  private final AtomicInteger waiting = new AtomicInteger();
+  private final Consumer<ByteString> read;
+  private final Runnable writable;
+  private final Runnable heardOut;
+  private final Runnable closed;
+  private final ChannelFlow.Times times;
+  private @Nullable Channel channel;
+  private @Nullable ScheduledFuture<?> timer;
+  private boolean hungUp;
+  private boolean silent;
+  private int looksSinceItMoved;
+
+  /**
+   * Creates the handler of one channel.
+   *
+   * @param heardOut runs when the client has closed its side; it may still read
+   * @param closed runs when both sides are closed
+   */
+  ChannelEvents(
+      Consumer<ByteString> read,
+      Runnable writable,
+      Runnable heardOut,
+      Runnable closed,
+      ChannelFlow.Times times) {
+    this.read = read;
+    this.writable = writable;
+    this.heardOut = heardOut;
+    this.closed = closed;
+    this.times = times;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    channel = context.channel();
+    if (!channel.isActive()) {
+      closed.run();
+      return;
+    }
+    long part = times.idle().toNanos() / LOOKS;
+    timer = context.executor().scheduleWithFixedDelay(this::look, part, part, TimeUnit.NANOSECONDS);
+  }
+
+  private void look() {
+    if (++looksSinceItMoved > LOOKS) {
+      close();
+    }
+  }
+
+  private void close() {
+    var _ = Objects.requireNonNull(channel).close();
+  }
+
+  /**
+   * Closes the output, and goes on reading and dropping input. Unread input would reset the
+   * connection, and the client might lose the last response.
+   */
+  void hangUp() {
+    Channel ending = Objects.requireNonNull(channel);
+    if (!ending.isActive()) {
+      return;
+    }
+    hungUp = true;
+    if (silent) {
+      close();
+      return;
+    }
+    cancelTimer();
+    Duration linger = times.linger();
+    timer =
+        ending
+            .eventLoop()
+            .schedule((Runnable) this::close, linger.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = ending.config().setAutoRead(true);
+    ConnectionEnd.ofOutput((DuplexChannel) ending);
+  }
+
+  /** Called by the stream, on any thread, for each piece that it has taken. */
+  void taken() {
+    readOn(waiting.decrementAndGet());
+  }
+
+  private void readOn(int left) {
+    if (left < MOST_WAITING) {
+      Objects.requireNonNull(channel).config().setAutoRead(true);
+    }
+  }
+
+  private void cancelTimer() {
+    if (timer != null) {
+      timer.cancel(false);
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    looksSinceItMoved = 0;
+    ByteBuf bytes = (ByteBuf) message;
+    try {
+      if (!hungUp) {
+        byte[] copy = new byte[bytes.readableBytes()];
+        bytes.readBytes(copy);
+        int now = waiting.incrementAndGet();
+        read.accept(ByteString.fromArrayUnsafe(copy));
+        if (now >= MOST_WAITING) {
+          context.channel().config().setAutoRead(false);
+          readOn(waiting.get()); // the stream may have taken some in the meantime
+        }
+      }
+    } finally {
+      bytes.release();
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      silent = true;
+      if (hungUp) {
+        close();
+      } else {
+        heardOut.run();
+      }
+    }
+  }
+
+  @Override
+  public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+    looksSinceItMoved = 0;
+    var _ = context.write(message, promise);
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (context.channel().isWritable()) {
+      writable.run();
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    cancelTimer();
+    closed.run();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    close(); // the connection is broken: there is nobody to report it to
+  }
+}

@@ -1,0 +1,193 @@
+package dev.memdi.edge.http.server;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Supplier;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInHandler;
+import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Connects a Netty channel to a Pekko stream, with backpressure in both directions. It can be run
+ * once. If the stream completes, the output is closed and the client gets time to read it; if it
+ * fails, the connection is closed at once. If the client closes its output, the stream gets the
+ * remaining bytes and then completion, and can still write. If the client closes the whole
+ * connection, the stream ends.
+ */
+final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
+  private final Inlet<ByteString> in = Inlet.create("Channel.in");
+  private final Outlet<ByteString> out = Outlet.create("Channel.out");
+  private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
+  private final Channel channel;
+  private final Times times;
+  private final Supplier<ByteString> lastWords;
+
+  /**
+   * Time limits for inactive clients.
+   *
+   * @param idle a connection without traffic is closed after this time
+   * @param linger how long a client may leave its side open after the server has closed its own;
+   *     also how long a stream may take to read the rest after the client has closed the connection
+   */
+  record Times(Duration idle, Duration linger) {}
+
+  /**
+   * @param channel does not read by itself yet
+   * @param lastWords supplies the bytes to write after the stream has completed
+   */
+  ChannelFlow(Channel channel, Times times, Supplier<ByteString> lastWords) {
+    this.channel = channel;
+    this.times = times;
+    this.lastWords = lastWords;
+  }
+
+  @Override
+  public FlowShape<ByteString, ByteString> shape() {
+    return shape;
+  }
+
+  /** Runs on the channel's event loop, and nothing is read before the handler is in place. */
+  @Override
+  public GraphStageLogic createLogic(Attributes unused) {
+    Logic logic = new Logic();
+    channel.pipeline().addLast(logic.events);
+    return logic;
+  }
+
+  /** Runs in the stream; the channel's handler calls it by callbacks. */
+  private final class Logic extends TimerGraphStageLogic {
+    private final Deque<ByteString> waiting = new ArrayDeque<>();
+
+    /**
+     * One callback for all events: those from before the start of the stream then keep their order.
+     */
+    private final AsyncCallback<Runnable> turn = createAsyncCallback(Runnable::run);
+
+    private final ChannelEvents events =
+        new ChannelEvents(
+            bytes -> turn.invoke(() -> read(bytes)),
+            () -> turn.invoke(this::take),
+            () -> turn.invoke(this::silent),
+            () -> turn.invoke(this::gone),
+            times);
+    private boolean ended;
+    private boolean silent;
+    private boolean gone;
+
+    Logic() {
+      super(shape);
+      setHandler(
+          in,
+          new AbstractInHandler() {
+            @Override
+            public void onPush() {
+              byte[] bytes = grab(in).toArrayUnsafe();
+              var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
+              take();
+            }
+
+            @Override
+            public void onUpstreamFinish() {
+              ended = true;
+              byte[] bytes = lastWords.get().toArrayUnsafe();
+              var _ =
+                  channel
+                      .writeAndFlush(Unpooled.wrappedBuffer(bytes))
+                      .addListener(written -> events.hangUp());
+              completeStage();
+            }
+          });
+      setHandler(
+          out,
+          new AbstractOutHandler() {
+            @Override
+            public void onPull() {
+              hand();
+            }
+
+            @Override
+            public void onDownstreamFinish(Throwable cause) {
+              // drop further input, but stay alive: a response may still have to be written
+              while (waiting.poll() != null) {
+                events.taken();
+              }
+              endIfHeardOut();
+            }
+          });
+    }
+
+    @Override
+    public void preStart() {
+      channel.config().setAutoRead(true);
+      pull(in);
+    }
+
+    @Override
+    public void postStop() {
+      if (!ended) {
+        var _ = channel.close();
+      }
+    }
+
+    private void take() {
+      if (channel.isWritable() && !hasBeenPulled(in) && !isClosed(in)) {
+        pull(in);
+      }
+    }
+
+    private void read(ByteString bytes) {
+      if (isClosed(out)) {
+        events.taken();
+        return;
+      }
+      waiting.add(bytes);
+      if (isAvailable(out)) {
+        hand();
+      }
+    }
+
+    private void hand() {
+      ByteString next = waiting.poll();
+      if (next != null) {
+        push(out, next);
+        events.taken();
+        endIfHeardOut();
+      }
+    }
+
+    private void silent() {
+      silent = true;
+      endIfHeardOut();
+    }
+
+    private void gone() {
+      gone = true;
+      scheduleOnce("not heard out", times.linger());
+      endIfHeardOut();
+    }
+
+    private void endIfHeardOut() {
+      if (gone && waiting.isEmpty()) {
+        completeStage();
+      } else if (silent && waiting.isEmpty()) {
+        complete(out);
+      }
+    }
+
+    @Override
+    public void onTimer(Object key) {
+      completeStage();
+    }
+  }
+}

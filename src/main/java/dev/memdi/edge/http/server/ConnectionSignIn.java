@@ -1,0 +1,120 @@
+package dev.memdi.edge.http.server;
+
+import dev.memdi.access.Caller;
+import dev.memdi.access.Origin;
+import dev.memdi.access.SignIn;
+import dev.memdi.access.User;
+import dev.memdi.api.Bytes;
+import dev.memdi.edge.http.route.GuardedServices;
+import dev.memdi.edge.http.route.HeaderLines;
+import dev.memdi.edge.http.route.Problem;
+import dev.memdi.edge.http.route.Rejection;
+import java.security.MessageDigest;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out who sends each request of a connection. A request without an {@code Authorization}
+ * header is that of the user in the client's certificate. Without one it is anonymous, whatever the
+ * requests before it had: a proxy may send those of many clients on one connection.
+ */
+public final class ConnectionSignIn {
+  private static final String HEADER = "Authorization";
+
+  private final UnguardedServices node;
+  private final Origin origin;
+  private final Optional<String> certifiedUser;
+  private final Executor executor;
+  private volatile @Nullable CompletableFuture<GuardedServices> anonymous;
+  private volatile @Nullable Known last;
+
+  /**
+   * @param certifiedUser the user in the client's certificate
+   * @param executor goes on with requests whose secret took long to check
+   */
+  public ConnectionSignIn(
+      UnguardedServices node, Origin origin, Optional<String> certifiedUser, Executor executor) {
+    this.node = node;
+    this.origin = origin;
+    this.certifiedUser = certifiedUser;
+    this.executor = executor;
+  }
+
+  /**
+   * A caller that needs no further check.
+   *
+   * @param user its user when it signed in. When the list of users changes, it may be another
+   *     object, and the secret may no longer be valid.
+   */
+  private record Known(Bytes header, User user, CompletableFuture<GuardedServices> node) {
+    Known(String header, GuardedServices node) {
+      this(Bytes.utf8(header), node.caller().user(), CompletableFuture.completedFuture(node));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // fast, and a needless sign-in does no harm
+    boolean has(String other) {
+      return MessageDigest.isEqual(header.array(), Bytes.utf8(other).array())
+          && node.join().caller().user() == user;
+    }
+  }
+
+  /** The node for the request's caller; fails with a {@link Rejection} if it can't sign in. */
+  CompletionStage<GuardedServices> nodeFor(HttpRequest request) {
+    Optional<String> header = HeaderLines.joined(request, HEADER);
+    if (header.isEmpty()) {
+      return anonymous();
+    }
+    Known known = last;
+    if (known != null && known.has(header.get())) {
+      return known.node();
+    }
+    return nobodySignsIn() ? anonymous() : signIn(header.get());
+  }
+
+  /** Then the header is for others, such as a proxy in front of this node. */
+  private boolean nobodySignsIn() {
+    return node.access().users().isEmpty()
+        && node.access().anonymous(origin).user().grants().isUnlimited();
+  }
+
+  /** The node for requests without a secret. */
+  CompletionStage<GuardedServices> anonymous() {
+    CompletableFuture<GuardedServices> known = anonymous;
+    if (known == null) {
+      Caller caller = node.access().callerOf(origin, certifiedUser);
+      known = CompletableFuture.completedFuture(node.guardedFor(caller));
+      anonymous = known;
+    }
+    return known;
+  }
+
+  private CompletionStage<GuardedServices> signIn(String header) {
+    Credentials credentials =
+        Credentials.parse(header)
+            .orElseThrow(() ->
+                new Rejection(
+                    Problem.unauthenticated("the Authorization header has no valid format")));
+    CompletableFuture<SignIn> answer =
+        credentials.signIn(node.access(), origin).toCompletableFuture();
+    return answer.isDone()
+        ? answer.thenApply(result -> accepted(header, result))
+        : answer.thenApplyAsync(result -> accepted(header, result), executor);
+  }
+
+  private GuardedServices accepted(String header, SignIn result) {
+    return switch (result) {
+      case SignIn.Accepted(Caller caller) -> {
+        GuardedServices guarded = node.guardedFor(caller);
+        Known known = new Known(header, guarded);
+        last = known.user().isAnonymous() ? null : known; // the user may just have been removed
+        yield guarded;
+      }
+      case SignIn.Rejected(String why) -> throw new Rejection(Problem.unauthenticated(why));
+      case SignIn.Busy(String why) -> throw new Rejection(Problem.busy(why));
+    };
+  }
+}

@@ -1,0 +1,91 @@
+package dev.memdi.edge.http.server;
+
+import dev.memdi.config.Settings;
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.stream.TLSProtocol.SendBytes;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
+import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
+import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
+import org.apache.pekko.stream.javadsl.BidiFlow;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Runs a stream for each connection: Pekko HTTP between the channel and the request pipeline. The
+ * streams run on the threads of the data path. If these threads also wait for the network, a
+ * request is read, executed and answered without a context switch, and the requests of all
+ * connections that one turn of a thread reads are sent together.
+ */
+public final class ConnectionStreams {
+  /** Longer than a node runs; Pekko's timers take no more than 248 days. */
+  private static final Duration FOR_EVER = Duration.ofDays(200);
+
+  private final Materializer materializer;
+  private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> http;
+  private final Function<Channel, Function<HttpRequest, CompletionStage<HttpResponse>>> answers;
+  private final BooleanSupplier closing;
+  private final int pipelining;
+  private final int longestTarget;
+  private final ChannelFlow.Times times;
+
+  /** {@code answers} creates what answers the requests of a connection. */
+  public ConnectionStreams(
+      ActorSystem<?> system,
+      ServerSettings server,
+      Function<Channel, Function<HttpRequest, CompletionStage<HttpResponse>>> answers,
+      BooleanSupplier closing) {
+    this.materializer = SystemMaterializer.get(system).materializer();
+    this.http = Http.get(system).serverLayer(server).atop(plain());
+    this.answers = answers;
+    this.closing = closing;
+    this.pipelining = server.getPipeliningLimit();
+    this.longestTarget = server.getParserSettings().getMaxUriLength();
+    this.times =
+        new ChannelFlow.Times(
+            duration(server.getTimeouts().idleTimeout()),
+            duration(server.getTimeouts().lingerTimeout()));
+  }
+
+  /**
+   * Passes bytes through without a TLS session. Pekko's {@code TLSPlacebo} creates one, and reads
+   * all the JVM's root certificates for it, which delays each start.
+   */
+  private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> plain() {
+    return BidiFlow.fromFunctions(
+        outbound -> ((SendBytes) outbound).bytes(), // Pekko HTTP sends nothing else
+        bytes -> new SessionBytes(null, bytes));
+  }
+
+  private static Duration duration(scala.concurrent.duration.Duration time) {
+    return time.isFinite() ? Duration.ofNanos(time.toNanos()) : FOR_EVER;
+  }
+
+  public RequestPipeline serve(Channel channel) {
+    RequestPipeline pipeline = new RequestPipeline(answers.apply(channel), closing, pipelining);
+    Flow.fromGraph(new ChannelFlow(channel, times, pipeline::lastWords))
+        .statefulMap(
+            () -> new RequestLine(pipeline::isIdle, longestTarget),
+            (line, bytes) -> Pair.create(line, line.next(bytes)),
+            line -> Optional.of(line.rest()).filter(rest -> !rest.isEmpty()))
+        .filter(bytes -> !bytes.isEmpty())
+        .join(Flow.fromGraph(pipeline).join(http))
+        .withAttributes(ActorAttributes.dispatcher(Settings.DATA_PATH))
+        .run(materializer);
+    return pipeline;
+  }
+}

@@ -1,0 +1,243 @@
+package dev.memdi.edge.http.server;
+
+import dev.memdi.edge.http.route.ShutdownReplies;
+import dev.memdi.edge.http.route.ShutdownSignal;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.http.javadsl.model.HttpProtocols;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.Connection;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInHandler;
+import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the requests of one connection and returns the responses in order. Every accepted
+ * request is executed and answered. The last response of a connection has {@code Connection:
+ * close}, and no request is accepted after it. So a client that reads all responses knows which of
+ * its requests were executed.
+ */
+public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, HttpResponse>> {
+  /**
+   * Attribute of an endless response: the signal to trigger when the client has closed its side of
+   * the connection. Such a client reads no further, and nothing else would show it.
+   */
+  public static final AttributeKey<ShutdownSignal> CLIENT =
+      AttributeKey.create("client", ShutdownSignal.class);
+
+  private static final Connection CLOSE = Connection.create("close");
+
+  private final Inlet<HttpRequest> in = Inlet.create("RequestPipeline.in");
+  private final Outlet<HttpResponse> out = Outlet.create("RequestPipeline.out");
+  private final FlowShape<HttpRequest, HttpResponse> shape = FlowShape.of(in, out);
+  private final Function<HttpRequest, CompletionStage<HttpResponse>> answers;
+  private final BooleanSupplier closing;
+  private final int most;
+  private @Nullable Logic logic;
+
+  /**
+   * Creates the pipeline of one connection.
+   *
+   * @param closing whether connections are to end: a response is then the last one, unless more
+   *     requests have been accepted
+   * @param most how many requests may be open at a time
+   */
+  RequestPipeline(
+      Function<HttpRequest, CompletionStage<HttpResponse>> answers,
+      BooleanSupplier closing,
+      int most) {
+    this.answers = answers;
+    this.closing = closing;
+    this.most = most;
+  }
+
+  @Override
+  public FlowShape<HttpRequest, HttpResponse> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes unused) {
+    logic = new Logic();
+    return logic;
+  }
+
+  /** Accepts no more requests; the connection ends after the responses to the accepted ones. */
+  void end() {
+    Objects.requireNonNull(logic).end.invoke(Done.getInstance());
+  }
+
+  /** Answers the open requests at once: their outcome is unknown. */
+  void giveUp() {
+    Objects.requireNonNull(logic).giveUp.invoke(Done.getInstance());
+  }
+
+  /** Whether no request is open, so that the next bytes begin one. */
+  boolean isIdle() {
+    return Objects.requireNonNull(logic).open.isEmpty();
+  }
+
+  /** The bytes to send after the last response; empty if that one had {@code Connection: close}. */
+  ByteString lastWords() {
+    return Objects.requireNonNull(logic).unasked
+        ? ShutdownReplies.unasked()
+        : ByteString.emptyByteString();
+  }
+
+  /** Runs in the connection's stream. */
+  private final class Logic extends GraphStageLogic {
+    private final AsyncCallback<Done> end = createAsyncCallback(done -> end());
+    private final AsyncCallback<Done> settle = createAsyncCallback(done -> settle());
+    private final AsyncCallback<Done> giveUp = createAsyncCallback(done -> giveUp());
+    private final AsyncCallback<Done> answered = createAsyncCallback(done -> proceed());
+    private final Deque<CompletableFuture<HttpResponse>> open = new ArrayDeque<>();
+    private boolean ending;
+    private boolean settled; // no more requests can arrive
+    private boolean last; // the last response was sent
+    private boolean unasked;
+    private boolean kept = true; // the client wants to keep the connection open
+    private boolean chunks = true; // HTTP/1.1: a response can end without closing the connection
+    private Optional<ShutdownSignal> client = Optional.empty();
+
+    Logic() {
+      super(shape);
+      setHandler(
+          in,
+          new AbstractInHandler() {
+            @Override
+            public void onPush() {
+              HttpRequest request = grab(in);
+              if (!last) {
+                take(request);
+                proceed();
+              }
+            }
+
+            @Override
+            public void onUpstreamFinish() {
+              proceed();
+            }
+          });
+      setHandler(
+          out,
+          new AbstractOutHandler() {
+            @Override
+            public void onPull() {
+              proceed();
+            }
+          });
+    }
+
+    @Override
+    public void preStart() {
+      pull(in);
+    }
+
+    @Override
+    public void postStop() {
+      client.ifPresent(ShutdownSignal::come);
+    }
+
+    private void take(HttpRequest request) {
+      chunks = request.protocol().equals(HttpProtocols.HTTP_1_1);
+      kept = chunks ? !says(request, "close") : says(request, "keep-alive");
+      CompletableFuture<HttpResponse> answer = answers.apply(request).toCompletableFuture();
+      open.add(answer);
+      if (!answer.isDone()) {
+        var _ = answer.whenComplete((response, failure) -> answered.invoke(Done.getInstance()));
+      }
+    }
+
+    private void proceed() {
+      if (isAvailable(out) && !open.isEmpty() && open.element().isDone()) {
+        answer(open.remove());
+      }
+      if (open.isEmpty() && isClosed(in)) {
+        completeStage();
+      } else if (open.isEmpty() && settled && !last) {
+        last = true;
+        unasked = kept;
+        complete(out); // after the responses that are on their way
+      } else if (!last && open.size() < (isClosing() ? 1 : most) && !hasBeenPulled(in)) {
+        tryPull(in);
+      }
+    }
+
+    private void answer(CompletableFuture<HttpResponse> answer) {
+      try {
+        HttpResponse response = answer.join();
+        last = open.isEmpty() && isClosing();
+        kept &= chunks || !response.entity().isChunked();
+        client = response.getAttribute(CLIENT);
+        push(out, last ? response.addHeader(CLOSE) : response);
+      } catch (CompletionException e) {
+        failStage(e);
+      }
+    }
+
+    private boolean isClosing() {
+      return ending || closing.getAsBoolean();
+    }
+
+    /**
+     * This callback can overtake a request that was pushed but not yet processed here. That request
+     * counts as accepted, so the stage must not complete yet: it would answer with an internal
+     * error.
+     */
+    private void end() {
+      ending = true;
+      settle.invoke(Done.getInstance()); // runs after the events that are already queued
+      proceed();
+    }
+
+    private void settle() {
+      settled = true;
+      proceed();
+    }
+
+    private void giveUp() {
+      List<CompletableFuture<HttpResponse>> taken = List.copyOf(open);
+      open.clear();
+      for (CompletableFuture<HttpResponse> answer : taken) {
+        open.add(
+            answer.isDone()
+                ? answer
+                : CompletableFuture.completedFuture(ShutdownReplies.unknown().response()));
+      }
+      proceed();
+    }
+  }
+
+  private static boolean says(HttpRequest request, String what) {
+    return request
+        .getHeader(Connection.class)
+        .filter(header -> {
+          for (String token : header.getTokens()) {
+            if (token.equalsIgnoreCase(what)) {
+              return true;
+            }
+          }
+          return false;
+        })
+        .isPresent();
+  }
+}

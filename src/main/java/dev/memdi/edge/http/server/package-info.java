@@ -1,0 +1,5 @@
+/** The HTTP server: sockets, connections, sign-in and the dispatch of requests to routes. */
+@NullMarked
+package dev.memdi.edge.http.server;
+
+import org.jspecify.annotations.NullMarked;

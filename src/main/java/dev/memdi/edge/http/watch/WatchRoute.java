@@ -1,0 +1,86 @@
+package dev.memdi.edge.http.watch;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Keyspace;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import dev.memdi.edge.http.route.ShutdownSignal;
+import dev.memdi.edge.http.server.RequestPipeline;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.guard.GuardedRouter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** Route that streams changes as server-sent events. */
+public final class WatchRoute {
+  private final Duration beat;
+  private final AtomicInteger watching = new AtomicInteger();
+
+  /** {@code beat} is the heartbeat interval of a watch. */
+  public WatchRoute(Duration beat, MeterRegistry meters) {
+    this.beat = beat;
+    Gauge.builder("memdi.http.watches", watching, AtomicInteger::get)
+        .description("Clients that watch changes over HTTP")
+        .register(meters);
+  }
+
+  public List<Route> routes() {
+    return List.of(
+        new Route(
+            HttpMethods.GET,
+            "/watch",
+            Need.READ,
+            Set.of("keyspace", "prefix", "from"),
+            this::watch));
+  }
+
+  private CompletionStage<HttpResponse> watch(RequestContext context) {
+    Bytes prefix = context.bytes("prefix").orElse(Bytes.EMPTY);
+    // a browser reconnects with its first URL, so Last-Event-ID takes precedence over ?from=
+    Optional<String> lastSeen = context.header("Last-Event-ID").filter(id -> !id.isEmpty());
+    String from = lastSeen.or(() -> context.text("from")).orElse("");
+    Router router = context.router();
+    ((GuardedRouter) router) // a GuardedServices has no others
+        .refuseAll(prefix)
+        .ifPresent(refusal -> {
+          throw new Rejection(context.node().problem(refusal));
+        });
+    ReadableKeys readable =
+        new ReadableKeys(context.node().caller(), router.keyspace().name(), prefix);
+    Keyspace keyspace = router.keyspace();
+    ShutdownSignal client = new ShutdownSignal();
+    List<ShutdownSignal> endings = List.of(context.backend().ending(), client);
+    WatchStream watch =
+        new WatchStream(
+            router,
+            prefix,
+            from,
+            beat,
+            watching::addAndGet,
+            () -> readable.areTheSame() && isThere(context, keyspace),
+            endings);
+    return CompletableFuture.completedFuture(
+        Responses.stream(ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), Source.fromGraph(watch))
+            .addAttribute(RequestPipeline.CLIENT, client));
+  }
+
+  /** Whether the keyspace was not dropped, even if there is another one of its name. */
+  private static boolean isThere(RequestContext context, Keyspace keyspace) {
+    return context.node().routers().of(keyspace.first()).isPresent();
+  }
+}

@@ -1,0 +1,214 @@
+package dev.memdi.edge.resp.command.data;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Key;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.Command.Keys;
+import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Commands that set or read the TTL of a key. */
+public final class ExpiryCommands {
+  private static final String WRITE = "write,fast";
+  private static final String READ = "readonly,fast";
+
+  private ExpiryCommands() {}
+
+  public static List<Command> rows() {
+    CommandRow row = new CommandRow("generic", Category.KEYSPACE);
+    return List.of(
+        row.batched(
+            "expire",
+            -3,
+            WRITE,
+            Need.WRITE,
+            Keys.ONE,
+            "Sets the TTL of a key in seconds; NX, XX, GT, LT",
+            call -> retime(call, Times.SECONDS.anyFromNow(call, 2))),
+        row.batched(
+            "pexpire",
+            -3,
+            WRITE,
+            Need.WRITE,
+            Keys.ONE,
+            "Sets the TTL of a key in milliseconds; NX, XX, GT, LT",
+            call -> retime(call, Times.MILLIS.anyFromNow(call, 2))),
+        row.batched(
+            "expireat",
+            -3,
+            WRITE,
+            Need.WRITE,
+            Keys.ONE,
+            "Sets when a key expires, as a Unix time in seconds; NX, XX, GT, LT",
+            call -> retime(call, Times.SECONDS.until(call, 2))),
+        row.batched(
+            "pexpireat",
+            -3,
+            WRITE,
+            Need.WRITE,
+            Keys.ONE,
+            "Sets when a key expires, as a Unix time in milliseconds; NX, XX, GT, LT",
+            call -> retime(call, Times.MILLIS.until(call, 2))),
+        row.batched(
+            "persist",
+            2,
+            WRITE,
+            Need.WRITE,
+            Keys.ONE,
+            "Removes the TTL of a key",
+            ExpiryCommands::persist),
+        row.batched(
+            "ttl",
+            2,
+            READ,
+            Need.READ,
+            Keys.ONE,
+            "Returns the TTL of a key in seconds; -1: no TTL, -2: no such key",
+            call -> left(call, Times.SECONDS, false)),
+        row.batched(
+            "pttl",
+            2,
+            READ,
+            Need.READ,
+            Keys.ONE,
+            "Returns the TTL of a key in milliseconds; -1: no TTL, -2: no such key",
+            call -> left(call, Times.MILLIS, false)),
+        row.batched(
+            "expiretime",
+            2,
+            READ,
+            Need.READ,
+            Keys.ONE,
+            "Returns when a key expires, as a Unix time in seconds; -1: never, -2: no such key",
+            call -> left(call, Times.SECONDS, true)),
+        row.batched(
+            "pexpiretime",
+            2,
+            READ,
+            Need.READ,
+            Keys.ONE,
+            "Returns when a key expires, as a Unix time in milliseconds; -1: never, -2: no such"
+                + " key",
+            call -> left(call, Times.MILLIS, true)),
+        new CommandRow("string", Category.STRING)
+            .batched(
+                "getex",
+                -2,
+                WRITE,
+                Need.WRITE,
+                Keys.ONE,
+                "Returns the value of a key and changes its TTL; EX, PX, EXAT, PXAT, PERSIST",
+                ExpiryCommands::getex));
+  }
+
+  private static Plan retime(Call call, Ttl ttl) {
+    return Plan.one(
+        ttl.exactly(new Step.Retime(call.key(1), Optional.of(ttl.left()), when(call)), call),
+        answers -> Reply.integer(answers.held(0) ? 1 : 0));
+  }
+
+  private static Step.When when(Call call) {
+    Set<String> options = new HashSet<>();
+    for (int at = 3; at < call.size(); at++) {
+      String option = call.option(at);
+      if (!List.of("NX", "XX", "GT", "LT").contains(option)) {
+        throw new CommandException("ERR Unsupported option " + call.text(at));
+      }
+      options.add(option);
+    }
+    if (options.contains("NX") && options.size() > 1) {
+      throw new CommandException(
+          "ERR NX and XX, GT or LT options at the same time are not compatible");
+    }
+    if (options.contains("GT") && options.contains("LT")) {
+      throw new CommandException("ERR GT and LT options at the same time are not compatible");
+    }
+    if (options.contains("GT")) {
+      return Step.When.LATER; // never holds for a key without a TTL
+    }
+    if (options.contains("LT")) {
+      return options.contains("XX") ? Step.When.SOME_EARLIER : Step.When.EARLIER;
+    }
+    if (options.contains("NX")) {
+      return Step.When.NONE;
+    }
+    return options.contains("XX") ? Step.When.SOME : Step.When.ALWAYS;
+  }
+
+  private static Plan persist(Call call) {
+    return Plan.one(
+        new Step.Retime(call.key(1), Optional.empty(), Step.When.SOME),
+        answers -> Reply.integer(answers.held(0) ? 1 : 0));
+  }
+
+  private static Plan left(Call call, Times times, boolean absolute) {
+    Step peek = new Step.Peek(call.key(1));
+    long asked = call.backend().clock().epochMillis();
+    // The exact answer comes through the log, which a client that reads locally does not want.
+    boolean exact =
+        absolute
+            && call.client().leadersHave(ClusterView.Node.EXACT_EXPIRY)
+            && call.client().readsAtLeaders();
+    return Plan.one(
+        exact ? new Step.AsOf(asked, peek) : peek,
+        answers -> {
+          if (!(answers.result(0) instanceof Result.Found found)) {
+            return Reply.integer(-2);
+          }
+          long base = absolute ? asked : 0;
+          return Reply.integer(
+              found.ttl().map(ttl -> times.tell(base + ttl.toMillis())).orElse(-1L));
+        });
+  }
+
+  private static Plan getex(Call call) {
+    Key key = call.key(1);
+    Step.Look look = new Step.Look(key);
+    if (call.size() == 2) {
+      return Plan.one(look, answers -> answers.value(0));
+    }
+    Step retime =
+        switch (call.option(2)) {
+          case "PERSIST" -> {
+            words(call, 3);
+            yield call.onString(new Step.Retime(key, Optional.empty(), Step.When.SOME));
+          }
+          case "EX" -> always(call, Times.SECONDS.fromNow(words(call, 4), 3));
+          case "PX" -> always(call, Times.MILLIS.fromNow(words(call, 4), 3));
+          case "EXAT" -> always(call, Times.SECONDS.untilPositive(words(call, 4), 3));
+          case "PXAT" -> always(call, Times.MILLIS.untilPositive(words(call, 4), 3));
+          default -> throw CommandException.syntax();
+        };
+    return new Plan.Keyed(
+        List.of(look, retime),
+        answers -> {
+          if (answers.held(1)) {
+            answers.all();
+          }
+          return answers.value(0);
+        });
+  }
+
+  private static Step always(Call call, Ttl ttl) {
+    Step retime = new Step.Retime(call.key(1), Optional.of(ttl.left()), Step.When.ALWAYS);
+    return ttl.exactly(call.onString(retime), call);
+  }
+
+  private static Call words(Call call, int expected) {
+    if (call.size() != expected) {
+      throw CommandException.syntax();
+    }
+    return call;
+  }
+}

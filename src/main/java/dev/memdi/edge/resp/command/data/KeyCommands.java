@@ -1,0 +1,217 @@
+package dev.memdi.edge.resp.command.data;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.command.server.ConnectionCommands;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.Command.Keys;
+import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.dispatch.StepAnswers;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Commands on keys that do not depend on the value, such as {@code DEL} and {@code RENAME}. */
+public final class KeyCommands {
+  private static final String FAST_READ = "readonly,fast";
+  private static final String WRITE = "write";
+  private static final String FAST_WRITE = "write,fast";
+
+  private KeyCommands() {}
+
+  public static List<Command> rows() {
+    CommandRow row = new CommandRow("generic", Category.KEYSPACE);
+    CommandRow ours = new CommandRow("memdi", Category.STRING);
+    return List.of(
+        row.batched(
+            "del",
+            -2,
+            WRITE,
+            Need.WRITE,
+            Keys.ALL,
+            "Deletes keys; atomic for the keys of one shard",
+            KeyCommands::del),
+        row.batched(
+            "unlink", -2, FAST_WRITE, Need.WRITE, Keys.ALL, "The same as DEL", KeyCommands::del),
+        row.batched(
+            "exists",
+            -2,
+            FAST_READ,
+            Need.READ,
+            Keys.ALL,
+            "Returns how many of the keys exist",
+            KeyCommands::exists),
+        row.batched(
+            "touch", -2, FAST_READ, Need.READ, Keys.ALL, "The same as EXISTS", KeyCommands::exists),
+        row.batched(
+            "type",
+            2,
+            FAST_READ,
+            Need.READ,
+            Keys.ONE,
+            "Returns the type of a key: string, hash, set, or none if it does not exist",
+            KeyCommands::type),
+        row.batched(
+            "rename",
+            3,
+            WRITE,
+            Need.WRITE,
+            Keys.TWO,
+            "Renames a key within its shard",
+            KeyCommands::rename),
+        row.batched(
+            "renamenx",
+            3,
+            FAST_WRITE,
+            Need.WRITE,
+            Keys.TWO,
+            "Renames a key within its shard if the new name does not exist",
+            KeyCommands::renamenx),
+        row.batched(
+            "copy",
+            -3,
+            "write,denyoom",
+            Need.WRITE,
+            Keys.TWO,
+            "Copies a key within its shard",
+            KeyCommands::copy),
+        ours.batched(
+            "cas",
+            4,
+            "write,denyoom,fast",
+            Need.WRITE,
+            Keys.ONE,
+            "CAS key expected new: sets a key if it holds the expected value; keeps its TTL",
+            KeyCommands::cas),
+        ours.batched(
+            "delifeq",
+            3,
+            FAST_WRITE,
+            Need.WRITE,
+            Keys.ONE,
+            "DELIFEQ key value: deletes a key if it holds the value",
+            KeyCommands::delifeq));
+  }
+
+  private static Plan del(Call call) {
+    return count(
+        call, key -> new Step.Make(Operation.Delete.of(key)), (answers, at) -> answers.deleted(at));
+  }
+
+  private static Plan exists(Call call) {
+    return count(call, Step.Peek::new, StepAnswers::found);
+  }
+
+  /** Whether to count the outcome of a step. */
+  private interface Counts {
+    boolean count(StepAnswers answers, int at);
+  }
+
+  private static Plan count(Call call, Function<Key, Step> step, Counts counts) {
+    List<Step> steps = call.keys(1).stream().map(step).toList();
+    return new Plan.Keyed(
+        steps,
+        answers -> {
+          answers.all();
+          return Reply.integer(
+              IntStream.range(0, answers.size()).filter(at -> counts.count(answers, at)).count());
+        });
+  }
+
+  private static Plan type(Call call) {
+    return Plan.one(
+        new Step.Peek(call.key(1)),
+        answers ->
+            Reply.simple(
+                answers.result(0) instanceof Result.Found found ? typeOf(found.value()) : "none"));
+  }
+
+  /** The name of a type that {@link Operation.Contains} returns as a value. */
+  static String typeOf(Bytes found) {
+    return found.isEmpty() ? "string" : found.utf8();
+  }
+
+  private static Plan rename(Call call) {
+    return Plan.one(
+        move(call, true),
+        answers -> {
+          if (!answers.held(0)) {
+            throw noSuchKey();
+          }
+          return Reply.OK;
+        });
+  }
+
+  private static Plan renamenx(Call call) {
+    return Plan.one(
+        move(call, false),
+        answers -> {
+          if (answers.lacked(0)) {
+            throw noSuchKey();
+          }
+          return Reply.integer(answers.held(0) ? 1 : 0);
+        });
+  }
+
+  private static Step move(Call call, boolean replace) {
+    Key from = call.key(1);
+    Key to = call.key(2);
+    call.inOneShard(List.of(from, to));
+    return new Step.Copy(from, to, true, replace);
+  }
+
+  private static CommandException noSuchKey() {
+    return new CommandException("ERR no such key");
+  }
+
+  private static Plan copy(Call call) {
+    boolean replace = false;
+    int at = 3;
+    while (at < call.size()) {
+      switch (call.option(at)) {
+        case "REPLACE" -> replace = true;
+        case "DB" -> {
+          at++;
+          if (at == call.size()) {
+            throw CommandException.syntax();
+          }
+          ConnectionCommands.checkDatabase(call.integer(at));
+        }
+        default -> throw CommandException.syntax();
+      }
+      at++;
+    }
+    Key from = call.key(1);
+    Key to = call.key(2);
+    if (from.equals(to)) {
+      throw new CommandException("ERR source and destination objects are the same");
+    }
+    call.inOneShard(List.of(from, to));
+    return Plan.one(
+        new Step.Copy(from, to, false, replace), answers -> Reply.integer(answers.held(0) ? 1 : 0));
+  }
+
+  private static Plan cas(Call call) {
+    Step step =
+        new Step.Make(
+            new Operation.Set(
+                call.key(1), call.word(3), Expiry.KEEP, new Condition.Holds(call.word(2))));
+    return Plan.one(step, answers -> Reply.integer(answers.held(0) ? 1 : 0));
+  }
+
+  private static Plan delifeq(Call call) {
+    Step step = new Step.Make(new Operation.Delete(call.key(1), new Condition.Holds(call.word(2))));
+    return Plan.one(step, answers -> Reply.integer(answers.held(0) ? 1 : 0));
+  }
+}

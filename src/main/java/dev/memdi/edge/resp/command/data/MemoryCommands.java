@@ -1,0 +1,80 @@
+package dev.memdi.edge.resp.command.data;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Footprint;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.command.HelpText;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.Command.Keys;
+import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.dispatch.StepAnswers;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.ArrayList;
+import java.util.List;
+
+/** {@code MEMORY}: the memory use of keys. */
+public final class MemoryCommands {
+  private MemoryCommands() {}
+
+  public static List<Command> rows() {
+    CommandRow row = new CommandRow("server");
+    return List.of(
+        row.parent("memory", "Memory use"),
+        row.batched(
+            "memory|usage",
+            -3,
+            "readonly",
+            Need.READ,
+            Keys.SECOND,
+            "Returns the bytes of memory that a key, its value and its TTL take in each replica",
+            MemoryCommands::usage),
+        row.batched(
+            "memory|help",
+            2,
+            "loading,stale",
+            Need.USER,
+            "Lists the subcommands of MEMORY",
+            HelpText::plan));
+  }
+
+  private static Plan usage(Call call) {
+    for (int at = 3; at < call.size(); at += 2) {
+      boolean samples = call.option(at).equals("SAMPLES") && at + 1 < call.size();
+      if (!samples || call.integer(at + 1) < 0) {
+        throw CommandException.syntax();
+      }
+    }
+    Key key = call.key(2);
+    List<Step> steps = new ArrayList<>();
+    steps.add(new Step.Look(key));
+    if (call.client().router().allowsCollections()) {
+      for (CollectionType type : CollectionType.values()) {
+        steps.add(new Step.Inspect(new Operation.Elements(key, type, new ElementQuery.Memory())));
+      }
+    }
+    return new Plan.Keyed(steps, answers -> usage(key, answers));
+  }
+
+  /** The key holds a value or one of the collections; the other steps were refused. */
+  private static Reply usage(Key key, StepAnswers answers) {
+    for (int step = 1; step < answers.size(); step++) {
+      if (answers.isOfWrongType(0) && !answers.isOfWrongType(step)) {
+        return Reply.integer(
+            Footprint.of(key.bytes().length(), Footprint.COLLECTION, false)
+                + answers.counted(step));
+      }
+    }
+    return answers.result(0) instanceof Result.Found found
+        ? Reply.integer(
+            Footprint.of(key.bytes().length(), found.value().length(), found.ttl().isPresent()))
+        : Reply.NULL;
+  }
+}

@@ -1,0 +1,112 @@
+package dev.memdi.edge.resp.command.data;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Context;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.Command.Keys;
+import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.WireRequest;
+import java.util.List;
+
+/** Commands for keys that may have several values, in keyspaces without leaders. */
+public final class VersionCommands {
+  private VersionCommands() {}
+
+  public static List<Command> rows() {
+    CommandRow row = new CommandRow("memdi", Category.STRING);
+    return List.of(
+        row.noMulti(
+            "vget",
+            2,
+            "readonly,fast",
+            Need.READ,
+            Keys.ONE,
+            "Returns the context of a key, and all its values",
+            VersionCommands::vget),
+        row.batched(
+            "vset",
+            -4,
+            "write,denyoom,fast",
+            Need.WRITE,
+            Keys.ONE,
+            "VSET key context value: replaces what VGET has returned; takes EX and PX",
+            VersionCommands::vset),
+        row.batched(
+            "vdel",
+            3,
+            "write,fast",
+            Need.WRITE,
+            Keys.ONE,
+            "VDEL key context: deletes what VGET has returned",
+            VersionCommands::vdel));
+  }
+
+  private static Plan vget(Call call) {
+    Operation read = new Operation.GetVersions(call.key(1));
+    return new Plan.Later(whenDone ->
+        KeyspaceCommands.ask(
+            call,
+            read,
+            call.client().wish().consistency(),
+            whenDone,
+            result -> {
+              Result.Versions all = (Result.Versions) result;
+              whenDone.accept(
+                  Reply.array(
+                      List.of(
+                          Reply.bulk(all.context().text()),
+                          Reply.array(
+                              all.versions().stream()
+                                  .map(version -> Reply.bulk(version.value()))
+                                  .toList()))));
+            }));
+  }
+
+  private static Plan vset(Call call) {
+    Operation.Set set = new Operation.Set(call.key(1), call.word(3), expiry(call), condition(call));
+    return Plan.one(new Step.Make(set), answers -> answers.held(0) ? Reply.OK : Reply.NULL);
+  }
+
+  private static Expiry expiry(Call call) {
+    if (call.size() == 4) {
+      return Expiry.NEVER;
+    }
+    if (call.size() != 6) {
+      throw CommandException.syntax();
+    }
+    Ttl ttl =
+        switch (call.option(4)) {
+          case "EX" -> Times.SECONDS.fromNow(call, 5);
+          case "PX" -> Times.MILLIS.fromNow(call, 5);
+          default -> throw CommandException.syntax();
+        };
+    return new Expiry.After(ttl.left());
+  }
+
+  private static Plan vdel(Call call) {
+    Operation.Delete delete = new Operation.Delete(call.key(1), condition(call));
+    return Plan.one(new Step.Make(delete), answers -> Reply.integer(answers.deleted(0) ? 1 : 0));
+  }
+
+  private static Condition condition(Call call) {
+    if (!call.client().router().keyspace().isLeaderless()) {
+      throw new CommandException(
+          "ERR keyspace %s has leaders, and needs no context: use WATCH, CAS or SET IFEQ"
+              .formatted(call.client().router().keyspace().name()));
+    }
+    return new Condition.Seen(
+        Context.parse(WireRequest.text(call.word(2)))
+            .orElseThrow(
+                () -> new CommandException("ERR pass the context on as VGET returned it")));
+  }
+}

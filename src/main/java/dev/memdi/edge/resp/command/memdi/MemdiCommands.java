@@ -1,0 +1,228 @@
+package dev.memdi.edge.resp.command.memdi;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.client.protocol.ClientAnswer;
+import dev.memdi.client.protocol.ClientMessage;
+import dev.memdi.client.protocol.ClientQuestion;
+import dev.memdi.client.protocol.ClientRequest;
+import dev.memdi.client.protocol.ClusterMap;
+import dev.memdi.client.protocol.CopiesRequest;
+import dev.memdi.client.protocol.NumberedRequest;
+import dev.memdi.client.protocol.RequestOptions;
+import dev.memdi.client.protocol.UnknownSession;
+import dev.memdi.config.Limits;
+import dev.memdi.config.RequestDefaults;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.command.HelpText;
+import dev.memdi.edge.resp.command.server.RedisNode;
+import dev.memdi.edge.resp.command.server.SlotMap;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.dispatch.Errors;
+import dev.memdi.edge.resp.dispatch.PacedRequests;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.dispatch.PushedAnswers;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.CollectionUse;
+import dev.memdi.routing.guard.GuardedRouter;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code MEMDI}: what memdi's Java client sends; see {@link dev.memdi.client.protocol}. */
+public final class MemdiCommands {
+  private static final String FLAGS = "noscript,loading,stale";
+  private static final long OVERHEAD = 64;
+  private static final Reply NONE = _ -> {};
+
+  private MemdiCommands() {}
+
+  public static List<Command> rows() {
+    CommandRow row = new CommandRow("memdi");
+    return List.of(
+        row.parent("memdi", "For memdi's Java client"),
+        row.noMulti(
+            "memdi|hello",
+            -3,
+            FLAGS,
+            Need.USER,
+            "Returns the nodes and the leaders of a keyspace, in memdi's own format",
+            MemdiCommands::hello),
+        row.noMulti(
+            "memdi|do",
+            -3,
+            FLAGS,
+            Need.USER,
+            "Executes requests in memdi's own format, and pushes each answer when it is there",
+            MemdiCommands::execute),
+        row.batched(
+            "memdi|help",
+            2,
+            "loading,stale",
+            Need.USER,
+            "Lists the subcommands of MEMDI",
+            HelpText::plan));
+  }
+
+  private static Plan hello(Call call) {
+    if (call.size() > 4) {
+      throw CommandException.syntax();
+    }
+    long version = call.integer(2);
+    if (version < ClusterMap.VERSION) {
+      throw new CommandException("ERR this node speaks version " + ClusterMap.VERSION);
+    }
+    Keyspace keyspace =
+        call.size() == 3
+            ? call.client().router().keyspace()
+            : call.client()
+                .node()
+                .router(call.text(3))
+                .map(GuardedRouter::keyspace)
+                .orElseThrow(() -> Errors.of(Refusal.Invalid.noKeyspace(call.text(3))));
+    if (keyspace.isLeaderless() && version < ClusterMap.VERSION_WITH_LEADERLESS) {
+      throw new CommandException(
+          "ERR keyspace %s has no leaders, and this client is too old for that: upgrade it"
+              .formatted(keyspace.name()));
+    }
+    return new Plan.Later(whenDone ->
+        SlotMap.of(call, keyspace)
+            .thenAccept(map -> whenDone.accept(Reply.bulk(map(call, keyspace, map).toBytes()))));
+  }
+
+  private static ClusterMap map(Call call, Keyspace keyspace, SlotMap map) {
+    RequestDefaults defaults = call.backend().live().requests(keyspace);
+    Limits limits = call.backend().settings().limits();
+    return new ClusterMap(
+        keyspace.name(),
+        new RequestOptions(defaults.ack(), defaults.read(), defaults.timeout()),
+        Math.max(limits.value(), limits.key()),
+        limits.sessionPendingBytes(),
+        map.self().name(),
+        map.nodes().stream().map(MemdiCommands::node).toList(),
+        map.runs().stream().map(run -> run.known() ? run.leader().name() : "").toList(),
+        ClusterMap.COLLECTIONS,
+        call.client().node().offer(call.backend().sessions()),
+        keyspace.isLeaderless());
+  }
+
+  private static ClusterMap.Node node(RedisNode node) {
+    return new ClusterMap.Node(node.name(), node.address().host(), node.address().port());
+  }
+
+  private static Plan execute(Call call) {
+    if (call.client().version() != 3) {
+      throw new CommandException("ERR MEMDI DO needs version 3 of the protocol: send HELLO 3");
+    }
+    Bytes bytes = joined(call.words().subList(2, call.size()));
+    List<ClientMessage> requests;
+    try {
+      requests = ClientMessage.readAll(new ByteReader(bytes));
+    } catch (MalformedBytesException | IllegalArgumentException e) {
+      throw new CommandException("ERR malformed request, nothing was done: " + e.getMessage());
+    }
+    long each = OVERHEAD + bytes.length() / Math.max(1, requests.size());
+    PacedRequests paced = call.client().answers().requests();
+    Runnable work =
+        () -> {
+          call.backend().clients().countFurther(Math.max(0, requests.size() - 1));
+          for (ClientMessage request : requests) {
+            switch (request) {
+              case ClientRequest asked -> execute(call, asked, each);
+              case NumberedRequest asked -> execute(call, asked, each);
+              case ClientQuestion asked -> ChangesReader.answer(call, asked);
+              case CopiesRequest asked -> CopiesReader.answer(call, asked);
+            }
+          }
+        };
+    if (paced.isPausing()) { // then the client has to wait with what it sends next
+      return new Plan.Later(whenDone ->
+          paced.whenStarted(() -> {
+            work.run();
+            whenDone.accept(NONE);
+          }));
+    }
+    return new Plan.Now(() -> {
+      work.run();
+      return NONE;
+    });
+  }
+
+  private static Bytes joined(List<Bytes> words) {
+    if (words.size() == 1) {
+      return words.getFirst();
+    }
+    byte[] all = new byte[words.stream().mapToInt(Bytes::length).reduce(0, Math::addExact)];
+    int at = 0;
+    for (Bytes word : words) {
+      System.arraycopy(word.array(), 0, all, at, word.length());
+      at += word.length();
+    }
+    return Bytes.wrap(all);
+  }
+
+  private static void execute(Call call, ClientRequest asked, long bytes) {
+    PushedAnswers answers = call.client().answers();
+    Limits limits = call.backend().settings().limits();
+    RequestCheck check = new RequestCheck(limits);
+    answers.owe();
+    Optional<GuardedRouter> router = call.client().node().router(asked.keyspace());
+    Optional<Refusal> refusal =
+        router.isEmpty()
+            ? Optional.of(Refusal.Invalid.noKeyspace(asked.keyspace()))
+            : check
+                .refuse(asked.request().operation())
+                .or(() -> CollectionUse.refuse(router.orElseThrow(), asked.request().operation()));
+    if (refusal.isPresent()) {
+      Outcome refused = new Outcome.Refused(refusal.get());
+      answers.end(
+          answers.begin(bytes, false), false, new ClientAnswer(asked.sequence(), false, refused));
+      return;
+    }
+    GuardedRouter to = router.orElseThrow();
+    Request request = check.fitted(asked.request());
+    answers.requests().add(() -> submit(call, to, asked, request, bytes));
+  }
+
+  private static void execute(Call call, NumberedRequest asked, long bytes) {
+    long now = call.backend().clock().nanos();
+    if (call.client().node().accepts(asked.ticket(), call.backend().sessions(), now)) {
+      execute(call, asked.asked(), bytes);
+    } else {
+      PushedAnswers answers = call.client().answers();
+      answers.owe();
+      answers.end(answers.begin(bytes, false), false, new UnknownSession(asked.sequence(), false));
+    }
+  }
+
+  private static void submit(
+      Call call, GuardedRouter to, ClientRequest asked, Request request, long bytes) {
+    PushedAnswers answers = call.client().answers();
+    boolean reads = request.operation() instanceof Operation.Read;
+    long reserved = answers.begin(bytes, reads);
+    to.submit(
+        request,
+        outcome ->
+            answers.end(
+                reserved,
+                reads,
+                new ClientAnswer(asked.sequence(), isMoved(call, to, asked), outcome)));
+  }
+
+  /** Whether another node leads the shard of a request. */
+  static boolean isMoved(Call call, GuardedRouter router, ClientMessage asked) {
+    Keyspace keyspace = router.keyspace();
+    int shard = asked.shard();
+    return shard >= 0
+        && shard < keyspace.shards()
+        && call.backend().redirection().canMove(keyspace.first() + shard);
+  }
+}

@@ -1,0 +1,111 @@
+package dev.memdi.edge.resp.command.memdi;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Step;
+import dev.memdi.config.Limits;
+import dev.memdi.config.RequestDefaults;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Holds requests that come as {@link Operation} to the limits of clients. */
+record RequestCheck(Limits limits) {
+  Optional<Refusal> refuse(Operation operation) {
+    if (operation instanceof Operation.Steps steps && !isEdit(steps)) {
+      return Optional.of(new Refusal.Invalid("steps are not served over the network: use a batch"));
+    }
+    for (Key key : operation.keys()) {
+      if (key.bytes().length() > limits.key()) {
+        return Optional.of(new Refusal.TooLarge("the key", key.bytes().length(), limits.key()));
+      }
+    }
+    int longest = longestValue(operation);
+    if (longest > limits.value()) {
+      return Optional.of(new Refusal.TooLarge("the value", longest, limits.value()));
+    }
+    int parts =
+        switch (operation) {
+          case Operation.Batch batch -> Math.max(batch.checks().size(), batch.changes().size());
+          default -> operation.keys().size();
+        };
+    return parts > limits.batchOperations()
+        ? Optional.of(
+            new Refusal.Invalid(
+                "the request has %d keys, and may have %d"
+                    .formatted(parts, limits.batchOperations())))
+        : Optional.empty();
+  }
+
+  /** Whether that is a change of one collection, perhaps with its TTL, or of a TTL. */
+  private static boolean isEdit(Operation.Steps steps) {
+    List<Step> all = steps.steps();
+    return steps.checks().isEmpty()
+        && switch (all.size()) {
+          case 1 -> all.getFirst() instanceof Step.Alter || all.getFirst() instanceof Step.Retime;
+          case 2 ->
+              all.getFirst() instanceof Step.Alter
+                  && all.getLast() instanceof Step.Alter(Key key, _, ElementEdit.Retime _)
+                  && all.getFirst().keys().equals(List.of(key));
+          default -> false;
+        };
+  }
+
+  private static int longestValue(Operation operation) {
+    return switch (operation) {
+      case Operation.Set set -> set.value().length();
+      case Operation.Append append -> append.suffix().length();
+      case Operation.SetMany many -> longestValue(many.sets());
+      case Operation.Batch batch -> longestValue(batch.changes());
+      case Operation.Steps steps ->
+          steps.steps().getFirst() instanceof Step.Alter alter ? longestElement(alter.edit()) : 0;
+      default -> 0;
+    };
+  }
+
+  private static int longestValue(List<? extends Operation> operations) {
+    return operations.stream().mapToInt(RequestCheck::longestValue).max().orElse(0);
+  }
+
+  /** The length of the longest name or value that an edit adds. */
+  private static int longestElement(ElementEdit edit) {
+    return switch (edit) {
+      case ElementEdit.Put(List<Element> elements, _) ->
+          elements.stream()
+              .mapToInt(element -> Math.max(element.name().length(), element.value().length()))
+              .max()
+              .orElse(0);
+      case ElementEdit.Increase(Bytes name, _) -> name.length();
+      case ElementEdit.IncreaseDecimal(Bytes name, _) -> name.length();
+      case ElementEdit.Remove _, ElementEdit.Take _, ElementEdit.Retime _ -> 0;
+    };
+  }
+
+  /** The same request with a shorter page or timeout if it asks for too much. */
+  Request fitted(Request request) {
+    Operation operation =
+        switch (request.operation()) {
+          case Operation.Scan(Bytes prefix, Optional<Key> after, int limit) ->
+              new Operation.Scan(prefix, after, Math.min(limit, limits.scan()));
+          case Operation.Elements(
+                  Key key,
+                  CollectionType type,
+                  ElementQuery.Page(Optional<Bytes> after, int limit)) ->
+              new Operation.Elements(
+                  key, type, new ElementQuery.Page(after, Math.min(limit, limits.scan())));
+          default -> request.operation();
+        };
+    Duration timeout =
+        request.timeout().compareTo(RequestDefaults.LONGEST) > 0
+            ? RequestDefaults.LONGEST
+            : request.timeout();
+    return request.of(operation).within(timeout);
+  }
+}

@@ -1,0 +1,238 @@
+package dev.memdi.edge.resp.command.server;
+
+import dev.memdi.access.Access;
+import dev.memdi.access.Need;
+import dev.memdi.access.User;
+import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.command.HelpText;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.dispatch.CommandTable;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.WireRequest;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** {@code ACL}: shows the users and their grants as Redis does. They are changed in a file. */
+public final class AclCommands {
+  private static final String FLAGS = "noscript,loading,stale";
+  private static final String ADMIN = "admin,noscript,loading,stale";
+  private static final int USUAL_BITS = 256;
+  private static final int MOST_BITS = 4096;
+
+  private AclCommands() {}
+
+  public static List<Command> rows() {
+    CommandRow row = new CommandRow("server");
+    return List.of(
+        row.parent("acl", "Users and what they may do"),
+        row.batched(
+            "acl|cat",
+            -2,
+            FLAGS,
+            Need.USER,
+            "Lists the command categories, or the commands of one category",
+            AclCommands::categories),
+        row.batched(
+            "acl|whoami",
+            2,
+            FLAGS,
+            Need.USER,
+            "Returns the user of this connection; default if it has not signed in",
+            call -> Plan.now(Reply.bulk(AclRules.nameOf(call.client().node().user())))),
+        row.batched(
+            "acl|users",
+            2,
+            ADMIN,
+            Need.MANAGE,
+            "Lists the names of all users",
+            call ->
+                Plan.now(
+                    Reply.array(
+                        users(call).stream()
+                            .map(user -> Reply.bulk(AclRules.nameOf(user)))
+                            .toList()))),
+        row.batched(
+            "acl|list",
+            2,
+            ADMIN,
+            Need.MANAGE,
+            "Lists all users with their rights in the connection's keyspace",
+            call ->
+                Plan.now(
+                    Reply.array(
+                        users(call).stream()
+                            .map(user -> Reply.bulk(rules(call, user).line()))
+                            .toList()))),
+        row.batched(
+            "acl|getuser",
+            3,
+            ADMIN,
+            Need.MANAGE,
+            "Returns the rights of a user in the connection's keyspace",
+            AclCommands::getUser),
+        row.batched(
+            "acl|dryrun",
+            -4,
+            ADMIN,
+            Need.MANAGE,
+            "Returns whether a user may execute a command, without executing it",
+            AclCommands::dryRun),
+        row.batched(
+            "acl|log",
+            -2,
+            ADMIN,
+            Need.MANAGE,
+            "Lists the last denials and failed sign-ins at this node; RESET",
+            AclLog::plan),
+        row.batched(
+            "acl|genpass",
+            -2,
+            FLAGS,
+            Need.USER,
+            "Returns random hexadecimal digits; sets no secret",
+            AclCommands::randomDigits),
+        row.batched(
+            "acl|load", 2, ADMIN, Need.MANAGE, "Reads the file of users again", AclCommands::load),
+        unsupported(row, "acl|save", 2),
+        unsupported(row, "acl|setuser", -3),
+        unsupported(row, "acl|deluser", -3),
+        row.batched(
+            "acl|help",
+            2,
+            "loading,stale",
+            Need.USER,
+            "Lists the subcommands of ACL",
+            HelpText::plan));
+  }
+
+  private static Command unsupported(CommandRow row, String name, int arity) {
+    return row.batched(
+        name,
+        arity,
+        ADMIN,
+        Need.MANAGE,
+        "Returns an error that says where to change users",
+        call -> {
+          String file = call.backend().settings().access().file();
+          throw new CommandException(
+              file.isEmpty()
+                  ? "ERR this node has no file of users: name one in memdi.access.file"
+                  : "ERR users are in %s: change them there".formatted(file));
+        });
+  }
+
+  /** All users, by name, with what clients may do that have not signed in. */
+  private static List<User> users(Call call) {
+    Access access = call.backend().access();
+    List<User> users = new ArrayList<>(access.users());
+    if (users.stream().noneMatch(user -> user.name().equals(SignInCommands.DEFAULT))) {
+      users.add(access.anonymous(call.client().node().caller().origin()).user());
+    }
+    return users;
+  }
+
+  private static Optional<User> user(Call call) {
+    String name = call.text(2);
+    return users(call).stream().filter(user -> AclRules.nameOf(user).equals(name)).findFirst();
+  }
+
+  private static AclRules rules(Call call, User user) {
+    return new AclRules(user, call.client().router().keyspace().name());
+  }
+
+  private static Plan getUser(Call call) {
+    Optional<User> user = user(call);
+    if (user.isEmpty()) {
+      return Plan.now(Reply.NULL);
+    }
+    AclRules rules = rules(call, user.get());
+    List<Reply> none = List.of();
+    Map<String, Reply> about = new LinkedHashMap<>();
+    about.put("flags", Reply.set(rules.flags().stream().map(Reply::bulk).toList()));
+    about.put("passwords", Reply.array(none));
+    about.put("commands", Reply.bulk(rules.commands()));
+    about.put("keys", Reply.bulk(rules.keys()));
+    about.put("channels", Reply.bulk(rules.channels()));
+    about.put("selectors", Reply.array(none));
+    return Plan.now(Reply.map(about));
+  }
+
+  private static Plan dryRun(Call call) {
+    User user =
+        user(call)
+            .orElseThrow(
+                () -> new CommandException("ERR User '%s' not found".formatted(shown(call, 2))));
+    List<Bytes> words = call.words().subList(3, call.size());
+    Command command =
+        call.backend()
+            .commands()
+            .find(words)
+            .orElseThrow(
+                () -> new CommandException("ERR Command '%s' not found".formatted(shown(call, 3))));
+    if (!command.takes(words.size())) {
+      throw new CommandException(
+          "ERR wrong number of arguments for '" + command.name() + "' command");
+    }
+    return Plan.now(DryRun.refusal(call, user, command, words).map(Reply::bulk).orElse(Reply.OK));
+  }
+
+  private static String shown(Call call, int at) {
+    return CommandTable.cut(call.word(at));
+  }
+
+  private static Plan randomDigits(Call call) {
+    if (call.size() > 3) {
+      throw CommandException.subcommand(call);
+    }
+    long bits = call.size() == 3 ? call.integer(2) : USUAL_BITS;
+    if (bits < 1 || bits > MOST_BITS) {
+      throw new CommandException(
+          "ERR ACL GENPASS argument must be the number of bits for the output password, a positive"
+              + " number up to "
+              + MOST_BITS);
+    }
+    int digits = (int) (bits + 3) / 4;
+    byte[] random = new byte[(digits + 1) / 2];
+    new SecureRandom().nextBytes(random);
+    return Plan.now(Reply.bulk(HexFormat.of().formatHex(random).substring(0, digits)));
+  }
+
+  private static Plan load(Call call) {
+    return new Plan.Now(() ->
+        call.backend()
+            .access()
+            .reload()
+            .map(wrong -> Reply.error("ERR " + wrong))
+            .orElse(Reply.OK));
+  }
+
+  private static Plan categories(Call call) {
+    if (call.size() > 3) {
+      throw CommandException.subcommand(call);
+    }
+    if (call.size() == 2) {
+      return Plan.now(
+          Reply.array(
+              Arrays.stream(Category.values())
+                  .map(category -> Reply.bulk(category.text()))
+                  .toList()));
+    }
+    Category wanted =
+        Category.named(WireRequest.text(call.word(2)))
+            .orElseThrow(() ->
+                new CommandException(
+                    "ERR Unknown category '%s'".formatted(CommandTable.cut(call.word(2)))));
+    return Plan.now(CommandCommands.names(call, command -> command.isIn(wanted)));
+  }
+}

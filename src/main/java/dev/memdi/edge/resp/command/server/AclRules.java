@@ -1,0 +1,98 @@
+package dev.memdi.edge.resp.command.server;
+
+import dev.memdi.access.Grants;
+import dev.memdi.access.Prefixes;
+import dev.memdi.access.User;
+import dev.memdi.access.Verb;
+import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.protocol.WireRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The grants of a user, as Redis writes them. Redis knows one keyspace, so the keys are those of
+ * one; it does not tell apart who publishes on a channel from who subscribes to it.
+ */
+record AclRules(User user, String keyspace) {
+  /** Redis calls a client without a user {@code default}. */
+  static String nameOf(User user) {
+    return user.isAnonymous() ? SignInCommands.DEFAULT : user.name();
+  }
+
+  /** A line of {@code ACL LIST}. */
+  String line() {
+    String channels = channels();
+    boolean all = user.grants().isUnlimited();
+    return Stream.of(
+            "user " + nameOf(user),
+            String.join(" ", flags()),
+            keys(),
+            all ? channels : ("resetchannels " + channels).strip(),
+            commands())
+        .filter(part -> !part.isEmpty())
+        .reduce((left, right) -> left + " " + right)
+        .orElseThrow();
+  }
+
+  List<String> flags() {
+    if (!user.isAnonymous()) {
+      return List.of("on");
+    }
+    return List.of(user.grants().list().isEmpty() ? "off" : "on", "nopass");
+  }
+
+  String commands() {
+    Grants grants = user.grants();
+    if (grants.isUnlimited()) {
+      return "+@all";
+    }
+    List<String> rules = new ArrayList<>(List.of("-@all"));
+    if (!user.isAnonymous() || !grants.list().isEmpty()) {
+      rules.add("+@connection");
+    }
+    if (grants.allows(Verb.READ)) {
+      rules.add("+@read");
+    }
+    if (grants.allows(Verb.WRITE)) {
+      rules.add("+@write");
+    }
+    if (grants.allows(Verb.PUBLISH) || grants.allows(Verb.SUBSCRIBE)) {
+      rules.add("+@pubsub");
+    }
+    if (grants.allows(Verb.STATUS)) {
+      rules.add("+info");
+    }
+    if (grants.allows(Verb.OPERATE)) {
+      rules.add("+@admin");
+    }
+    if (grants.allows(Verb.MANAGE)) {
+      rules.add("+acl");
+    }
+    return String.join(" ", rules);
+  }
+
+  String keys() {
+    Prefixes read = user.grants().keys(Verb.READ, keyspace);
+    Prefixes write = user.grants().keys(Verb.WRITE, keyspace);
+    List<String> rules = new ArrayList<>();
+    read.inOrder()
+        .forEach(prefix -> rules.add((write.contains(prefix) ? "~" : "%R~") + glob(prefix)));
+    write.inOrder().stream()
+        .filter(prefix -> !read.inOrder().contains(prefix))
+        .forEach(prefix -> rules.add((read.contains(prefix) ? "~" : "%W~") + glob(prefix)));
+    return String.join(" ", rules);
+  }
+
+  String channels() {
+    Grants grants = user.grants();
+    List<Bytes> all = new ArrayList<>(grants.channels(Verb.PUBLISH).inOrder());
+    all.addAll(grants.channels(Verb.SUBSCRIBE).inOrder());
+    return String.join(
+        " ", new Prefixes(all).inOrder().stream().map(prefix -> "&" + glob(prefix)).toList());
+  }
+
+  private static String glob(Bytes prefix) {
+    return WireRequest.text(prefix).replaceAll("[\\\\*?\\[]", "\\\\$0") + "*";
+  }
+}

@@ -1,0 +1,102 @@
+package dev.memdi.edge.resp.command.server;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.protocol.Numbers;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.List;
+
+/** Commands that concern only the connection, such as {@code PING} and {@code SELECT}. */
+public final class ConnectionCommands {
+  /** The version of Redis that memdi reports to clients, which choose commands by it. */
+  static final String REDIS_VERSION = "7.2.0";
+
+  private static final String FLAGS = "noscript,loading,stale,fast,no_auth,allow_busy";
+
+  private ConnectionCommands() {}
+
+  public static List<Command> rows() {
+    CommandRow row = new CommandRow("connection", Category.CONNECTION);
+    return List.of(
+        row.batched(
+            "ping",
+            -1,
+            "fast",
+            Need.USER,
+            "Returns PONG, or its argument",
+            ConnectionCommands::ping),
+        row.batched(
+            "echo",
+            2,
+            "loading,stale,fast",
+            Need.USER,
+            "Returns its argument",
+            call -> Plan.now(Reply.bulk(call.word(1)))),
+        row.transaction(
+            "quit",
+            -1,
+            FLAGS,
+            Need.NOTHING,
+            Command.Keys.NONE,
+            "Closes the connection",
+            ConnectionCommands::quit),
+        row.batched(
+            "select",
+            2,
+            "loading,stale,fast",
+            Need.USER,
+            "Selects a database; 0 is the only one",
+            ConnectionCommands::select),
+        row.transaction(
+            "reset",
+            1,
+            FLAGS,
+            Need.NOTHING,
+            Command.Keys.NONE,
+            "Resets the state of this connection",
+            ConnectionCommands::reset));
+  }
+
+  private static Plan ping(Call call) {
+    if (call.size() > 2) {
+      throw new CommandException("ERR wrong number of arguments for 'ping' command");
+    }
+    Bytes said = call.size() == 2 ? call.word(1) : Bytes.EMPTY;
+    if (call.client().isSubscribed() && call.client().version() == 2) {
+      return Plan.now(Reply.array(List.of(Reply.bulk("pong"), Reply.bulk(said))));
+    }
+    return Plan.now(call.size() == 2 ? Reply.bulk(said) : Reply.simple("PONG"));
+  }
+
+  private static Plan quit(Call call) {
+    return new Plan.Now(() -> {
+      call.client().closeSoon();
+      return Reply.OK;
+    });
+  }
+
+  private static Plan select(Call call) {
+    long database = Numbers.integer(call.word(1)).orElseThrow(CommandException::notAnInteger);
+    checkDatabase(database);
+    return Plan.now(Reply.OK);
+  }
+
+  public static void checkDatabase(long database) {
+    if (database != 0) {
+      throw new CommandException("ERR DB index is out of range");
+    }
+  }
+
+  private static Plan reset(Call call) {
+    return new Plan.Now(() -> {
+      call.client().reset(call.backend().subscriptions());
+      return Reply.simple("RESET");
+    });
+  }
+}

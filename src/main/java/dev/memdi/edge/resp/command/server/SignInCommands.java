@@ -1,0 +1,163 @@
+package dev.memdi.edge.resp.command.server;
+
+import dev.memdi.access.Access;
+import dev.memdi.access.Caller;
+import dev.memdi.access.Need;
+import dev.memdi.access.SignIn;
+import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Client;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.protocol.Numbers;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** {@code AUTH} and {@code HELLO}, which sign a client in. Secrets appear in no error. */
+public final class SignInCommands {
+  /** What Redis calls a client that has named no user. */
+  static final String DEFAULT = "default";
+
+  private static final String FLAGS = "noscript,loading,stale,fast,no_auth,allow_busy";
+
+  private SignInCommands() {}
+
+  public static List<Command> rows() {
+    CommandRow row = new CommandRow("connection", Category.CONNECTION);
+    return List.of(
+        row.noMulti(
+            "hello",
+            -1,
+            FLAGS,
+            Need.NOTHING,
+            "Selects version 2 or 3 of the protocol; AUTH, SETNAME",
+            SignInCommands::hello),
+        row.noMulti(
+            "auth",
+            -2,
+            FLAGS,
+            Need.NOTHING,
+            "Signs in a user with a secret; a generated secret needs no user",
+            SignInCommands::auth));
+  }
+
+  private static Plan auth(Call call) {
+    if (call.size() > 3) {
+      throw CommandException.syntax();
+    }
+    if (call.size() == 2 && call.backend().access().users().isEmpty()) {
+      throw new CommandException(
+          "ERR AUTH <password> called without any password configured for the default user."
+              + " Are you sure your configuration is correct?");
+    }
+    String user = call.size() == 2 ? DEFAULT : call.text(1);
+    return signIn(call, user, call.word(call.size() - 1), new Plan.Now(() -> Reply.OK));
+  }
+
+  /** Signs in before it creates the reply. */
+  private static Plan signIn(Call call, String user, Bytes secret, Plan.Now then) {
+    Access access = call.backend().access();
+    if (access.users().isEmpty()) {
+      if (!user.equals(DEFAULT)) {
+        throw wrong();
+      }
+      return then;
+    }
+    Client client = call.client();
+    return new Plan.Awaited(() ->
+        ask(access, client.node().caller(), user, secret)
+            .thenApply(answer ->
+                () -> {
+                  client.signIn(accepted(answer));
+                  return then;
+                }));
+  }
+
+  /**
+   * Clients that know only a secret send it alone, or with the user default. So it is looked for
+   * among the secrets of all users, unless there is a user of that name.
+   */
+  private static CompletionStage<SignIn> ask(
+      Access access, Caller caller, String user, Bytes secret) {
+    boolean named =
+        !user.equals(DEFAULT)
+            || access.users().stream().anyMatch(known -> known.name().equals(DEFAULT));
+    return named
+        ? access.signIn(caller.origin(), user, secret)
+        : access.signIn(caller.origin(), secret);
+  }
+
+  private static Caller accepted(SignIn answer) {
+    return switch (answer) {
+      case SignIn.Accepted(Caller caller) -> caller;
+      case SignIn.Rejected _ -> throw wrong();
+      case SignIn.Busy(String message) -> throw new CommandException("BUSY " + message);
+    };
+  }
+
+  private static CommandException wrong() {
+    return new CommandException("WRONGPASS invalid username-password pair or user is disabled.");
+  }
+
+  private static Plan hello(Call call) {
+    int version = call.size() > 1 ? version(call.word(1)) : call.client().version();
+    String name = call.client().name();
+    int secret = 0; // its position
+    int at = 2;
+    while (at < call.size()) {
+      String option = call.option(at);
+      if (option.equals("AUTH") && at + 2 < call.size()) {
+        secret = at + 2;
+        at += 3;
+      } else if (option.equals("SETNAME") && at + 1 < call.size()) {
+        name = ClientCommands.checkedName(call.word(at + 1));
+        at += 2;
+      } else {
+        // a word after AUTH may be a part of a secret with a space in it
+        throw new CommandException(
+            "ERR Syntax error in HELLO option '%s'"
+                .formatted(secret == 0 ? call.text(at) : "AUTH"));
+      }
+    }
+    String chosen = name;
+    Plan.Now greet = new Plan.Now(() -> greet(call, version, chosen));
+    return secret == 0 ? greet : signIn(call, call.text(secret - 1), call.word(secret), greet);
+  }
+
+  private static int version(Bytes word) {
+    long version =
+        Numbers.integer(word)
+            .orElseThrow(() ->
+                new CommandException("ERR Protocol version is not an integer or out of range"));
+    if (version != 2 && version != 3) {
+      throw new CommandException("NOPROTO unsupported protocol version");
+    }
+    return (int) version;
+  }
+
+  private static Reply greet(Call call, int version, String name) {
+    if (!call.client().node().meets(Need.USER)) {
+      throw new CommandException(
+          "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"
+              + " <proto> AUTH <user> <pass> option can be used to authenticate the client and"
+              + " select the RESP protocol version at the same time");
+    }
+    call.client().speak(version);
+    call.client().setName(name);
+    Map<String, Reply> about = new LinkedHashMap<>();
+    about.put("server", Reply.bulk("memdi"));
+    about.put("version", Reply.bulk(ConnectionCommands.REDIS_VERSION));
+    about.put("proto", Reply.integer(version));
+    about.put("id", Reply.integer(call.client().id()));
+    about.put("mode", Reply.bulk(call.backend().redirection().mode()));
+    about.put("role", Reply.bulk("master"));
+    about.put("modules", Reply.array(List.of()));
+    return Reply.map(about);
+  }
+}

@@ -1,0 +1,97 @@
+package dev.memdi.edge.resp.command.server;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Status;
+import dev.memdi.edge.resp.dispatch.Call;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The leaders and replicas of all slots, for clients of Redis Cluster. Every slot has a leader: if
+ * the real one is unknown, it is this node, which can serve any key.
+ *
+ * @param nodes the nodes that clients can reach, including this one; unreachable nodes are left
+ *     out, so that clients close their connections to them
+ * @param runs all slots, in order
+ */
+public record SlotMap(RedisNode self, List<RedisNode> nodes, List<Run> runs) {
+  /**
+   * A range of consecutive slots in one shard.
+   *
+   * @param known whether the leader is known and clients can reach it
+   */
+  public record Run(
+      int from,
+      int to,
+      Status.Shard shard,
+      RedisNode leader,
+      boolean known,
+      List<RedisNode> copies) {
+    public int slots() {
+      return to - from + 1;
+    }
+  }
+
+  /** That of the client's keyspace. */
+  public static CompletionStage<SlotMap> of(Call call) {
+    return of(call, call.client().router().keyspace());
+  }
+
+  public static CompletionStage<SlotMap> of(Call call, Keyspace keyspace) {
+    return call.backend().topology().shards(keyspace).thenApply(found -> of(call, keyspace, found));
+  }
+
+  private static SlotMap of(Call call, Keyspace keyspace, List<Status.Shard> found) {
+    Map<Integer, Status.Shard> shards = new LinkedHashMap<>();
+    found.forEach(shard -> shards.put(shard.shard(), shard));
+    ClusterView view = call.backend().redirection().leaders().view();
+    RedisNode self = RedisNode.self(view, call);
+    Map<String, RedisNode> nodes = new LinkedHashMap<>();
+    nodes.put(self.name(), self);
+    for (ClusterView.Node node : view.nodes()) {
+      view.named(node.id().name())
+          .flatMap(RedisNode::of)
+          .ifPresent(other -> nodes.putIfAbsent(other.name(), other));
+    }
+    List<Run> runs = new ArrayList<>();
+    int count = keyspace.shards();
+    int from = 0;
+    for (int slot = 0; slot < HashSlot.SLOTS; slot++) {
+      int here = HashSlot.shardOf(slot, count);
+      if (slot == HashSlot.SLOTS - 1 || HashSlot.shardOf(slot + 1, count) != here) {
+        int number = keyspace.first() + here;
+        Status.Shard shard = shards.get(number);
+        runs.add(run(from, slot, shard == null ? unknown(number) : shard, nodes, self));
+        from = slot + 1;
+      }
+    }
+    return new SlotMap(self, List.copyOf(nodes.values()), runs);
+  }
+
+  private static Status.Shard unknown(int number) {
+    return new Status.Shard(number, Optional.empty(), 0, 0, List.of());
+  }
+
+  private static Run run(
+      int from, int to, Status.Shard shard, Map<String, RedisNode> nodes, RedisNode self) {
+    Optional<RedisNode> led =
+        shard.leader().flatMap(id -> Optional.ofNullable(nodes.get(id.name())));
+    RedisNode leader = led.orElse(self);
+    List<RedisNode> copies =
+        shard.replicas().stream()
+            .flatMap(peer -> Optional.ofNullable(nodes.get(peer.node().name())).stream())
+            .filter(node -> !node.equals(leader))
+            .toList();
+    return new Run(from, to, shard, leader, led.isPresent(), copies);
+  }
+
+  public List<Run> ledBy(RedisNode node) {
+    return runs.stream().filter(run -> run.leader().equals(node)).toList();
+  }
+}

@@ -1,0 +1,125 @@
+package dev.memdi.edge.resp.command.server;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Key;
+import dev.memdi.api.Refusal;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.Command.Keys;
+import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.dispatch.Errors;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.dispatch.Transaction;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.List;
+
+/** Commands for transactions, such as {@code MULTI} and {@code WATCH}. */
+public final class TransactionCommands {
+  private static final String FLAGS = "noscript,loading,stale,fast,allow_busy";
+
+  private TransactionCommands() {}
+
+  public static List<Command> rows() {
+    CommandRow row = new CommandRow("transactions", Category.TRANSACTION);
+    return List.of(
+        row.transaction(
+            "multi",
+            1,
+            FLAGS,
+            Need.USER,
+            Keys.NONE,
+            "Starts a transaction: the commands after it are queued until EXEC",
+            TransactionCommands::multi),
+        row.transaction(
+            "exec",
+            1,
+            "noscript,loading,stale,skip_slowlog",
+            Need.USER,
+            Keys.NONE,
+            "Runs the queued commands atomically; their keys must be in one shard",
+            TransactionCommands::exec),
+        row.transaction(
+            "discard",
+            1,
+            FLAGS,
+            Need.USER,
+            Keys.NONE,
+            "Discards the queued commands",
+            TransactionCommands::discard),
+        row.transaction(
+            "watch",
+            -2,
+            FLAGS,
+            Need.READ,
+            Keys.ALL,
+            "Makes the next EXEC do nothing if one of the keys has changed",
+            TransactionCommands::watch),
+        row.batched(
+            "unwatch",
+            1,
+            FLAGS,
+            Need.USER,
+            "Stops watching all keys",
+            TransactionCommands::unwatch));
+  }
+
+  private static Plan multi(Call call) {
+    if (call.client().transaction().isPresent()) {
+      return Plan.now(Reply.error("ERR MULTI calls can not be nested"));
+    }
+    call.client().begin();
+    return Plan.now(Reply.OK);
+  }
+
+  private static Plan discard(Call call) {
+    inTransaction(call, "DISCARD");
+    call.client().end();
+    call.client().unwatch();
+    return Plan.now(Reply.OK);
+  }
+
+  private static Transaction inTransaction(Call call, String name) {
+    return call.client()
+        .transaction()
+        .orElseThrow(() -> new CommandException("ERR " + name + " without MULTI"));
+  }
+
+  private static Plan exec(Call call) {
+    Transaction transaction = inTransaction(call, "EXEC");
+    try {
+      if (transaction.lacksRoom()) {
+        throw Errors.aborted(Refusal.Busy.FULL);
+      }
+      if (transaction.isBroken()) {
+        throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
+      }
+      call.backend().redirection().check(transaction.keys(), call);
+      return transaction.execute(call.client().watched(), call);
+    } finally { // only now, so that WAIT is planned as a part of the transaction
+      call.client().end();
+      call.client().unwatch();
+    }
+  }
+
+  private static Plan watch(Call call) {
+    if (call.client().transaction().isPresent()) {
+      return Plan.now(Reply.error("ERR WATCH inside MULTI is not allowed"));
+    }
+    List<Key> keys = call.keys(1);
+    int most = call.backend().settings().limits().batchOperations();
+    if (call.client().watched().size() + keys.size() > most) {
+      throw new CommandException("ERR no more than " + most + " keys are watched at once");
+    }
+    return call.client().watched().add(keys, call.client());
+  }
+
+  /** Has no effect in a transaction, whose end clears the watched keys anyway. */
+  private static Plan unwatch(Call call) {
+    return new Plan.Now(() -> {
+      call.client().unwatch();
+      return Reply.OK;
+    });
+  }
+}

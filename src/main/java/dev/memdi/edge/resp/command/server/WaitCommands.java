@@ -1,0 +1,130 @@
+package dev.memdi.edge.resp.command.server;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Durability;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Client;
+import dev.memdi.edge.resp.dispatch.ClientStats;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.dispatch.Errors;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+
+/**
+ * {@code WAIT} and {@code WAITAOF}: the number of replicas with the writes of a connection, as the
+ * leaders report it.
+ */
+public final class WaitCommands {
+  private static final long LOOKS_AGAIN_MILLIS = 20;
+
+  private WaitCommands() {}
+
+  public static List<Command> rows() {
+    CommandRow row = new CommandRow("generic", Category.CONNECTION);
+    return List.of(
+        row.alone(
+            "wait",
+            3,
+            "",
+            Need.USER,
+            "Waits until the given number of replicas, not counting the leader, have the writes of"
+                + " this connection",
+            WaitCommands::replicas),
+        row.alone(
+            "waitaof",
+            4,
+            "noscript",
+            Need.USER,
+            "Waits until the writes of this connection are on the given number of disks",
+            WaitCommands::disks));
+  }
+
+  private static Plan replicas(Call call) {
+    long wanted = call.integer(1);
+    return waiting(call, 2, held -> held >= wanted, Reply::integer);
+  }
+
+  private static Plan disks(Call call) {
+    boolean onDisk = call.client().router().keyspace().durability() == Durability.SYNC;
+    long local = call.integer(1);
+    if (local < 0 || local > 1) {
+      throw new CommandException("ERR value is out of range, must be between 0 and 1");
+    }
+    long wanted = call.integer(2);
+    if (local > 0 && !onDisk) {
+      throw new CommandException(
+          "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
+    }
+    boolean here = onDisk && call.client().ack() != Ack.LEADER;
+    return waiting(
+        call,
+        3,
+        held -> !onDisk || held >= wanted,
+        held ->
+            Reply.array(List.of(Reply.integer(here ? 1 : 0), Reply.integer(onDisk ? held : 0))));
+  }
+
+  private static Plan waiting(
+      Call call, int timeoutAt, LongPredicate enough, LongFunction<Reply> answer) {
+    long timeout = call.integer(timeoutAt);
+    if (timeout < 0) {
+      throw new CommandException("ERR timeout is negative");
+    }
+    call.client()
+        .router()
+        .keyspace()
+        .refuseLeadersWork("this command")
+        .ifPresent(refusal -> {
+          throw Errors.of(refusal);
+        });
+    long begin = call.backend().clock().nanos();
+    long wished = timeout == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeout);
+    long patience = call.client().transaction().isPresent() ? 0 : wished; // as in Redis
+    return new Plan.Later(whenDone -> {
+      call.client().facts().mark(ClientStats.Mark.WAITS, true);
+      look(
+          call,
+          held -> enough.test(held) || call.backend().clock().nanos() - begin >= patience,
+          answer,
+          reply -> {
+            call.client().facts().mark(ClientStats.Mark.WAITS, false);
+            whenDone.accept(reply);
+          });
+    });
+  }
+
+  private static void look(
+      Call call, LongPredicate last, LongFunction<Reply> answer, Consumer<Reply> whenDone) {
+    Client client = call.client();
+    var _ =
+        call.backend()
+            .topology()
+            .holders(client.router().keyspace(), client.ack())
+            .thenAccept(held -> {
+              if (last.test(held) || isGone(call)) {
+                whenDone.accept(answer.apply(held));
+              } else {
+                CompletableFuture.delayedExecutor(LOOKS_AGAIN_MILLIS, TimeUnit.MILLISECONDS)
+                    .execute(() -> look(call, last, answer, whenDone));
+              }
+            });
+  }
+
+  /**
+   * Whether the client has closed its output or the whole connection; otherwise {@code WAIT}
+   * without a timeout could run forever.
+   */
+  private static boolean isGone(Call call) {
+    return !call.backend().clients().isOpen(call.client()) || call.client().facts().wire().isOver();
+  }
+}

@@ -1,0 +1,81 @@
+package dev.memdi.edge.resp.dispatch;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Step;
+import dev.memdi.edge.resp.protocol.Numbers;
+import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.routing.Router;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** One command from a client, with its arguments. */
+public record Call(Command command, List<Bytes> words, Client client, RespBackend backend) {
+  public int size() {
+    return words.size();
+  }
+
+  /** Whether the command may add data while this node knows that a shard of its keys is full. */
+  public boolean lacksRoom() {
+    Router router = client.router();
+    return command.flags().contains("denyoom")
+        && router.isMemoryFull()
+        && keys().stream().anyMatch(key -> router.isMemoryFull(router.shardOf(new Key(key))));
+  }
+
+  public Bytes word(int at) {
+    return words.get(at);
+  }
+
+  public String text(int at) {
+    return words.get(at).utf8();
+  }
+
+  /** An argument in upper case, for comparison with the names of options. */
+  public String option(int at) {
+    return WireRequest.text(words.get(at)).toUpperCase(Locale.ROOT);
+  }
+
+  public Key key(int at) {
+    Bytes word = words.get(at);
+    int limit = backend.settings().limits().key();
+    if (word.length() > limit) {
+      throw Errors.of(new Refusal.TooLarge("the key", word.length(), limit));
+    }
+    return new Key(word);
+  }
+
+  /** A step that is refused if its key holds a collection. */
+  public Step onString(Step step) {
+    return client.router().allowsCollections() ? new Step.OnStrings(step) : step;
+  }
+
+  /** The arguments from {@code from} on, as keys. */
+  public List<Key> keys(int from) {
+    List<Key> keys = new ArrayList<>(words.size() - from);
+    for (int i = from; i < words.size(); i++) {
+      keys.add(key(i));
+    }
+    return keys;
+  }
+
+  /** The arguments at the positions of keys, without validation. */
+  public List<Bytes> keys() {
+    return command.keys().of(words);
+  }
+
+  public long integer(int at) {
+    return Numbers.integer(words.get(at)).orElseThrow(CommandException::notAnInteger);
+  }
+
+  /** Fails unless the keys lie in one shard. */
+  public void inOneShard(List<Key> keys) {
+    Router router = client.router();
+    int shard = router.shardOf(keys.getFirst());
+    if (keys.stream().anyMatch(key -> router.shardOf(key) != shard)) {
+      throw Errors.of(new Refusal.CrossShard());
+    }
+  }
+}

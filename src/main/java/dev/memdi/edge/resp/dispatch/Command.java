@@ -1,0 +1,111 @@
+package dev.memdi.edge.resp.dispatch;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A row of the {@link CommandTable}.
+ *
+ * @param name in lower case; a subcommand has its parent's name in front, as in {@code client|id}
+ * @param arity the number of words including the name; if negative, the minimum
+ * @param flags the flags that Redis' {@code COMMAND} shows
+ * @param needs what a user needs to use it; its keys and channels are checked as well
+ * @param keys the positions of the keys
+ * @param group the group in Redis' documentation
+ * @param categories the ACL categories in Redis
+ * @param summary a sentence for {@code COMMAND DOCS}, {@code HELP} and docs/redis.md
+ * @param turn whether it can run in a batch with other commands
+ * @param action what it does; a command with only subcommands does nothing
+ */
+public record Command(
+    String name,
+    int arity,
+    List<String> flags,
+    Need needs,
+    Keys keys,
+    String group,
+    Set<Category> categories,
+    String summary,
+    Turn turn,
+    Action action) {
+  public Command {
+    flags = List.copyOf(flags);
+    categories = Collections.unmodifiableSet(categories); // keeps the order of the enum
+  }
+
+  /** Whether a command can be batched with others of its connection. */
+  public enum Turn {
+    /** Can be in a batch with other commands. */
+    TOGETHER,
+    /** Runs after the replies to earlier commands, and before later commands start. */
+    ALONE,
+
+    /**
+     * Like {@link #ALONE}, but not allowed in a transaction. It changes the meaning of later
+     * commands, or can't be atomic with them.
+     */
+    NO_MULTI,
+
+    /** Like {@link #ALONE}, but never queued, since it controls the transaction. */
+    TRANSACTION
+  }
+
+  /**
+   * The positions of keys among the words: the first, the last (from the end if negative), and the
+   * distance between two keys. All are 0 if there are no keys.
+   */
+  public record Keys(int first, int last, int step) {
+    public static final Keys NONE = new Keys(0, 0, 0);
+    public static final Keys ONE = new Keys(1, 1, 1);
+    public static final Keys TWO = new Keys(1, 2, 1);
+    public static final Keys ALL = new Keys(1, -1, 1);
+    public static final Keys PAIRS = new Keys(1, -1, 2);
+
+    /** One key after a subcommand. */
+    public static final Keys SECOND = new Keys(2, 2, 1);
+
+    /** The keys of a request. */
+    public List<Bytes> of(List<Bytes> words) {
+      if (first == 0) {
+        return List.of();
+      }
+      int end = last < 0 ? words.size() + last : last;
+      List<Bytes> keys = new ArrayList<>();
+      for (int at = first; at <= end; at += step) {
+        keys.add(words.get(at));
+      }
+      return keys;
+    }
+  }
+
+  /** Plans a call. */
+  public interface Action {
+    /** Throws {@link CommandException} if the arguments are invalid. */
+    Plan plan(Call call);
+  }
+
+  public boolean takes(int words) {
+    return arity >= 0 ? words == arity : words >= -arity;
+  }
+
+  boolean writes() {
+    return flags.contains("write");
+  }
+
+  /** Whether it reads keys that it does not name, such as {@code DBSIZE}. */
+  boolean readsAllKeys() {
+    return turn == Turn.ALONE && needs == Need.READ;
+  }
+
+  public boolean isSubcommand() {
+    return name.indexOf('|') >= 0;
+  }
+
+  public boolean isIn(Category category) {
+    return categories.contains(category);
+  }
+}

@@ -1,0 +1,110 @@
+package dev.memdi.edge.resp.dispatch;
+
+import dev.memdi.api.Refusal;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.WireRequest;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the command for a request and plans it, or returns an error. */
+public final class CommandDispatcher {
+  private static final Logger LOG = LoggerFactory.getLogger(CommandDispatcher.class);
+
+  /**
+   * The commands that a subscribed client may send in version 2 of the protocol, which can't
+   * distinguish messages from replies.
+   */
+  private static final Set<String> MEANWHILE =
+      Set.of(
+          "subscribe",
+          "psubscribe",
+          "ssubscribe",
+          "unsubscribe",
+          "punsubscribe",
+          "sunsubscribe",
+          "ping",
+          "quit",
+          "reset");
+
+  private CommandDispatcher() {}
+
+  public static Plan plan(
+      Optional<Command> found, WireRequest request, Client client, RespBackend backend) {
+    try {
+      Command command =
+          found.orElseThrow(
+              () -> backend.commands().unknown(request, !backend.access().users().isEmpty()));
+      if (!command.takes(request.words().size())) {
+        throw new CommandException(
+            "ERR wrong number of arguments for '" + command.name() + "' command");
+      }
+      Call call = new Call(command, request.words(), client, backend);
+      client.node().check(call);
+      if (client.isSubscribed() && client.version() == 2 && !MEANWHILE.contains(command.name())) {
+        throw new CommandException(
+            ("ERR Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
+                    + " are allowed in this context")
+                .formatted(command.name()));
+      }
+      backend.redirection().check(call);
+      boolean queued =
+          client.transaction().isPresent() && command.turn() != Command.Turn.TRANSACTION;
+      return queued ? queue(call) : command.action().plan(call);
+    } catch (CommandException e) {
+      client.transaction().ifPresent(Transaction::breakUp);
+      return Plan.now(Reply.error(e.line()));
+    } catch (RuntimeException e) {
+      LOG.error("the command {} failed with an internal error", request.name(), e);
+      return Plan.now(Reply.error(ReplyBuilder.INTERNAL));
+    }
+  }
+
+  /**
+   * Plans a command and throws {@link CommandException} if its user may not do one of its steps.
+   */
+  public static Plan allowed(Call call) {
+    Plan plan = call.command().action().plan(call);
+    if (plan instanceof Plan.Keyed keyed) {
+      call.client()
+          .router()
+          .refuse(keyed.steps())
+          .ifPresent(refusal -> {
+            throw Errors.of(refusal);
+          });
+    }
+    return plan;
+  }
+
+  /** Like Redis, it leaves other errors to {@code EXEC}. */
+  private static void refuseDenied(Call call) {
+    if (call.client().node().user().grants().isUnlimited()) {
+      return;
+    }
+    try {
+      var _ = allowed(call);
+    } catch (CommandException e) {
+      if (e.isDenial()) {
+        throw e;
+      }
+    }
+  }
+
+  /** Without users, AUTH has no effect, and the first version of memdi let transactions have it. */
+  private static boolean isQueuedAuth(Call call) {
+    return call.command().name().equals("auth") && call.backend().access().users().isEmpty();
+  }
+
+  private static Plan queue(Call call) {
+    if (call.command().turn() == Command.Turn.NO_MULTI && !isQueuedAuth(call)) {
+      throw new CommandException("ERR Command not allowed inside a transaction");
+    }
+    if (call.lacksRoom()) {
+      throw Errors.of(Refusal.Busy.FULL);
+    }
+    refuseDenied(call);
+    call.client().transaction().orElseThrow().queue(call);
+    return Plan.now(Reply.QUEUED);
+  }
+}

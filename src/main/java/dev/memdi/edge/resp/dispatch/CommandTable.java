@@ -1,0 +1,112 @@
+package dev.memdi.edge.resp.dispatch;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.protocol.WireRequest;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Finds commands by name, for the dispatcher, {@code COMMAND} and docs/redis.md. */
+public final class CommandTable {
+  private static final int SHOWN = 128;
+
+  /**
+   * Commands for scripts and functions, which are not supported. They have their own error: some
+   * clients send a script again forever after "unknown command", and others after NOSCRIPT.
+   */
+  private static final Set<String> SCRIPTING =
+      Set.of("eval", "eval_ro", "evalsha", "evalsha_ro", "script", "fcall", "fcall_ro", "function");
+
+  private final TreeMap<String, Command> commands = new TreeMap<>();
+
+  /** Commands without subcommands, by their name in lower and in upper case. */
+  private final Map<Bytes, Optional<Command>> asWritten = new HashMap<>();
+
+  public CommandTable(List<Command> rows) {
+    for (Command row : rows) {
+      if (commands.put(row.name(), row) != null) {
+        throw new IllegalArgumentException("two commands have the name " + row.name());
+      }
+    }
+    for (Command command : topLevel()) {
+      if (subcommands(command).isEmpty()) {
+        asWritten.put(Bytes.utf8(command.name()), Optional.of(command));
+        asWritten.put(Bytes.utf8(command.name().toUpperCase(Locale.ROOT)), Optional.of(command));
+      }
+    }
+  }
+
+  /** The commands without a parent, by name. */
+  public List<Command> topLevel() {
+    return commands.values().stream().filter(command -> !command.isSubcommand()).toList();
+  }
+
+  public List<Command> subcommands(Command parent) {
+    return List.copyOf(commands.subMap(parent.name() + "|", parent.name() + "}").values());
+  }
+
+  public Collection<Command> all() {
+    return Collections.unmodifiableCollection(commands.values());
+  }
+
+  public Optional<Command> named(String name) {
+    return Optional.ofNullable(commands.get(name));
+  }
+
+  /** The command or subcommand of a request. */
+  public Optional<Command> find(WireRequest request) {
+    return find(request.words());
+  }
+
+  public Optional<Command> find(List<Bytes> words) {
+    Optional<Command> found = asWritten.get(words.getFirst());
+    return found != null ? found : findInAnyCase(words);
+  }
+
+  private Optional<Command> findInAnyCase(List<Bytes> words) {
+    Command command = commands.get(WireRequest.lower(words.getFirst()));
+    if (command == null || words.size() == 1 || subcommands(command).isEmpty()) {
+      return Optional.ofNullable(command);
+    }
+    return named(command.name() + "|" + WireRequest.lower(words.get(1)));
+  }
+
+  /**
+   * The error for a request for which {@link #find} returns no command. It repeats the arguments,
+   * as Redis does, unless one of them may be a secret: clients log such errors.
+   */
+  CommandException unknown(WireRequest request, boolean maySecretsBeIn) {
+    List<Bytes> words = request.words();
+    if (commands.containsKey(request.name())) {
+      return new CommandException(
+          "ERR unknown subcommand '%s'. Try %s HELP."
+              .formatted(cut(words.get(1)), request.name().toUpperCase(Locale.ROOT)));
+    }
+    if (SCRIPTING.contains(request.name())) {
+      return new CommandException(
+          "ERR scripts and functions are not supported: '%s' did nothing"
+              .formatted(request.name()));
+    }
+    StringBuilder line =
+        new StringBuilder("ERR unknown command '")
+            .append(cut(words.getFirst()))
+            .append("', with args beginning with: ");
+    int begin = line.length();
+    for (int i = 1; !maySecretsBeIn && i < words.size() && line.length() - begin < SHOWN; i++) {
+      line.append('\'').append(cut(words.get(i))).append("' ");
+    }
+    return new CommandException(line.toString());
+  }
+
+  /** A word, shortened for an error message. */
+  public static String cut(Bytes word) {
+    String text = WireRequest.text(word);
+    return text.length() > SHOWN ? text.substring(0, SHOWN) : text;
+  }
+}

@@ -1,0 +1,154 @@
+package dev.memdi.edge.resp.dispatch;
+
+import dev.memdi.api.Condition;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.ReplyWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * One {@code EXEC}. The steps of all commands are one write to one shard. Commands without steps
+ * run in order after it has succeeded. Only a read of all keys, such as {@code DBSIZE}, runs first
+ * if it was queued before the writes. Runs on the connection's thread.
+ */
+final class TransactionRun {
+  private final List<Call> calls;
+  private final WatchedKeys watched;
+  private final Client client;
+  private final List<Plan> plans = new ArrayList<>(); // by command; each becomes its reply
+  private long listed; // bytes in the replies to reads of all keys
+
+  TransactionRun(List<Call> calls, WatchedKeys watched, Client client) {
+    this.calls = calls;
+    this.watched = watched;
+    this.client = client;
+    calls.forEach(call -> plans.add(plan(call)));
+  }
+
+  private static Plan plan(Call call) {
+    try {
+      call.client().node().check(call); // the user may have changed since
+      return CommandDispatcher.allowed(call);
+    } catch (CommandException e) {
+      return Plan.now(Reply.error(e.line()));
+    }
+  }
+
+  Plan plan() {
+    return readFirst(0);
+  }
+
+  private Plan readFirst(int from) {
+    for (int i = from; i < calls.size() && !calls.get(i).command().writes(); i++) {
+      if (calls.get(i).command().readsAllKeys() && plans.get(i) instanceof Plan.Later later) {
+        int next = i + 1;
+        return await(i, later, () -> readFirst(next));
+      }
+    }
+    return watched.ifStillAbsent(client, this::write);
+  }
+
+  private Plan await(int command, Plan.Later later, Supplier<Plan> rest) {
+    return Plan.after(
+        later.work(),
+        reply -> {
+          plans.set(command, Plan.now(bounded(reply, calls.get(command))));
+          return rest.get();
+        });
+  }
+
+  /** Each reply fits the connection's limit, but many of {@code KEYS} would exhaust the heap. */
+  private Reply bounded(Reply reply, Call call) {
+    if (!call.command().readsAllKeys()) {
+      return reply;
+    }
+    ReplyWriter out = new ReplyWriter(client.version());
+    reply.write(out);
+    long bytes = listed + out.length();
+    long most = call.backend().settings().limits().sessionPendingBytes();
+    if (bytes > most) {
+      return Reply.error(Errors.line(new Refusal.TooLarge("the answer", bytes, most)));
+    }
+    listed = bytes;
+    return reply;
+  }
+
+  private Plan write() {
+    List<Step> steps = new ArrayList<>();
+    for (Plan plan : plans) {
+      if (plan instanceof Plan.Keyed keyed) {
+        steps.addAll(keyed.steps());
+      }
+    }
+    List<Operation.Check> checks = watched.checks();
+    if (checks.isEmpty()) {
+      if (steps.isEmpty()) {
+        return finish(new ArrayList<>());
+      }
+      // a check, even one that always holds, makes the steps atomic
+      checks = List.of(new Operation.Check(steps.getFirst().keys().getFirst(), Condition.ALWAYS));
+    }
+    CommandBatch.Wish wish = client.wish();
+    Request request =
+        new Request(
+            new Operation.Steps(checks, steps),
+            wish.ack(),
+            Consistency.LINEARIZABLE,
+            wish.timeout());
+    return Plan.<Outcome>after(
+        whenDone -> client.router().submit(request, whenDone), this::written);
+  }
+
+  private Plan written(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Done done -> {
+        answerSteps(done);
+        yield finish(new ArrayList<>());
+      }
+      case Outcome.Refused(Refusal.ConditionFailed _) -> Plan.now(Reply.NULL_ARRAY);
+      case Outcome.Refused(Refusal.Busy busy) when busy.isLackOfRoom() ->
+          throw Errors.aborted(busy);
+      case Outcome.Refused(Refusal refusal) -> throw Errors.of(refusal);
+      case Outcome.Unknown unknown -> throw Errors.of(unknown);
+    };
+  }
+
+  private void answerSteps(Outcome.Done done) {
+    Outcome[] outcomes =
+        ((Result.Many) done.result())
+            .results().stream()
+                .map(result -> CommandBatch.outcomeOf(result, done.assurance()))
+                .toArray(Outcome[]::new);
+    int next = 0;
+    for (int i = 0; i < plans.size(); i++) {
+      if (plans.get(i) instanceof Plan.Keyed keyed) {
+        int end = next + keyed.steps().size();
+        plans.set(i, Plan.now(ReplyBuilder.of(keyed, new StepAnswers(outcomes, next, end))));
+        next = end;
+      }
+    }
+  }
+
+  /** Runs the commands that have no reply in {@code replies} yet. */
+  private Plan finish(List<Reply> replies) {
+    for (int i = replies.size(); i < plans.size(); i++) {
+      switch (plans.get(i)) {
+        case Plan.Now(var reply) -> replies.add(ReplyBuilder.of(reply));
+        case Plan.Later later -> {
+          return await(i, later, () -> finish(replies));
+        }
+        case Plan.Keyed _, Plan.Awaited _ -> // AUTH, if users were added since it was queued
+            replies.add(Reply.error("ERR Command not allowed inside a transaction"));
+      }
+    }
+    return Plan.now(Reply.array(replies));
+  }
+}

@@ -1,0 +1,69 @@
+package dev.memdi.edge.resp.protocol;
+
+import io.netty.buffer.ByteBuf;
+import java.util.Arrays;
+
+/**
+ * Received bytes that are not parsed yet: {@code array} between {@code from} and {@code to}. The
+ * parser reads single bytes, which is fastest in an array.
+ */
+final class InputBuffer {
+  private static final byte[] NONE = {};
+
+  /** The longest array that every JVM supports. */
+  private static final int LONGEST = Integer.MAX_VALUE - 8;
+
+  byte[] array = NONE;
+  int from;
+  int to;
+
+  int length() {
+    return to - from;
+  }
+
+  boolean isEmpty() {
+    return from == to;
+  }
+
+  /** Appends all bytes of {@code more}. */
+  void append(ByteBuf more) {
+    int length = more.readableBytes();
+    if (isEmpty()) {
+      array = new byte[length];
+      from = 0;
+      to = 0;
+    } else if (length > array.length - to) {
+      makeRoom(length);
+    }
+    more.readBytes(array, to, length);
+    to += length;
+  }
+
+  /**
+   * Moves the bytes to the start if half of the array is free; otherwise to an array twice as large
+   * as needed.
+   */
+  private void makeRoom(int length) {
+    int kept = length();
+    long needed = (long) kept + length;
+    byte[] target =
+        needed <= array.length / 2 ? array : new byte[(int) Math.min(2 * needed, LONGEST)];
+    System.arraycopy(array, from, target, 0, kept);
+    array = target;
+    from = 0;
+    to = kept;
+  }
+
+  /** Removes and returns the next {@code length} bytes. */
+  byte[] take(int length) {
+    byte[] taken = Arrays.copyOfRange(array, from, from + length);
+    from += length;
+    return taken;
+  }
+
+  void clear() {
+    array = NONE;
+    from = 0;
+    to = 0;
+  }
+}

@@ -1,0 +1,74 @@
+package dev.memdi.edge.resp.protocol;
+
+import dev.memdi.api.Bytes;
+import java.util.List;
+import java.util.Map;
+
+/** A reply that can be written in either version of the protocol. */
+public interface Reply {
+  Reply OK = ReplyWriter::ok;
+  Reply QUEUED = simple("QUEUED");
+  Reply NULL = ReplyWriter::nothing;
+  Reply NULL_ARRAY = ReplyWriter::noArray;
+
+  void write(ReplyWriter out);
+
+  /** Replies that are pushed like messages. {@code CLIENT REPLY} does not turn them off. */
+  record Pushed(List<Reply> each) implements Reply {
+    @Override
+    public void write(ReplyWriter out) {
+      each.forEach(reply -> reply.write(out));
+    }
+  }
+
+  static Reply simple(String line) {
+    return out -> out.simple(line);
+  }
+
+  static Reply error(String line) {
+    return out -> out.error(line);
+  }
+
+  static Reply integer(long number) {
+    return out -> out.integer(number);
+  }
+
+  static Reply bulk(Bytes bytes) {
+    return out -> out.bulk(bytes);
+  }
+
+  static Reply bulk(String text) {
+    return bulk(Bytes.utf8(text));
+  }
+
+  static Reply array(List<? extends Reply> replies) {
+    return out -> {
+      out.array(replies.size());
+      replies.forEach(reply -> reply.write(out));
+    };
+  }
+
+  /** A set; an array in version 2. */
+  static Reply set(List<? extends Reply> replies) {
+    return out -> {
+      out.set(replies.size());
+      replies.forEach(reply -> reply.write(out));
+    };
+  }
+
+  /** A map; an array of keys and values in version 2. */
+  static Reply map(Map<String, ? extends Reply> entries) {
+    return out -> {
+      out.map(entries.size());
+      entries.forEach((key, value) -> {
+        out.bulk(Bytes.utf8(key));
+        value.write(out);
+      });
+    };
+  }
+
+  /** Text for people: a verbatim string, or a bulk string in version 2. */
+  static Reply verbatim(String text) {
+    return out -> out.verbatim(text);
+  }
+}

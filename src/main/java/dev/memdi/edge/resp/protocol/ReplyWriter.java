@@ -1,0 +1,190 @@
+package dev.memdi.edge.resp.protocol;
+
+import dev.memdi.api.Bytes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** Encodes replies in version 2 or 3 of the protocol. */
+public final class ReplyWriter {
+  private static final int SMALL = 256;
+  private static final int LONGEST_NUMBER = 20;
+  private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
+  private static final byte[] TEXT = {'t', 'x', 't', ':'};
+
+  /** The longest array that every JVM supports. */
+  private static final int LONGEST = Integer.MAX_VALUE - 8;
+
+  private byte[] array;
+  private int length;
+  private int version;
+
+  public ReplyWriter(int version) {
+    this(version, 0);
+  }
+
+  /** Creates a writer with room for {@code bytes}; it grows if necessary. */
+  public ReplyWriter(int version, int bytes) {
+    this.version = version;
+    this.array = new byte[Math.max(SMALL, bytes)];
+  }
+
+  /** The number of bytes written. */
+  public int length() {
+    return length;
+  }
+
+  /** The bytes of one reply. */
+  public static ByteBuf buffer(Reply reply, int version, ByteBufAllocator alloc) {
+    ReplyWriter out = new ReplyWriter(version);
+    reply.write(out);
+    return out.toBuffer(alloc);
+  }
+
+  public ByteBuf toBuffer(ByteBufAllocator alloc) {
+    return alloc.buffer(length).writeBytes(array, 0, length);
+  }
+
+  /** Drops what was written. */
+  public void clear() {
+    length = 0;
+  }
+
+  /** Changes the protocol version for all later replies. */
+  public void speak(int other) {
+    version = other;
+  }
+
+  void ok() {
+    put(OK);
+  }
+
+  void simple(String line) {
+    line('+', oneLine(line));
+  }
+
+  public void error(String line) {
+    line('-', oneLine(line));
+  }
+
+  public void integer(long number) {
+    line(':', number);
+  }
+
+  public void bulk(Bytes bytes) {
+    line('$', bytes.length());
+    put(bytes.array());
+    end();
+  }
+
+  void nothing() {
+    if (version == 3) {
+      line('_', "");
+    } else {
+      line('$', "-1");
+    }
+  }
+
+  void noArray() {
+    if (version == 3) {
+      line('_', "");
+    } else {
+      line('*', "-1");
+    }
+  }
+
+  /** Starts an array; {@code size} replies must follow. */
+  void array(int size) {
+    line('*', size);
+  }
+
+  /** Starts a set; {@code size} replies must follow. */
+  void set(int size) {
+    line(version == 3 ? '~' : '*', size);
+  }
+
+  /** Starts a map; twice {@code size} replies must follow. */
+  public void map(int size) {
+    if (version == 3) {
+      line('%', size);
+    } else {
+      array(2 * size);
+    }
+  }
+
+  /** Starts a push message; {@code size} replies must follow. */
+  public void push(int size) {
+    line(version == 3 ? '>' : '*', size);
+  }
+
+  void verbatim(String text) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    if (version == 3) {
+      line('=', bytes.length + 4);
+      put(TEXT);
+      put(bytes);
+      end();
+    } else {
+      bulk(Bytes.wrap(bytes));
+    }
+  }
+
+  private void line(char kind, String rest) {
+    makeRoom(1);
+    array[length++] = (byte) kind;
+    put(rest.getBytes(StandardCharsets.UTF_8));
+    end();
+  }
+
+  private void line(char kind, long number) {
+    if (number < 0) {
+      line(kind, Long.toString(number));
+      return;
+    }
+    makeRoom(LONGEST_NUMBER);
+    array[length++] = (byte) kind;
+    int digits = 1;
+    for (long rest = number; rest > 9; rest /= 10) {
+      digits++;
+    }
+    long rest = number;
+    for (int at = length + digits - 1; at >= length; at--) {
+      array[at] = (byte) ('0' + rest % 10);
+      rest /= 10;
+    }
+    length += digits;
+    end();
+  }
+
+  private void put(byte[] bytes) {
+    makeRoom(bytes.length);
+    System.arraycopy(bytes, 0, array, length, bytes.length);
+    length += bytes.length;
+  }
+
+  private void end() {
+    makeRoom(2);
+    array[length++] = '\r';
+    array[length++] = '\n';
+  }
+
+  private void makeRoom(int more) {
+    if (more > array.length - length) {
+      long needed = (long) length + more;
+      if (needed > LONGEST) {
+        throw new IllegalStateException("replies of " + needed + " bytes at once");
+      }
+      array = Arrays.copyOf(array, (int) Math.min(2 * needed, LONGEST));
+    }
+  }
+
+  /**
+   * Replaces line breaks: an error may contain input of the client, which must not end it early.
+   */
+  private static String oneLine(String text) {
+    return text.indexOf('\r') < 0 && text.indexOf('\n') < 0
+        ? text
+        : text.replace('\r', ' ').replace('\n', ' ');
+  }
+}

@@ -1,0 +1,257 @@
+package dev.memdi.edge.resp.protocol;
+
+import dev.memdi.api.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Incremental parser for requests: arrays of bulk strings, or inline requests, as typed in telnet.
+ * It allocates memory only for bytes that have arrived, not for announced lengths.
+ *
+ * <pre>
+ *   *3\r\n $3\r\n SET\r\n $1\r\n k\r\n $1\r\n v\r\n          array of bulk strings
+ *   SET k "a value"\r\n                                      inline request
+ * </pre>
+ */
+final class RequestParser {
+  private static final int LONGEST_LINE = 64 * 1024;
+  private static final int MOST_WORDS = 1024 * 1024;
+  private static final int USUAL_WORDS = 8;
+  private static final int USUAL_DIGITS = 5;
+  private static final int NONE = -1;
+
+  /** The most words of a request, and the longest one, before the client has signed in. */
+  private static final int STRANGERS_WORDS = 10;
+
+  private static final int STRANGERS_BULK = 16 * 1024;
+
+  /** The first byte of a TLS connection; no command starts with it. */
+  private static final int TLS = 0x16;
+
+  private final IntSupplier longestBulk;
+  private final long longestRequest;
+  private final BooleanSupplier isStranger;
+
+  private List<Bytes> words = List.of();
+  private int missing; // words that the current array still needs
+  private int bulk = NONE; // length of the current word
+  private long weight;
+  private int looked; // bytes already searched for the end of a line
+
+  /**
+   * @param longestBulk the longest word, in bytes
+   * @param longestRequest the most bytes that all words of a request may have
+   * @param isStranger whether the client still has to sign in
+   */
+  RequestParser(IntSupplier longestBulk, long longestRequest, BooleanSupplier isStranger) {
+    this.longestBulk = longestBulk;
+    this.longestRequest = longestRequest;
+    this.isStranger = isStranger;
+  }
+
+  /** Removes the next request from {@code in}; null if it is incomplete. */
+  @Nullable WireRequest next(InputBuffer in) throws ProtocolException {
+    WireRequest whole = missing == 0 && looked == 0 ? takeWhole(in) : null;
+    return whole != null ? whole : takePiecewise(in);
+  }
+
+  /**
+   * Takes a request in one pass if it is all there, has few and short words, and is valid even for
+   * a stranger. Otherwise it takes nothing and returns null.
+   */
+  private @Nullable WireRequest takeWhole(InputBuffer in) {
+    byte[] array = in.array;
+    int at = in.from;
+    int end = in.to;
+    if (end - at < 4 || array[at] != '*' || !isLineEnd(array, at + 2)) {
+      return null;
+    }
+    int count = array[at + 1] - '0';
+    if (count < 1 || count > USUAL_WORDS) {
+      return null;
+    }
+    at += 4;
+    int longest = Math.min(longestBulk.getAsInt(), STRANGERS_BULK);
+    Bytes[] taken = new Bytes[count];
+    long bytes = 0;
+    for (int i = 0; i < count; i++) {
+      if (at == end || array[at++] != '$') {
+        return null;
+      }
+      int digits = at;
+      int length = 0;
+      while (at < end && at - digits < USUAL_DIGITS && array[at] >= '0' && array[at] <= '9') {
+        length = length * 10 + array[at++] - '0';
+      }
+      if (at == digits
+          || length > longest
+          || end - at < length + 4
+          || !isLineEnd(array, at)
+          || !isLineEnd(array, at + 2 + length)) {
+        return null;
+      }
+      taken[i] = Bytes.wrap(Arrays.copyOfRange(array, at + 2, at + 2 + length));
+      at += length + 4;
+      bytes += length;
+    }
+    if (bytes > longestRequest) {
+      return null;
+    }
+    in.from = at;
+    return WireRequest.of(Arrays.asList(taken), bytes);
+  }
+
+  private static boolean isLineEnd(byte[] array, int at) {
+    return array[at] == '\r' && array[at + 1] == '\n';
+  }
+
+  /** Takes a request of any form piece by piece, as its bytes arrive. */
+  private @Nullable WireRequest takePiecewise(InputBuffer in) throws ProtocolException {
+    while (true) {
+      if (missing == 0) {
+        if (!begin(in)) {
+          return null;
+        }
+      } else if (!word(in)) {
+        return null;
+      }
+      if (missing == 0 && !words.isEmpty()) {
+        WireRequest request = new WireRequest(words);
+        words = List.of();
+        weight = 0;
+        return request;
+      }
+    }
+  }
+
+  /** The bytes of the words of an incomplete request. */
+  long parsed() {
+    return bulk == NONE ? weight : weight - bulk;
+  }
+
+  /** Reads the start of a request; false if it needs more input. */
+  private boolean begin(InputBuffer in) throws ProtocolException {
+    if (in.isEmpty()) {
+      return false;
+    }
+    if (in.array[in.from] == TLS) {
+      throw new ProtocolException("this port does not support TLS");
+    }
+    if (in.array[in.from] != '*') {
+      int end = endOfLine(in, "too big inline request");
+      if (end == NONE) {
+        return false;
+      }
+      words = InlineWords.of(in.take(withoutReturn(in, end) - in.from));
+      in.from = end + 1;
+      if (HttpLine.is(words)) {
+        throw new ProtocolException("this port does not support HTTP");
+      }
+      return true;
+    }
+    int end = endOfLine(in, "too big mbulk count string");
+    if (end == NONE) {
+      return false;
+    }
+    long count = number(in.array, in.from + 1, withoutReturn(in, end));
+    in.from = end + 1;
+    if (count > MOST_WORDS || count == Long.MIN_VALUE) {
+      throw new ProtocolException("invalid multibulk length");
+    }
+    if (count > STRANGERS_WORDS && isStranger.getAsBoolean()) {
+      throw new ProtocolException("unauthenticated multibulk length");
+    }
+    missing = (int) Math.max(count, 0);
+    words = new ArrayList<>(Math.min(missing, USUAL_WORDS));
+    return true;
+  }
+
+  private boolean word(InputBuffer in) throws ProtocolException {
+    if (bulk == NONE) {
+      if (in.isEmpty()) {
+        return false;
+      }
+      byte first = in.array[in.from];
+      if (first != '$') {
+        throw new ProtocolException("expected '$', got '" + printable((char) (first & 0xFF)) + "'");
+      }
+      int end = endOfLine(in, "too big bulk count string");
+      if (end == NONE) {
+        return false;
+      }
+      long length = number(in.array, in.from + 1, withoutReturn(in, end));
+      in.from = end + 1;
+      if (length < 0 || length > longestBulk.getAsInt()) {
+        throw new ProtocolException("invalid bulk length");
+      }
+      if (length > STRANGERS_BULK && isStranger.getAsBoolean()) {
+        throw new ProtocolException("unauthenticated bulk length");
+      }
+      weight += length;
+      if (weight > longestRequest) {
+        throw new ProtocolException("the request has more than " + longestRequest + " bytes");
+      }
+      bulk = (int) length;
+    }
+    if (in.length() < bulk + 2L) {
+      return false;
+    }
+    byte[] word = in.take(bulk);
+    if (in.array[in.from] != '\r' || in.array[in.from + 1] != '\n') {
+      throw new ProtocolException("a bulk string is longer than announced");
+    }
+    in.from += 2;
+    words.add(Bytes.wrap(word));
+    bulk = NONE;
+    missing--;
+    return true;
+  }
+
+  /** The position of the next line feed; {@link #NONE} if it has not arrived. */
+  private int endOfLine(InputBuffer in, String tooLong) throws ProtocolException {
+    byte[] array = in.array;
+    int until = Math.min(in.to, in.from + LONGEST_LINE);
+    for (int at = in.from + looked; at < until; at++) {
+      if (array[at] == '\n') {
+        looked = 0;
+        return at;
+      }
+    }
+    if (until - in.from == LONGEST_LINE) {
+      throw new ProtocolException(tooLong);
+    }
+    looked = until - in.from;
+    return NONE;
+  }
+
+  /** The end of a line's text, without a carriage return before the line feed. */
+  private static int withoutReturn(InputBuffer in, int end) {
+    return end > in.from && in.array[end - 1] == '\r' ? end - 1 : end;
+  }
+
+  /** Parses the number between two positions; {@link Long#MIN_VALUE} if it is invalid. */
+  private static long number(byte[] array, int from, int end) {
+    boolean negative = from < end && array[from] == '-';
+    int at = negative ? from + 1 : from;
+    if (at >= end || end - at > 18) {
+      return Long.MIN_VALUE;
+    }
+    long number = 0;
+    for (; at < end; at++) {
+      int digit = array[at] - '0';
+      if (digit < 0 || digit > 9) {
+        return Long.MIN_VALUE;
+      }
+      number = number * 10 + digit;
+    }
+    return negative ? -number : number;
+  }
+
+  private static String printable(char c) {
+    return c > ' ' && c < 0x7f ? String.valueOf(c) : "\\x%02x".formatted((int) c);
+  }
+}

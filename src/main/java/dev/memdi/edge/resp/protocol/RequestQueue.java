@@ -1,0 +1,200 @@
+package dev.memdi.edge.resp.protocol;
+
+import dev.memdi.config.Settings;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The input of a client that is not executed yet: parsed requests, then unparsed bytes. Only the
+ * connection's thread may use it, except for the methods that return sizes.
+ */
+public final class RequestQueue {
+  /** The unparsed input of all connections may take this part of the data memory: a quarter. */
+  private static final int PART_OF_MEMORY = 4;
+
+  private final RequestParser parser;
+  private final long mostWaiting;
+  private final long mostUnparsed;
+  private final AtomicLong unparsedOfAll;
+  private final long mostUnparsedOfAll;
+  private final InputBudget.Part budget;
+  private final Deque<WireRequest> queue = new ArrayDeque<>();
+  private final InputBuffer unread = new InputBuffer();
+
+  // sizes in bytes; written by the connection's thread, read by any
+  private final AtomicLong waiting = new AtomicLong(); // parsed requests
+  private final AtomicLong begun = new AtomicLong(); // words of an incomplete request
+  private final AtomicLong unparsed = new AtomicLong();
+
+  private final BooleanSupplier isStranger;
+  private boolean pausing; // until the last request is executed, which may sign the client in
+  private boolean behind; // the unparsed bytes may contain complete requests
+  private @Nullable String protocolError;
+  private boolean closed;
+
+  /**
+   * @param unparsedOfAll the unparsed bytes of all connections of the node
+   * @param isStranger whether the client still has to sign in. It then gets little memory: its
+   *     requests are short, and each is executed before the next is parsed.
+   */
+  public RequestQueue(
+      Supplier<Settings> live,
+      AtomicLong unparsedOfAll,
+      InputBudget budget,
+      BooleanSupplier isStranger) {
+    Settings settings = live.get();
+    this.isStranger = isStranger;
+    this.budget = budget.part();
+    this.unparsedOfAll = unparsedOfAll;
+    this.mostUnparsedOfAll = settings.limits().memory() / PART_OF_MEMORY;
+    this.parser =
+        new RequestParser(
+            () -> Math.max(live.get().limits().value(), live.get().limits().key()),
+            settings.limits().sessionPendingBytes(),
+            isStranger);
+    this.mostWaiting = settings.node().resp().inFlightBytes();
+    this.mostUnparsed = settings.limits().sessionPendingBytes();
+  }
+
+  /** Adds input; ignores it after a protocol error or after {@link #close}. */
+  public void take(ByteBuf more) {
+    if (protocolError != null || closed) {
+      return;
+    }
+    unread.append(more);
+    if (behind) {
+      countUnparsed();
+    } else {
+      parse();
+    }
+    if (budget.isTooMuch()) {
+      protocolError = "ERR the requests of all clients take too much memory: try again later";
+      unread.clear();
+      behind = false;
+      countUnparsed();
+    }
+  }
+
+  /** Parses requests until too many of them wait. */
+  private void parse() {
+    try {
+      boolean oneByOne = isStranger.getAsBoolean();
+      WireRequest next = pausing ? null : parser.next(unread);
+      while (next != null) {
+        queue.add(next);
+        pausing = oneByOne;
+        addWaiting(next.weight());
+        next = isFull() ? null : parser.next(unread);
+      }
+    } catch (ProtocolException e) {
+      unread.clear();
+      protocolError = "ERR Protocol error: " + e.getMessage();
+    }
+    if (unread.isEmpty()) {
+      unread.clear();
+    }
+    behind = isFull() && !unread.isEmpty();
+    begun.setOpaque(parser.parsed());
+    countUnparsed();
+  }
+
+  private void countUnparsed() {
+    long more = unread.length() - unparsed.getPlain();
+    if (more != 0) {
+      unparsedOfAll.addAndGet(more);
+      unparsed.setOpaque(unread.length());
+    }
+    countAll();
+  }
+
+  private void countAll() {
+    budget.holds(closed ? 0 : waiting.getPlain() + begun.getPlain() + unread.length());
+  }
+
+  private void addWaiting(long bytes) {
+    waiting.setOpaque(waiting.getPlain() + bytes);
+  }
+
+  /** The approximate memory of parsed requests, including the words of an incomplete one. */
+  public long parsed() {
+    return waiting.getOpaque() + begun.getOpaque();
+  }
+
+  /** The number of unparsed bytes. */
+  public long unparsed() {
+    return unparsed.getOpaque();
+  }
+
+  public boolean isEmpty() {
+    return queue.isEmpty();
+  }
+
+  /** The next request; the queue must not be empty. */
+  public WireRequest first() {
+    return queue.element();
+  }
+
+  public void removeFirst() {
+    addWaiting(-queue.remove().weight());
+    countAll();
+    if (behind && hasRoom()) {
+      parse();
+    }
+  }
+
+  private boolean isFull() {
+    return pausing || waiting.getPlain() > mostWaiting;
+  }
+
+  private boolean hasRoom() {
+    return !pausing && waiting.getPlain() <= mostWaiting / 2;
+  }
+
+  /** Goes on after the requests that were taken from the queue are executed. */
+  public void resume() {
+    pausing = false;
+    if (behind && hasRoom()) {
+      parse();
+    }
+  }
+
+  /**
+   * Whether to read more input. Some clients write all their requests before they read replies.
+   * Their input is kept as bytes, up to a limit; otherwise both sides would wait forever.
+   */
+  public boolean takesMore(boolean answersAreRead) {
+    return (answersAreRead || pausing)
+        ? !behind && !isFull()
+        : unread.length() < mostUnparsed && unparsedOfAll.get() < mostUnparsedOfAll;
+  }
+
+  /** Whether few enough requests wait to resume reading. */
+  public boolean takesMoreAgain() {
+    return !behind && hasRoom();
+  }
+
+  /** The protocol error to send after the replies to earlier requests. */
+  public Optional<String> protocolError() {
+    return Optional.ofNullable(protocolError);
+  }
+
+  /** Drops all waiting requests and all later input. */
+  public void close() {
+    closed = true;
+    queue.clear();
+    waiting.setOpaque(0);
+    unread.clear();
+    behind = false; // later input is read and dropped
+    countUnparsed();
+  }
+
+  public boolean isClosed() {
+    return closed;
+  }
+}

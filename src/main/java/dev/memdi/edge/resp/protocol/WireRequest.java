@@ -1,0 +1,52 @@
+package dev.memdi.edge.resp.protocol;
+
+import dev.memdi.api.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A parsed request: the name of a command and its arguments.
+ *
+ * @param words at least one
+ * @param weight the approximate bytes of memory that it takes
+ */
+public record WireRequest(List<Bytes> words, long weight) {
+  private static final int OVERHEAD = 64;
+
+  public WireRequest(List<Bytes> words) {
+    this(words, weight(words, bytes(words)));
+  }
+
+  /** A request whose words have that many bytes together. */
+  static WireRequest of(List<Bytes> words, long bytes) {
+    return new WireRequest(words, weight(words, bytes));
+  }
+
+  /** The name in lower case. */
+  public String name() {
+    return lower(words.getFirst());
+  }
+
+  private static long weight(List<Bytes> words, long bytes) {
+    return OVERHEAD * (words.size() + 1L) + bytes;
+  }
+
+  private static long bytes(List<Bytes> words) {
+    long bytes = 0;
+    for (Bytes word : words) {
+      bytes += word.length();
+    }
+    return bytes;
+  }
+
+  /** Decodes each byte as one character, in lower case. */
+  public static String lower(Bytes word) {
+    return text(word).toLowerCase(Locale.ROOT);
+  }
+
+  /** Decodes each byte as one character. */
+  public static String text(Bytes word) {
+    return new String(word.array(), StandardCharsets.ISO_8859_1);
+  }
+}

@@ -1,0 +1,204 @@
+package dev.memdi.edge.http.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.access.Access;
+import dev.memdi.access.FixedAccess;
+import dev.memdi.access.Need;
+import dev.memdi.access.Verb;
+import dev.memdi.api.CollectionType;
+import dev.memdi.edge.http.HttpEdge;
+import dev.memdi.edge.http.HttpEdgeFixture;
+import dev.memdi.edge.http.HttpSignInTest;
+import dev.memdi.edge.http.route.Route;
+import java.io.InputStream;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Every route, asked by nobody, with a wrong secret, by a user who may not, and by one who may. */
+class RouteNeedsTest extends HttpEdgeFixture {
+  private final FixedAccess access = new FixedAccess();
+
+  /** A request that succeeds, by method and template. */
+  private static final Map<String, Example> EXAMPLES =
+      Map.ofEntries(
+          Map.entry("GET /kv/{key}", new Example("/kv/a")),
+          Map.entry("HEAD /kv/{key}", new Example("/kv/a")),
+          Map.entry("PUT /kv/{key}", new Example("/kv/a", "1")),
+          Map.entry("DELETE /kv/{key}", new Example("/kv/a")),
+          Map.entry("POST /kv/{key}/incr", new Example("/kv/a/incr").withRead()),
+          Map.entry("POST /kv/{key}/append", new Example("/kv/a/append", "1").withRead()),
+          Map.entry(
+              "POST /kv/{key}/cas",
+              new Example("/kv/a/cas", "{\"expected\":\"1\",\"new\":\"2\"}").withRead()),
+          Map.entry("GET /kv/{key}/type", new Example("/kv/a/type")),
+          Map.entry("POST /kv/{key}/expire", new Example("/kv/a/expire?ttl=1h")),
+          Map.entry("GET /kv/{key}/members", new Example("/kv/s/members")),
+          Map.entry(
+              "POST /kv/{key}/members",
+              new Example("/kv/s/members", "{\"add\":[\"m\"],\"remove\":[\"n\"]}")),
+          Map.entry("GET /kv/{key}/members/{member}", new Example("/kv/s/members/m")),
+          Map.entry("GET /kv/{key}/fields", new Example("/kv/h/fields")),
+          Map.entry(
+              "POST /kv/{key}/fields", new Example("/kv/h/fields", "{\"set\":{\"f\":\"1\"}}")),
+          Map.entry("GET /kv/{key}/fields/{field}", new Example("/kv/h/fields/f")),
+          Map.entry(
+              "POST /kv/{key}/fields/{field}/incr", new Example("/kv/h/fields/f/incr").withRead()),
+          Map.entry("GET /kv", new Example("/kv")),
+          Map.entry(
+              "POST /batch",
+              new Example("/batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"a\"}]}")),
+          Map.entry("POST /collections", new Example("/collections", "")),
+          Map.entry("POST /revisions", new Example("/revisions?above=7", "")),
+          Map.entry("POST /mget", new Example("/mget", "{\"keys\":[\"a\"]}")),
+          Map.entry(
+              "POST /mset", new Example("/mset", "{\"sets\":[{\"key\":\"a\",\"value\":\"2\"}]}")),
+          Map.entry("GET /watch", new Example("/watch")),
+          Map.entry("GET /status", new Example("/status")),
+          Map.entry("GET /cluster", new Example("/cluster")),
+          Map.entry("GET /cluster/health", new Example("/cluster/health")),
+          Map.entry("GET /cluster/load", new Example("/cluster/load")),
+          Map.entry("GET /cluster/losses", new Example("/cluster/losses")),
+          Map.entry("GET /cluster/operations", new Example("/cluster/operations")),
+          Map.entry("GET /cluster/placement", new Example("/cluster/placement")),
+          Map.entry("GET /cluster/keyspaces", new Example("/cluster/keyspaces")),
+          Map.entry("PUT /cluster/keyspaces/{name}", new Example("/cluster/keyspaces/orders")),
+          Map.entry(
+              "DELETE /cluster/keyspaces/{name}/quota",
+              new Example("/cluster/keyspaces/orders/quota")),
+          Map.entry(
+              "PUT /cluster/keyspaces/{name}/quota",
+              new Example("/cluster/keyspaces/orders/quota?bytes=1GiB")),
+          Map.entry("DELETE /cluster/keyspaces/{name}", new Example("/cluster/keyspaces/orders")),
+          Map.entry("GET /cluster/shards", new Example("/cluster/shards?key=a")),
+          Map.entry(
+              "POST /cluster/shards/{n}/leader", new Example("/cluster/shards/0/leader?node=n1")),
+          Map.entry("GET /cluster/moves", new Example("/cluster/moves")),
+          Map.entry(
+              "POST /cluster/moves", new Example("/cluster/moves?shard=0&from=n1&to=n2:25521")),
+          Map.entry("DELETE /cluster/moves/{n}", new Example("/cluster/moves/0")),
+          Map.entry("GET /cluster/catalog", new Example("/cluster/catalog")),
+          Map.entry("POST /cluster/catalog/rebuild", new Example("/cluster/catalog/rebuild")),
+          Map.entry("GET /cluster/settings", new Example("/cluster/settings")),
+          Map.entry(
+              "PUT /cluster/settings/{key}",
+              new Example("/cluster/settings/memdi.requests.timeout", "9s")),
+          Map.entry(
+              "DELETE /cluster/settings/{key}",
+              new Example("/cluster/settings/memdi.requests.timeout")),
+          Map.entry("DELETE /cluster/nodes/{name}", new Example("/cluster/nodes/n2:25521")),
+          Map.entry("POST /cluster/nodes/{name}/stop", new Example("/cluster/nodes/n1/stop")),
+          Map.entry("POST /cluster/nodes/{name}/drain", new Example("/cluster/nodes/n1/drain")),
+          Map.entry("DELETE /cluster/nodes/{name}/drain", new Example("/cluster/nodes/n1/drain")),
+          Map.entry("GET /cluster/shards/{n}/copy", new Example("/cluster/shards/0/copy")),
+          Map.entry("GET /registry", new Example("/registry")),
+          Map.entry("POST /registry", new Example("/registry", "{\"name\":\"n1\",\"port\":25521}")),
+          Map.entry("GET /health/live", new Example("/health/live")),
+          Map.entry("GET /health/ready", new Example("/health/ready")),
+          Map.entry("GET /health/serving", new Example("/health/serving")),
+          Map.entry("GET /metrics", new Example("/metrics")),
+          Map.entry("GET /access/me", new Example("/access/me")),
+          Map.entry("GET /", new Example("/")),
+          Map.entry("GET /console", new Example("/console")),
+          Map.entry("GET /console/{file}", new Example("/console/main.js")),
+          Map.entry("POST /set/{key}", new Example("/set/a", "value=1")),
+          Map.entry("GET /get/{key}", new Example("/get/a")));
+
+  /** {@code reads} if the answer tells a value, which takes the right to read it too. */
+  private record Example(String target, String body, boolean reads) {
+    Example(String target, String body) {
+      this(target, body, false);
+    }
+
+    Example(String target) {
+      this(target, "");
+    }
+
+    Example withRead() {
+      return new Example(target, body, true);
+    }
+  }
+
+  @Override
+  public Access access() {
+    return access;
+  }
+
+  @BeforeEach
+  void aKeyAndAUser() {
+    access.reset();
+    access.with("other", "other-secret");
+    router.set("a", "1");
+    router.collections.add("s", CollectionType.SET, "m");
+    router.collections.add("h", CollectionType.HASH, "f");
+    router.requests.clear();
+  }
+
+  Stream<Route> routes() {
+    return HttpEdge.routes(administration, meters, beat()).routes().stream();
+  }
+
+  @ParameterizedTest
+  @MethodSource("routes")
+  void aRouteServesWhoeverItsNeedsSay(Route route) throws Exception {
+    Example example = EXAMPLES.get(route.method().value() + " " + route.template());
+    assertThat(example).as("add a request to this route that succeeds").isNotNull();
+    boolean open = route.needs() == Need.NOTHING;
+    assertThat(open).isEqualTo(route.template().startsWith("/health/"));
+
+    assertThat(status(route, example, List.of())).isEqualTo(open ? 200 : 401);
+    assertThat(status(route, example, basic("other", "wrong"))).isEqualTo(open ? 200 : 401);
+    assertThat(router.requests).as("before it signed in").isEmpty();
+    if (route.needs() == Need.USER) {
+      assertThat(status(route, example, basic("other", "other-secret"))).isBetween(200, 399);
+    } else if (!open) {
+      Verb needed = route.needs().verb().orElseThrow();
+      String[] others =
+          Stream.of(Verb.values())
+              .filter(verb -> verb != needed)
+              .map(Verb::word)
+              .toArray(String[]::new);
+      access.with("other", "other-secret", others);
+      assertThat(status(route, example, basic("other", "other-secret"))).isEqualTo(403);
+      assertThat(router.requests).as("without the right").isEmpty();
+      access.with("user", "secret", needed.word(), example.reads ? "read" : needed.word());
+      assertThat(status(route, example, basic("user", "secret"))).isBetween(200, 299);
+    }
+  }
+
+  @Test
+  void onlyAnOperatorRaisesRevisionsFarBeyondTheClock() throws Exception {
+    Route route = RevisionsRoute.routes().getFirst();
+    Example far = new Example("/revisions?above=7000000000000000");
+    access.with("user", "secret", "write");
+    assertThat(status(route, far, basic("user", "secret"))).isEqualTo(403);
+    access.with("user", "secret", "write", "operate");
+    assertThat(status(route, far, basic("user", "secret"))).isEqualTo(204);
+  }
+
+  private static List<String> basic(String user, String secret) {
+    return List.of("Authorization", HttpSignInTest.basic(user, secret));
+  }
+
+  /** Some answers have no end. */
+  private int status(Route route, Example example, List<String> headers) throws Exception {
+    HttpRequest.Builder request =
+        request(
+            route.method().value(), example.target, example.body.getBytes(StandardCharsets.UTF_8));
+    HttpResponse<InputStream> response =
+        client.send(
+            (headers.isEmpty() ? request : request.headers(headers.toArray(String[]::new))).build(),
+            BodyHandlers.ofInputStream());
+    response.body().close();
+    return response.statusCode();
+  }
+}

@@ -1,0 +1,220 @@
+package dev.memdi.edge.resp.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.constraints.Size;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RequestParserTest {
+  private static final int LONGEST_BULK = 1000;
+  private static final long LONGEST_REQUEST = 5000;
+
+  @Test
+  void arraysAndLinesMayFollowEachOther() throws Exception {
+    assertThat(parse("*2\r\n$3\r\nGET\r\n$1\r\nk\r\nPING hi\r\n*1\r\n$4\r\nPING\r\n"))
+        .containsExactly(List.of("GET", "k"), List.of("PING", "hi"), List.of("PING"));
+  }
+
+  @Test
+  void anyBytesMayStandInAWord() throws Exception {
+    assertThat(parse("*2\r\n$4\r\n\r\n$1\r\n$0\r\n\r\n")).containsExactly(List.of("\r\n$1", ""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\r\n", "\n", "   \r\n", "*0\r\n", "*-1\r\n"})
+  void nothingIsNoRequest(String nothing) throws Exception {
+    assertThat(parse(nothing + "PING\r\n")).containsExactly(List.of("PING"));
+  }
+
+  @Test
+  void linesAreReadAsAPersonTypesThem() throws Exception {
+    assertThat(parse("SET  \"a b\\x41\\n\\\"\" 'it\\'s \\n' plain\n"))
+        .containsExactly(List.of("SET", "a bA\n\"", "it's \\n", "plain"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SET \"a", "SET 'a", "SET \"a\"b", "SET 'a'b", "SET \"a\\"})
+  void quotesThatDoNotEndAreRefused(String line) {
+    refused(line + "\r\n", "unbalanced quotes in request");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "*x, invalid multibulk length",
+    "*, invalid multibulk length",
+    "*1048577, invalid multibulk length",
+    "*99999999999999999999, invalid multibulk length",
+    "*1~x, 'expected ''$'', got ''x'''",
+    "*1~$x, invalid bulk length",
+    "*1~$-1, invalid bulk length",
+    "*1~$1001, invalid bulk length",
+    "*1~$999999999999999999, invalid bulk length",
+    "*1~$1~abc, a bulk string is longer than announced"
+  })
+  void whatIsNoRequestIsRefused(String bytes, String why) {
+    refused(bytes.replace("~", "\r\n") + "\r\n", why);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "POST / HTTP/1.1",
+        "GET /kv/a HTTP/1.1",
+        "get / HTTP/1.0",
+        "PRI * HTTP/2.0",
+        "POST",
+        "host: 127.0.0.1:6379"
+      })
+  void whatABrowserSendsIsRefused(String line) {
+    refused(line + "\r\nSET k v\r\n", "this port does not support HTTP");
+  }
+
+  @Test
+  void tlsIsRefusedBeforeALineEnds() {
+    refused("\u0016\u0003\u0001", "this port does not support TLS");
+  }
+
+  @Test
+  void wordsOfHttpMayBeKeysAndValues() throws Exception {
+    assertThat(parse("SET POST HTTP/1.1\r\nGET Host:\r\n"))
+        .containsExactly(List.of("SET", "POST", "HTTP/1.1"), List.of("GET", "Host:"));
+  }
+
+  @Test
+  void lengthsAreAddedUp() {
+    String word = "$1000\r\n" + "x".repeat(1000) + "\r\n";
+    refused("*9\r\n" + word.repeat(6), "the request has more than 5000 bytes");
+  }
+
+  @Test
+  void aLineThatDoesNotEndIsRefusedInTime() {
+    refused("x".repeat(64 * 1024), "too big inline request");
+    refused("*" + "1".repeat(64 * 1024), "too big mbulk count string");
+    refused("*1\r\n$" + "1".repeat(64 * 1024), "too big bulk count string");
+  }
+
+  @Property(tries = 200)
+  void piecesMakeNoDifference(
+      @ForAll @Size(max = 5) List<@Size(min = 1, max = 4) List<byte[]>> requests,
+      @ForAll Random random)
+      throws Exception {
+    ByteBuf whole = Unpooled.buffer();
+    for (List<byte[]> words : requests) {
+      write(whole, "*" + words.size() + "\r\n");
+      for (byte[] word : words) {
+        write(whole, "$" + word.length + "\r\n");
+        whole.writeBytes(word);
+        write(whole, "\r\n");
+      }
+    }
+    RequestParser parser = new RequestParser(() -> LONGEST_BULK, Long.MAX_VALUE, () -> false);
+    List<List<byte[]>> parsed = new ArrayList<>();
+    InputBuffer there = new InputBuffer();
+    while (whole.isReadable()) {
+      there.append(whole.readSlice(1 + random.nextInt(Math.min(9, whole.readableBytes()))));
+      for (WireRequest next = parser.next(there); next != null; next = parser.next(there)) {
+        parsed.add(next.words().stream().map(word -> word.array().clone()).toList());
+      }
+    }
+    assertThat(parsed).usingRecursiveComparison().isEqualTo(requests);
+  }
+
+  @Property(tries = 500)
+  void anyBytesAreReadOrRefused(
+      @ForAll byte[] bytes, @ForAll @IntRange(min = 0, max = 3) int kind) {
+    ByteBuf in = Unpooled.buffer();
+    write(in, List.of("", "*", "*3\r\n$", "\"").get(kind));
+    in.writeBytes(bytes);
+    RequestParser parser = new RequestParser(() -> LONGEST_BULK, LONGEST_REQUEST, () -> false);
+    InputBuffer there = new InputBuffer();
+    there.append(in);
+    int left = there.length();
+    try {
+      while (parser.next(there) != null) {
+        assertThat(there.length()).isLessThan(left);
+        left = there.length();
+      }
+    } catch (ProtocolException refused) {
+      assertThat(refused.getMessage()).isNotBlank().doesNotContain("\r").doesNotContain("\n");
+    }
+  }
+
+  /** A request that is all there takes a shorter way through the parser than one in pieces. */
+  @Property(tries = 3000)
+  void damagedRequestsMeanTheSameAtOnceAndByteByByte(@ForAll long seed, @ForAll boolean stranger) {
+    Random random = new Random(seed);
+    StringBuilder text = new StringBuilder();
+    for (int request = 0; request < 2; request++) {
+      int words = 1 + random.nextInt(12);
+      text.append("*" + words + "\r\n");
+      for (int i = 0; i < words; i++) {
+        int length = random.nextInt(4) == 0 ? random.nextInt(LONGEST_BULK + 50) : random.nextInt(3);
+        text.append("$" + length + "\r\n" + "1".repeat(length) + "\r\n");
+      }
+    }
+    String harmful = "*$\r\n019-x";
+    for (int damage = random.nextInt(3); damage > 0; damage--) {
+      int at = random.nextInt(Math.min(40, text.length()));
+      int other = random.nextInt(harmful.length());
+      text.replace(at, at + random.nextInt(2), harmful.substring(other, other + random.nextInt(2)));
+    }
+
+    assertThat(meaning(text.toString(), text.length(), stranger))
+        .isEqualTo(meaning(text.toString(), 1, stranger));
+  }
+
+  /** The requests in the text, and the error at its end, if it arrives in pieces of that size. */
+  private static List<Object> meaning(String text, int piece, boolean stranger) {
+    ByteBuf whole = Unpooled.buffer();
+    write(whole, text);
+    RequestParser parser = new RequestParser(() -> LONGEST_BULK, 2 * LONGEST_BULK, () -> stranger);
+    InputBuffer there = new InputBuffer();
+    List<Object> found = new ArrayList<>();
+    try {
+      while (whole.isReadable()) {
+        there.append(whole.readSlice(piece));
+        for (WireRequest next = parser.next(there); next != null; next = parser.next(there)) {
+          found.add(next);
+        }
+      }
+    } catch (ProtocolException refused) {
+      found.add(String.valueOf(refused.getMessage()));
+    }
+    return found;
+  }
+
+  private static List<List<String>> parse(String text) throws ProtocolException {
+    ByteBuf in = Unpooled.buffer();
+    write(in, text);
+    InputBuffer there = new InputBuffer();
+    there.append(in);
+    RequestParser parser = new RequestParser(() -> LONGEST_BULK, LONGEST_REQUEST, () -> false);
+    List<List<String>> parsed = new ArrayList<>();
+    for (WireRequest next = parser.next(there); next != null; next = parser.next(there)) {
+      parsed.add(next.words().stream().map(WireRequest::text).toList());
+    }
+    assertThat(there.isEmpty()).isTrue();
+    return parsed;
+  }
+
+  private static void refused(String text, String why) {
+    assertThatThrownBy(() -> parse(text)).isInstanceOf(ProtocolException.class).hasMessage(why);
+  }
+
+  private static void write(ByteBuf to, String text) {
+    to.writeCharSequence(text, StandardCharsets.ISO_8859_1);
+  }
+}

@@ -1,0 +1,83 @@
+package dev.memdi.edge.resp.protocol;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.config.Settings;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class RequestQueueTest {
+  private static final Settings SETTINGS =
+      Settings.from(
+          ConfigFactory.parseString(
+                  "memdi { node.resp.in-flight-bytes = 1KiB, limits.memory = 40KiB }")
+              .withFallback(ConfigFactory.load()));
+
+  private final AtomicLong ofAll = new AtomicLong();
+  private final InputBudget budget = new InputBudget(50_000);
+  private final RequestQueue inbox = connection();
+
+  private RequestQueue connection() {
+    return new RequestQueue(() -> SETTINGS, ofAll, budget, () -> false);
+  }
+
+  /** A connection in the middle of a request with a large value. */
+  private RequestQueue uploading() {
+    RequestQueue connection = connection();
+    String begun = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000\r\n" + "v".repeat(60_000);
+    connection.take(Unpooled.copiedBuffer(begun, US_ASCII));
+    return connection;
+  }
+
+  @Test
+  void largeRequestIsRejectedWhileOthersHoldTheMemoryOfAll() {
+    RequestQueue first = uploading();
+    assertThat(first.protocolError()).isEmpty();
+
+    assertThat(uploading().protocolError()).get().asString().contains("too much memory");
+    inbox.take(pings(3));
+    assertThat(inbox.protocolError()).as("small requests go on").isEmpty();
+
+    first.take(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
+    first.removeFirst();
+    RequestQueue later = uploading();
+    assertThat(later.protocolError()).isEmpty();
+
+    later.close();
+    assertThat(uploading().protocolError()).isEmpty();
+  }
+
+  private static ByteBuf pings(int count) {
+    return Unpooled.copiedBuffer("PING\r\n".repeat(count), US_ASCII);
+  }
+
+  @Test
+  void clientsThatReadNothingShareWhatMayBeKeptForThem() {
+    RequestQueue other = connection();
+    inbox.take(pings(1000));
+    assertThat(other.takesMore(false)).isTrue();
+
+    other.take(pings(1000));
+
+    assertThat(inbox.takesMore(false)).isFalse();
+    assertThat(other.takesMore(false)).isFalse();
+    other.close();
+    assertThat(inbox.takesMore(false)).isTrue();
+  }
+
+  @Test
+  void whatComesAfterTheEndIsReadAndDropped() {
+    inbox.take(pings(1000));
+    assertThat(inbox.takesMore(true)).isFalse();
+
+    inbox.close();
+    inbox.take(pings(1000));
+
+    assertThat(inbox.takesMore(true)).isTrue();
+    assertThat(ofAll).hasValue(0);
+  }
+}
