@@ -2,23 +2,23 @@ package dev.memdi;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.catalog.rebuild.GenerationRules;
-import dev.memdi.cluster.ClusterMemory;
-import dev.memdi.cluster.Gatekeeper;
+import dev.memdi.cluster.admission.AdmissionController;
+import dev.memdi.cluster.discovery.ClusterMemory;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.metrics.StatusBoard;
-import dev.memdi.node.CatalogFiles;
-import dev.memdi.node.CatalogOnDisk;
 import dev.memdi.node.ClusterAdapter;
 import dev.memdi.node.CpuLoad;
-import dev.memdi.node.IdentityOnDisk;
-import dev.memdi.node.KeyspaceRecords;
-import dev.memdi.node.NodeCapacity;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeParts;
 import dev.memdi.node.PlannedStop;
-import dev.memdi.node.RememberedCluster;
 import dev.memdi.node.SystemClock;
+import dev.memdi.node.startup.NodeCapacity;
+import dev.memdi.node.storage.CatalogFiles;
+import dev.memdi.node.storage.CatalogOnDisk;
+import dev.memdi.node.storage.IdentityOnDisk;
+import dev.memdi.node.storage.KeyspaceRecords;
+import dev.memdi.node.storage.RememberedCluster;
 import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.raft.core.Peer;
@@ -66,7 +66,7 @@ final class NodeStart {
       SafetyRules safety, StoreRules storeRules, KeyspaceRecords keyspaceRecords) {
     SystemClock clock = new SystemClock();
     ClusterAdapter cluster = new ClusterAdapter(system, self.id(), clock, settings.cluster());
-    ActorRef<Gatekeeper.Command> gatekeeper = cluster.guard(identity(), board.findings());
+    ActorRef<AdmissionController.Command> gatekeeper = cluster.guard(identity(), board.findings());
     Optional<CatalogFiles> catalog = CatalogOnDisk.of(system, settings);
     ClusterMemory memory =
         settings.cluster().discovery().findsOthers()
@@ -107,8 +107,8 @@ final class NodeStart {
     return sessions;
   }
 
-  private Gatekeeper.Node identity() {
-    return new Gatekeeper.Node(
+  private AdmissionController.Node identity() {
+    return new AdmissionController.Node(
         self.id(),
         self.address(),
         settings.cluster().discovery().clusterName(),

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import dev.memdi.cli.local.TrainingCluster;
 import dev.memdi.config.Settings;
 import dev.memdi.node.LogSilence;
-import dev.memdi.node.PreflightChecks;
+import dev.memdi.node.startup.PreflightChecks;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
-import dev.memdi.node.LogInspection;
+import dev.memdi.node.storage.LogInspection;
 import dev.memdi.raft.LogEvent;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;

@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.FileDisk;
-import dev.memdi.node.PreflightChecks;
+import dev.memdi.node.startup.PreflightChecks;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package dev.memdi.admin;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.ActorLocator;
+import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.core.Peer;

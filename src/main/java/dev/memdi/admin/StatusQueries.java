@@ -7,7 +7,7 @@ import dev.memdi.api.Findings;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
-import dev.memdi.cluster.MessageSender;
+import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.routing.StoredData;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,8 @@ import java.util.Optional;
 
 /**
  * Rejects a node that wants to join a cluster with another {@code memdi.cluster.name}. Nodes avoid
- * such a cluster if they can ({@link Gate#mayJoin}). One without a name may ask it all the same.
+ * such a cluster if they can ({@code AdmissionStatus.mayJoin}). One without a name may ask it all
+ * the same.
  */
 public final class ClusterNameCheck extends JoinCheck {
   /** The configuration key under which a node publishes the name. */

@@ -2,6 +2,7 @@ package dev.memdi.cluster;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.transport.ProbeConnection;
 import dev.memdi.config.Address;
 import java.time.Duration;
 import java.util.Map;

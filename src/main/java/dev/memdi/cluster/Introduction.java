@@ -1,5 +1,7 @@
 package dev.memdi.cluster;
 
+import dev.memdi.cluster.discovery.ClusterNodes;
+import dev.memdi.cluster.transport.ActorLocator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,7 +32,7 @@ import org.apache.pekko.cluster.typed.Cluster;
  * with this node in it. That member adds this node and tells the others. If it knows this node
  * already, the request changes nothing.
  */
-final class Introduction {
+public final class Introduction {
   record Look() {}
 
   static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -39,7 +41,7 @@ final class Introduction {
   private static final int GOSSIP_TAKES = 2;
 
   /** The path of the actor that lets others join. */
-  static final String DAEMON = "/system/cluster/core/daemon";
+  public static final String DAEMON = "/system/cluster/core/daemon";
 
   private final ActorContext<Look> context;
   private final UniqueAddress self;

@@ -63,7 +63,7 @@ public abstract class JoinCheck extends JoinConfigCompatChecker {
     return new Invalid(seq(difference.get()));
   }
 
-  static String value(Config config, String key) {
+  public static String value(Config config, String key) {
     return config.hasPath(key) ? config.getString(key) : "";
   }
 

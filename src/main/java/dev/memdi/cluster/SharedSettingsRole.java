@@ -1,6 +1,7 @@
 package dev.memdi.cluster;
 
 import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.cluster.discovery.ClusterNodes;
 import dev.memdi.config.ClusterSettings;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -21,8 +21,8 @@
  * this package can split a shard or lose a write.
  *
  * <p>This package also creates and serializes references to actors of other nodes ({@link
- * dev.memdi.cluster.ActorLocator}), and sends messages that are larger than a frame of the
- * transport:
+ * dev.memdi.cluster.transport.ActorLocator}), and sends messages that are larger than a frame of
+ * the transport:
  *
  * <pre>
  *   MessageSender.send(to, message, size)

@@ -1,6 +1,6 @@
 package dev.memdi.leaderless;
 
-import dev.memdi.cluster.Gate;
+import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.leaderless.core.StoredChange;
@@ -52,7 +52,7 @@ final class LogOpener extends AbstractBehavior<Object> {
     this.storage = storage;
     this.partition = partition;
     this.timers = timers;
-    Gate gate = Gate.of(context.getSystem());
+    AdmissionStatus gate = AdmissionStatus.of(context.getSystem());
     if (gate.isOpen()) {
       open();
     } else {

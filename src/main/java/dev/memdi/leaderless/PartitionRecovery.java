@@ -2,7 +2,7 @@ package dev.memdi.leaderless;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.cluster.Gate;
+import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
@@ -145,7 +145,7 @@ public final class PartitionRecovery extends AbstractBehavior<Partition.Command>
     view.ifPresent(getContext().getSelf()::tell);
     members.ifPresent(getContext().getSelf()::tell);
     waiting.forEach(each -> getContext().getSelf().tell(each.submit()));
-    Gate gate = Gate.of(getContext().getSystem());
+    AdmissionStatus gate = AdmissionStatus.of(getContext().getSystem());
     PartitionLog written =
         new PartitionLog(
             storage,

@@ -34,7 +34,9 @@ final class Link extends ByteToMessageDecoder {
    */
   static final int SILENT_LOOKS = 4;
 
-  /** More than the largest message that {@link dev.memdi.cluster.MessageSender} passes on. */
+  /**
+   * More than the largest message that {@link dev.memdi.cluster.transport.MessageSender} passes on.
+   */
   private static final int LARGEST_FRAME = 4 << 20;
 
   private static final int LENGTH = 4;

@@ -1,7 +1,7 @@
 package dev.memdi.link;
 
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.cluster.ActorLocator;
+import dev.memdi.cluster.transport.ActorLocator;
 import io.netty.buffer.ByteBuf;
 import java.io.NotSerializableException;
 import java.nio.BufferOverflowException;

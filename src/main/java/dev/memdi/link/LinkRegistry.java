@@ -1,6 +1,6 @@
 package dev.memdi.link;
 
-import dev.memdi.cluster.DirectTransport;
+import dev.memdi.cluster.transport.DirectTransport;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.Address;

@@ -3,7 +3,7 @@ package dev.memdi.link;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.ActorLocator;
+import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.config.Address;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;

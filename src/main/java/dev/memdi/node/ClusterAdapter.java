@@ -6,20 +6,20 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Findings;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.AdmissionRules;
-import dev.memdi.cluster.ClusterMemory;
 import dev.memdi.cluster.CrashDetector;
-import dev.memdi.cluster.DirectTransport;
-import dev.memdi.cluster.Discovery;
 import dev.memdi.cluster.DownedWhileAlive;
 import dev.memdi.cluster.Downing;
-import dev.memdi.cluster.Gatekeeper;
 import dev.memdi.cluster.JoinCheck;
-import dev.memdi.cluster.Joining;
 import dev.memdi.cluster.Members;
-import dev.memdi.cluster.NodeSource;
 import dev.memdi.cluster.PekkoMembership;
 import dev.memdi.cluster.UnfitConfiguration;
+import dev.memdi.cluster.admission.AdmissionController;
+import dev.memdi.cluster.admission.AdmissionRules;
+import dev.memdi.cluster.discovery.ClusterMemory;
+import dev.memdi.cluster.discovery.Discovery;
+import dev.memdi.cluster.discovery.Joining;
+import dev.memdi.cluster.discovery.NodeSource;
+import dev.memdi.cluster.transport.DirectTransport;
 import dev.memdi.config.Address;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
@@ -104,13 +104,14 @@ public final class ClusterAdapter {
    * Keeps the node's replicas from their data until the other nodes have checked its directory.
    * Call it before the replicas start.
    */
-  public ActorRef<Gatekeeper.Command> guard(Gatekeeper.Node node, Findings findings) {
-    return Gatekeeper.start(
+  public ActorRef<AdmissionController.Command> guard(
+      AdmissionController.Node node, Findings findings) {
+    return AdmissionController.start(
         system,
         node,
         clock,
         AdmissionRules.SOUND,
-        new Gatekeeper.Actions(
+        new AdmissionController.Actions(
             view -> admitted.accept(view),
             why -> {
               var _ = started.thenRun(() -> membershipActions().stopAsUnfit(why));
@@ -131,7 +132,7 @@ public final class ClusterAdapter {
    */
   public void follow(
       ActorRef<NodeGuardian.Command> guardian,
-      ActorRef<Gatekeeper.Command> gatekeeper,
+      ActorRef<AdmissionController.Command> gatekeeper,
       ClusterMemory memory) {
     logNameFromSeeds();
     ActorRef<Downing.Command> downing =
@@ -157,7 +158,7 @@ public final class ClusterAdapter {
     ActorRef<ClusterView> views =
         system.systemActorOf(
             Behaviors.receiveMessage(view -> {
-              gatekeeper.tell(new Gatekeeper.ViewChanged(view));
+              gatekeeper.tell(new AdmissionController.ViewChanged(view));
               crashDetector.tell(new CrashDetector.ViewChanged(view));
               downing.tell(new Downing.ViewChanged(view));
               return Behaviors.same();

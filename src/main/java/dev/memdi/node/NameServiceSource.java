@@ -1,6 +1,6 @@
 package dev.memdi.node;
 
-import dev.memdi.cluster.NodeSource;
+import dev.memdi.cluster.discovery.NodeSource;
 import dev.memdi.config.Address;
 import java.net.InetAddress;
 import java.util.List;

@@ -11,8 +11,8 @@ import dev.memdi.cluster.ClusterNameCheck;
 import dev.memdi.cluster.KeyspacesCheck;
 import dev.memdi.cluster.KeyspacesRole;
 import dev.memdi.cluster.NodeRole;
-import dev.memdi.cluster.SeedHostMatcher;
 import dev.memdi.cluster.SharedSettingsRole;
+import dev.memdi.cluster.discovery.SeedHostMatcher;
 import dev.memdi.config.Address;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.NodeSettings;
@@ -66,7 +66,7 @@ public final class NodeConfig {
   }
 
   /** Puts the files of the embedded journal and snapshot store into the node's data directory. */
-  static Config withData(Config given, NodeSettings.Storage storage) {
+  public static Config withData(Config given, NodeSettings.Storage storage) {
     Config whole = given;
     if (!storage.data().isBlank()) {
       for (String plugin :
@@ -127,7 +127,7 @@ public final class NodeConfig {
         : whole;
   }
 
-  static List<InetAddress> resolve(String host) {
+  public static List<InetAddress> resolve(String host) {
     try {
       return List.of(InetAddress.getAllByName(host));
     } catch (UnknownHostException e) {

@@ -11,8 +11,9 @@ import dev.memdi.api.Quota;
 import dev.memdi.api.Seats;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
-import dev.memdi.cluster.LargeMessageReceiver;
-import dev.memdi.cluster.MessageSender;
+import dev.memdi.cluster.transport.LargeMessageReceiver;
+import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.node.partition.LeaderlessPartitions;
 import dev.memdi.pubsub.Broadcaster;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.ShardReplica;
@@ -97,7 +98,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   public record QuotasChanged(Map<String, Quota> quotas) implements Command {}
 
   /** The replica of a shard that was created at run time has stopped. */
-  record ReplicaEnded(int firstOfKeyspace, int shard) implements Command {}
+  public record ReplicaEnded(int firstOfKeyspace, int shard) implements Command {}
 
   record CatalogEvent(CatalogReplica.Event event) implements Command {}
 

@@ -6,9 +6,11 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Status;
 import dev.memdi.catalog.rebuild.GenerationRules;
-import dev.memdi.cluster.DirectTransport;
+import dev.memdi.cluster.transport.DirectTransport;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.node.storage.CatalogFiles;
+import dev.memdi.node.storage.KeyspaceRecords;
 import dev.memdi.placement.NodeDescription;
 import dev.memdi.raft.ReplicaListener;
 import dev.memdi.raft.core.Peer;
@@ -70,7 +72,7 @@ public record NodeParts(
     limits.viewChanged(view);
   }
 
-  Settings settings() {
+  public Settings settings() {
     return live.get();
   }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.memdi.cluster.NodeSource;
+import dev.memdi.cluster.discovery.NodeSource;
 import dev.memdi.config.Address;
 import java.net.ConnectException;
 import java.net.InetAddress;

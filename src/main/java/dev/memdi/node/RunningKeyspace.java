@@ -2,6 +2,7 @@ package dev.memdi.node;
 
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.node.partition.KeyspacePartitions;
 import dev.memdi.routing.CreatedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;

@@ -2,7 +2,7 @@ package dev.memdi.node;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.catalog.entry.CreatedKeyspace;
-import dev.memdi.cluster.MessageSender;
+import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.Limits;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;

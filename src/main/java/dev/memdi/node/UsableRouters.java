@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  * @param leaderless those without leaders, also the ones in the configuration
  * @param referee that of {@link Keyspace#REFEREE}, if there is one
  */
-record UsableRouters(List<Router> forClients, List<Router> leaderless, Optional<Router> referee) {
+public record UsableRouters(
+    List<Router> forClients, List<Router> leaderless, Optional<Router> referee) {
   /**
    * @param configured the leaderless ones in the configuration
    */

@@ -2,8 +2,8 @@ package dev.memdi.placement;
 
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.cluster.ActorMessageSerializer;
-import dev.memdi.cluster.RefCodec;
+import dev.memdi.cluster.transport.ActorMessageSerializer;
+import dev.memdi.cluster.transport.RefCodec;
 import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.RequestOrigin;
 import dev.memdi.placement.core.ShardReport;

@@ -2,7 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
-import dev.memdi.cluster.MessageSender;
+import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
 import java.time.Duration;

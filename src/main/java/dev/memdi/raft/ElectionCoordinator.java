@@ -1,7 +1,7 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.Gate;
+import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.raft.core.Campaign;
 import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.ElectionBackoff;
@@ -208,7 +208,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
   private boolean isForMe(Peer from, NodeId to, long itsLineage) {
     return environment.rules().isMeantFor(to, self.id())
         && itsLineage == lineage
-        && Gate.of(getContext().getSystem()).mayHear(from.address());
+        && AdmissionStatus.of(getContext().getSystem()).mayHear(from.address());
   }
 
   /** Requests the replicator's vote request. Repeats that until a leader is heard. */

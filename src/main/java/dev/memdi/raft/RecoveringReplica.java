@@ -1,6 +1,6 @@
 package dev.memdi.raft;
 
-import dev.memdi.cluster.Gate;
+import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
@@ -53,7 +53,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
 
   static Behavior<ShardReplica.Command> begin(ReplicaContext replica) {
     RecoveringReplica recovering = new RecoveringReplica(replica);
-    Gate gate = Gate.of(replica.actor.getSystem());
+    AdmissionStatus gate = AdmissionStatus.of(replica.actor.getSystem());
     if (gate.isOpen()) {
       recovering.readLog();
     } else {

@@ -1,7 +1,7 @@
 package dev.memdi.raft;
 
-import dev.memdi.cluster.ActorLocator;
-import dev.memdi.cluster.Gate;
+import dev.memdi.cluster.admission.AdmissionStatus;
+import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.raft.core.Peer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,7 +36,7 @@ public final class ReplicaRefs {
    * only where the gate allows it. Do not keep the references: the gate changes.
    */
   static ReplicaRefs guarded(ActorSystem<?> system, int shard) {
-    return new ReplicaRefs(system, shard, Gate.of(system)::maySendTo);
+    return new ReplicaRefs(system, shard, AdmissionStatus.of(system)::maySendTo);
   }
 
   private ReplicaRefs(ActorSystem<?> system, int shard, Predicate<String> mayReach) {

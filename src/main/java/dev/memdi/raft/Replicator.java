@@ -6,7 +6,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Seats;
-import dev.memdi.cluster.Gate;
+import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
@@ -144,7 +144,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   private final int shard;
   private final long lineage;
-  private final Gate gate;
+  private final AdmissionStatus gate;
   private final ReplicaActors actors;
   private final Behavior<Command> idle; // the behavior without a replica
   private final MaintenancePlan maintenance;
@@ -165,7 +165,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     InitialState initialState = meet.initialState();
     this.idle = create(environment, shard, refs);
     this.shard = shard;
-    this.gate = Gate.of(context.getSystem());
+    this.gate = AdmissionStatus.of(context.getSystem());
     this.lineage = initialState.founders().lineage();
     this.actors = meet.actors();
     this.maintenance =

@@ -7,7 +7,7 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import dev.memdi.cluster.MessageSender;
+import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.Entry;
 import dev.memdi.raft.core.Payload;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.memdi.Ports;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.transport.ProbeConnection;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

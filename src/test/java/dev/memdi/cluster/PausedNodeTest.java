@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Ports;
+import dev.memdi.cluster.transport.ActorLocator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

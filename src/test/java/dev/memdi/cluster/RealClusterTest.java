@@ -7,6 +7,7 @@ import dev.memdi.Ports;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.transport.ProbeConnection;
 import dev.memdi.config.Address;
 import java.util.ArrayList;
 import java.util.List;

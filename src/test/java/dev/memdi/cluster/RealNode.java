@@ -8,6 +8,7 @@ import dev.memdi.MachineClock;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.discovery.Joining;
 import dev.memdi.config.Address;
 import java.time.Duration;
 import java.util.List;

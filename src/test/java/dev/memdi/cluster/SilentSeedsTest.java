@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Ports;
+import dev.memdi.cluster.discovery.Joining;
 import dev.memdi.config.Address;
 import java.io.IOException;
 import java.io.UncheckedIOException;

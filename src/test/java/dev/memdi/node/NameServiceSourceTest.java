@@ -2,7 +2,7 @@ package dev.memdi.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.cluster.NodeSource.Answer;
+import dev.memdi.cluster.discovery.NodeSource.Answer;
 import dev.memdi.config.Address;
 import java.net.InetAddress;
 import java.util.ArrayList;

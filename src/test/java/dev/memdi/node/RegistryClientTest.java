@@ -6,7 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.memdi.Ports;
-import dev.memdi.cluster.NodeSource.Answer;
+import dev.memdi.cluster.discovery.NodeSource.Answer;
 import dev.memdi.config.Address;
 import dev.memdi.tls.TestCertificates;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.Memdi;
 import dev.memdi.MemdiClient;
 import dev.memdi.Ports;
-import dev.memdi.cluster.NodeSource.Answer;
+import dev.memdi.cluster.discovery.NodeSource.Answer;
 import dev.memdi.config.Address;
 import dev.memdi.example.OwnCa;
 import dev.memdi.testing.Await;

@@ -7,7 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.BurstEncoder;
-import dev.memdi.cluster.MessageSender;
+import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.Store;

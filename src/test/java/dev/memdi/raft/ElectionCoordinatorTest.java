@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.MessageSender;
+import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.core.Configuration;

@@ -3,7 +3,7 @@ package dev.memdi.raft;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.MessageSender;
+import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.config.Settings;

@@ -3,15 +3,15 @@ package dev.memdi.sim;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Findings;
 import dev.memdi.api.KeyspaceLayout;
-import dev.memdi.cluster.AdmissionRules;
-import dev.memdi.cluster.Gatekeeper;
-import dev.memdi.cluster.Identity;
-import dev.memdi.cluster.IdentityFile;
+import dev.memdi.cluster.admission.AdmissionController;
+import dev.memdi.cluster.admission.AdmissionRules;
+import dev.memdi.cluster.admission.Identity;
+import dev.memdi.cluster.admission.IdentityFile;
 import dev.memdi.durable.DataDirectory;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
-import dev.memdi.node.IdentityOnDisk;
 import dev.memdi.node.NodeGuardian;
+import dev.memdi.node.storage.IdentityOnDisk;
 import dev.memdi.raft.core.Peer;
 import dev.memdi.sim.disk.SimDisk;
 import dev.memdi.sim.engine.NodeDisks;
@@ -65,7 +65,7 @@ final class Directories {
   private final Map<String, SimDisk> smallFiles = new TreeMap<>();
   private final Map<String, IdentityFile> open = new TreeMap<>();
   private final Map<String, Identity> identities = new TreeMap<>();
-  private final Map<String, ActorRef<Gatekeeper.Command>> gatekeepers = new TreeMap<>();
+  private final Map<String, ActorRef<AdmissionController.Command>> gatekeepers = new TreeMap<>();
   private final Map<String, String> refusals = new TreeMap<>();
   private final Set<String> watched = new TreeSet<>();
 
@@ -170,9 +170,9 @@ final class Directories {
         };
     gatekeepers.put(
         machine.name(),
-        Gatekeeper.start(
+        AdmissionController.start(
             system,
-            new Gatekeeper.Node(
+            new AdmissionController.Node(
                 self.id(),
                 self.address(),
                 given.clusterName,
@@ -181,7 +181,7 @@ final class Directories {
                 open.get(machine.name())),
             new SimClock(machine),
             rules,
-            new Gatekeeper.Actions(
+            new AdmissionController.Actions(
                 view -> guardian.tell(new NodeGuardian.ViewChanged(view)),
                 stop,
                 leave,
@@ -190,9 +190,9 @@ final class Directories {
 
   /** Gives the view to the gatekeeper of that machine. Returns whether there is one. */
   boolean show(SimNode machine, ClusterView view) {
-    Optional<ActorRef<Gatekeeper.Command>> keeper =
+    Optional<ActorRef<AdmissionController.Command>> keeper =
         Optional.ofNullable(gatekeepers.get(machine.name()));
-    keeper.ifPresent(actor -> actor.tell(new Gatekeeper.ViewChanged(view)));
+    keeper.ifPresent(actor -> actor.tell(new AdmissionController.ViewChanged(view)));
     return keeper.isPresent();
   }
 

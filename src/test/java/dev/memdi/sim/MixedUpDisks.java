@@ -1,6 +1,6 @@
 package dev.memdi.sim;
 
-import dev.memdi.cluster.Identity;
+import dev.memdi.cluster.admission.Identity;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;

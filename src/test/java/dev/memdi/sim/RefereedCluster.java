@@ -11,7 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
-import dev.memdi.cluster.ActorLocator;
+import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.PartitionMessage;

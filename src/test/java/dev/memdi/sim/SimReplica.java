@@ -2,7 +2,7 @@ package dev.memdi.sim;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.ActorLocator;
+import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.leaderless.DigestMessage;
 import dev.memdi.leaderless.DigestReads;
 import dev.memdi.leaderless.LocalReads;

@@ -10,7 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
-import dev.memdi.cluster.AdmissionRules;
+import dev.memdi.cluster.admission.AdmissionRules;
 import dev.memdi.linearizability.CheckerRules;
 import dev.memdi.linearizability.ClientHistory;
 import dev.memdi.linearizability.HistoryRecorder;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
-import dev.memdi.cluster.AdmissionRules;
-import dev.memdi.cluster.Greeting;
-import dev.memdi.cluster.Identity;
+import dev.memdi.cluster.admission.AdmissionRules;
+import dev.memdi.cluster.admission.Handshake;
+import dev.memdi.cluster.admission.Identity;
 import dev.memdi.sim.engine.Disturbance;
 import dev.memdi.sim.engine.SimNode;
 import java.time.Duration;
@@ -52,7 +52,7 @@ class WrongDirectoriesTest {
   private static final AdmissionRules ACCEPTS_COPIES =
       new AdmissionRules() {
         @Override
-        public boolean givesWay(Greeting node, Greeting other) {
+        public boolean givesWay(Handshake node, Handshake other) {
           return false;
         }
 
@@ -64,7 +64,7 @@ class WrongDirectoriesTest {
   private static final AdmissionRules ACCEPTS_FOREIGN =
       new AdmissionRules() {
         @Override
-        public boolean isForeign(Greeting node, Greeting other) {
+        public boolean isForeign(Handshake node, Handshake other) {
           return false;
         }
       };

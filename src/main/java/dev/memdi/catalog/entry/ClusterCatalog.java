@@ -11,7 +11,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Seats;
 import dev.memdi.catalog.CatalogFileWriter;
-import dev.memdi.cluster.FormerCluster;
+import dev.memdi.cluster.discovery.FormerCluster;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

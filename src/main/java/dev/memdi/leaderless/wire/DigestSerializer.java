@@ -3,7 +3,7 @@ package dev.memdi.leaderless.wire;
 import dev.memdi.api.Key;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.cluster.ActorMessageSerializer;
+import dev.memdi.cluster.transport.ActorMessageSerializer;
 import dev.memdi.leaderless.DigestMessage;
 import java.io.NotSerializableException;
 import java.util.ArrayList;

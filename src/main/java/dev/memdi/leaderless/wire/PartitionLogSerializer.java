@@ -3,7 +3,7 @@ package dev.memdi.leaderless.wire;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.cluster.ActorMessageSerializer;
+import dev.memdi.cluster.transport.ActorMessageSerializer;
 import dev.memdi.leaderless.PartitionEvent;
 import dev.memdi.leaderless.core.StoredChange;
 import java.io.NotSerializableException;

@@ -10,7 +10,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
-import dev.memdi.cluster.ActorMessageSerializer;
+import dev.memdi.cluster.transport.ActorMessageSerializer;
 import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.core.DotSet;
 import dev.memdi.leaderless.core.Heard;

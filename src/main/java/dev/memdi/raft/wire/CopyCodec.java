@@ -5,7 +5,7 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.ResultCodec;
-import dev.memdi.cluster.RefCodec;
+import dev.memdi.cluster.transport.RefCodec;
 import dev.memdi.raft.CopyReader;
 import dev.memdi.raft.Replicator;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.FrameReader;
 import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.OperationCodec;
-import dev.memdi.cluster.RefCodec;
+import dev.memdi.cluster.transport.RefCodec;
 import dev.memdi.raft.Replicator.Read;
 import dev.memdi.raft.Replicator.ReadLocal;
 import dev.memdi.raft.Replicator.Write;

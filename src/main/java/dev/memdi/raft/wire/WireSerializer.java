@@ -9,7 +9,7 @@ import dev.memdi.api.codec.FrameReader;
 import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OutcomeCodec;
-import dev.memdi.cluster.RefCodec;
+import dev.memdi.cluster.transport.RefCodec;
 import dev.memdi.raft.CopyReader;
 import dev.memdi.raft.ElectionCoordinator;
 import dev.memdi.raft.RejectedBurst;

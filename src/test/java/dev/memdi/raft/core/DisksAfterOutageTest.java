@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.CatalogLog;
-import dev.memdi.cluster.StartAfterOutage;
+import dev.memdi.cluster.discovery.CatalogLog;
+import dev.memdi.cluster.discovery.StartAfterOutage;
 import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.cluster.LargeMessageSerializer;
+import dev.memdi.cluster.transport.LargeMessageSerializer;
 import java.io.NotSerializableException;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;

@@ -18,7 +18,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.BurstEncoder;
-import dev.memdi.cluster.LargeMessageReceiver;
+import dev.memdi.cluster.transport.LargeMessageReceiver;
 import dev.memdi.raft.CopyReader;
 import dev.memdi.raft.ElectionCoordinator;
 import dev.memdi.raft.LogEvent;

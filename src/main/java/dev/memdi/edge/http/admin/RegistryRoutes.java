@@ -3,7 +3,7 @@ package dev.memdi.edge.http.admin;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
-import dev.memdi.cluster.NodeRegistry;
+import dev.memdi.cluster.discovery.NodeRegistry;
 import dev.memdi.config.Address;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.JsonFields;

@@ -1,6 +1,6 @@
 package dev.memdi.edge.http.route;
 
-import dev.memdi.cluster.NodeRegistry;
+import dev.memdi.cluster.discovery.NodeRegistry;
 import dev.memdi.config.Limits;
 import dev.memdi.config.LiveSettings;
 import java.util.List;

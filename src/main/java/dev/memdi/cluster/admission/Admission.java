@@ -1,0 +1,355 @@
+package dev.memdi.cluster.admission;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.cluster.admission.Handshake.Stage;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether this node takes part in its cluster, and what its directory notes.
+ *
+ * <pre>
+ *   waiting ── all have answered, or are silent ──► admitted ── a majority agrees ──► confirmed
+ *      └────────────── its directory is foreign, older or a duplicate ──► refused ◄───────┘
+ * </pre>
+ *
+ * <p>A decision takes effect when it is on disk. The caller writes what {@link #toSave} returns,
+ * and then calls {@link #saved}. This class has no clock: calls get the time since the start.
+ */
+final class Admission {
+  /** How long a node waits for the answers of others. */
+  static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  /** While a node writes, its version grows this often. */
+  static final Duration VERSION_EVERY = Duration.ofSeconds(2);
+
+  /** More than a directory ever counts, so that a restored one overtakes all that others know. */
+  private static final long LEAP = 1L << 32;
+
+  private final AdmissionRules rules;
+  private final KnownPeers neighbours;
+  private final int expect;
+  private final boolean restored;
+
+  private Handshake decided;
+  private Handshake shown;
+  private Optional<Handshake> saving = Optional.empty();
+  private Optional<String> refusal = Optional.empty();
+  private Identity onDisk;
+  private Duration savedAt = VERSION_EVERY.negated();
+  private boolean hasWritten;
+
+  /**
+   * @param own with the identity that the directory has
+   * @param restored whether an operator says that the directory may be older than others know
+   */
+  Admission(
+      AdmissionRules rules, KnownPeers neighbours, Handshake own, int expect, boolean restored) {
+    this.rules = rules;
+    this.neighbours = neighbours;
+    this.expect = expect;
+    this.restored = restored;
+
+    this.onDisk = own.identity();
+    this.decided = restored ? own.with(own.stage(), own.identity().accepted()) : own;
+    this.shown = decided;
+  }
+
+  /** What this node reports. It has the latest that the node knows of others. */
+  Handshake own() {
+    Identity now = shown.identity();
+    return shown.with(
+        refusal.isPresent() ? Stage.REFUSED : shown.stage(),
+        new Identity(
+            now.cluster(),
+            now.directory(),
+            now.version(),
+            now.address(),
+            now.inherited(),
+            decided.identity().known()));
+  }
+
+  /** Why this node has to stop, if it has. */
+  Optional<String> refusal() {
+    return refusal;
+  }
+
+  /** The node has written to a log. */
+  void wrote() {
+    hasWritten |= rules.countsWrites();
+  }
+
+  /** Decides what follows from the view and the greetings. */
+  void review(Duration now) {
+    if (refusal.isPresent()) {
+      return;
+    }
+    refusal =
+        new AdmissionRefusals(rules, neighbours, own())
+            .reason(restored && shown.stage() == Stage.WAITING);
+    if (refusal.isPresent()) {
+      return;
+    }
+    if (decided.stage() == Stage.WAITING && obstacle(now).isEmpty()) {
+      admit();
+    }
+    if (decided.stage() == Stage.WAITING) {
+      return;
+    }
+    Map<String, Trust> trust = neighbours.trust(decided);
+    neighbours.all().stream()
+        .filter(node -> trust.get(node.address()) == Trust.TRUSTED)
+        .forEach(this::note);
+    leading().ifPresent(this::adopt);
+    drawn().ifPresent(id -> decide(decided.identity().inCluster(id)));
+    if (decided.stage() == Stage.ADMITTED && hasMajority(false)) {
+      decided = decided.with(Stage.CONFIRMED, decided.identity());
+      count(1);
+    }
+  }
+
+  /**
+   * With the ID come the directories that were there when it was drawn. Their versions do not: a
+   * greeting that is on its way would look like that of an older copy.
+   */
+  private void adopt(Handshake node) {
+    Identity own = decided.identity().inCluster(node.cluster());
+    for (Identity.Known each : node.identity().known()) {
+      if (!each.directory().equals(own.directory()) && !own.knowsDirectory(each.directory())) {
+        own =
+            own.knowing(
+                new Identity.Known(
+                    each.node(), each.directory(), Identity.Version.FIRST, each.address()));
+      }
+    }
+    decide(own);
+    note(node);
+  }
+
+  private void decide(Identity changed) {
+    decided = decided.with(decided.stage(), changed);
+  }
+
+  private void admit() {
+    Identity had = decided.identity();
+    String directory = had.directory().isEmpty() ? newId() : had.directory();
+    decided = decided.with(Stage.ADMITTED, had.as(directory, had.version()).at(decided.address()));
+    if (restored) {
+      count(LEAP);
+    }
+  }
+
+  /** Incarnations are random, and a process gives its directory and its cluster one ID at most. */
+  private String newId() {
+    return "%016x".formatted(decided.process().incarnation());
+  }
+
+  private void count(long more) {
+    Identity had = decided.identity();
+    long count = had.version().count() + more;
+    decide(had.as(had.directory(), new Identity.Version(count, decided.process().incarnation())));
+  }
+
+  /** A node at a reused address may belong elsewhere, unless the view or its ID says otherwise. */
+  private void note(Handshake node) {
+    Identity theirs = node.identity();
+    boolean belongs =
+        theirs.cluster().equals(decided.cluster())
+            && (theirs.hasCluster() || neighbours.isMember(node));
+    if (belongs && node.stage() != Stage.WAITING && !theirs.directory().isEmpty()) {
+      decide(
+          decided
+              .identity()
+              .knowing(
+                  new Identity.Known(
+                      node.name(), theirs.directory(), theirs.version(), node.address())));
+    }
+  }
+
+  /** What a waiting node waits for; empty if it may take part. */
+  Optional<String> obstacle(Duration now) {
+    Identity own = decided.identity();
+    if (!own.hasCluster() && !own.inherited() && own.known().isEmpty()) {
+      return Optional.empty(); // it has no data that could do harm
+    }
+    for (ClusterView.Node node : neighbours.members()) {
+      if (node.id().name().equals(decided.name())
+          && !node.address().equals(decided.address())
+          && neighbours.view().reaches(node.id())
+          && neighbours.of(node.id()).isEmpty()) {
+        return Optional.of("a node of the same name may still run at " + node.address());
+      }
+    }
+    if (rules.asksFirst() && now.compareTo(PATIENCE) < 0 && !haveAllAnswered()) {
+      return Optional.of("some nodes have not answered");
+    }
+    Optional<Handshake> foreign =
+        neighbours.fellows(decided).stream()
+            .filter(node -> rules.isForeign(decided, node) && !decided.hasMet(node))
+            .findFirst();
+    boolean hasMoved = own.hasCluster() && decided.hasMoved();
+    if ((foreign.isEmpty() && !hasMoved) || hasMajority(hasMoved) || leading().isPresent()) {
+      return Optional.empty();
+    }
+    String doubt =
+        foreign
+            .map(node ->
+                "its data directory belongs to cluster %s, and that of %s at %s to cluster %s"
+                    .formatted(own.cluster(), node.name(), node.address(), node.cluster()))
+            .orElse("its data directory was last used at " + own.address());
+    return Optional.of(doubt + "; start the other nodes, so that a majority can confirm it");
+  }
+
+  private boolean haveAllAnswered() {
+    if (!neighbours.members().isEmpty()) {
+      return neighbours.awaited().isEmpty()
+          && (neighbours.view().nodes().size() >= expect || silent().isEmpty());
+    }
+    return decided.identity().inherited()
+        ? expect == 1 && !neighbours.view().nodes().isEmpty()
+        : silent().isEmpty();
+  }
+
+  /** The addresses that the directory has noted, and from which nobody has answered. */
+  NavigableSet<String> silent() {
+    Identity own = decided.identity();
+    NavigableSet<String> addresses = new TreeSet<>();
+    Stream.concat(own.known().stream().map(Identity.Known::address), Stream.of(own.address()))
+        .filter(address -> !address.isEmpty() && !address.equals(decided.address()))
+        .filter(address -> neighbours.at(address).isEmpty())
+        .forEach(addresses::add);
+    return addresses;
+  }
+
+  /**
+   * Whether more than half of the expected nodes have the same ID of the cluster. Nodes without one
+   * count only if all expected nodes are there, and none has another ID.
+   *
+   * @param inView whether only the nodes count that are in the same Pekko Cluster
+   */
+  private boolean hasMajority(boolean inView) {
+    if (inView && neighbours.view().nodes().isEmpty()) {
+      return false;
+    }
+    Map<String, Trust> trust = neighbours.trust(decided);
+    int same = 1;
+    long without = neighbours.members().stream().filter(node -> !KnownPeers.greets(node)).count();
+    boolean isDisputed = false;
+    for (Handshake node : neighbours.fellows(decided)) {
+      Trust judged = trust.getOrDefault(node.address(), Trust.UNDECIDED);
+      boolean counts = !judged.isShunned() || (restored && judged == Trust.OLDER);
+      boolean isMember = neighbours.isMember(node);
+      if (node.isOfOtherCluster(decided)) {
+        isDisputed |= isMember;
+      } else if (counts && node.cluster().equals(decided.cluster())) {
+        same += isMember || (!inView && node.identity().hasCluster()) ? 1 : 0;
+      } else if (counts && isMember && !node.identity().hasCluster()) {
+        without++;
+      }
+    }
+    return decided.identity().hasCluster()
+        ? same > expect / 2 || (!isDisputed && same + without >= expect)
+        : same + without > expect / 2;
+  }
+
+  /**
+   * The node whose ID this one takes. Nodes that have met are in one cluster, even if they drew two
+   * IDs, at the same time or with a power failure in between.
+   */
+  private Optional<Handshake> leading() {
+    return neighbours.fellows(decided).stream()
+        .filter(node -> neighbours.isMember(node) && node.identity().hasCluster())
+        .filter(node -> !node.cluster().equals(decided.cluster()))
+        .filter(this::follows)
+        .min(
+            Comparator.comparing((Handshake node) -> !node.isConfirmed())
+                .thenComparing(Handshake::cluster));
+  }
+
+  private boolean follows(Handshake node) {
+    if (!decided.identity().hasCluster()) {
+      return node.isConfirmed() || decided.hasMet(node);
+    }
+    return decided.hasMet(node)
+        && (node.isConfirmed() == decided.isConfirmed()
+            ? node.cluster().compareTo(decided.cluster()) < 0
+            : node.isConfirmed());
+  }
+
+  /** The first node draws an ID when all expected nodes are there, and none of them has one. */
+  private Optional<String> drawn() {
+    List<ClusterView.Node> nodes = neighbours.view().nodes();
+    boolean draws =
+        !decided.identity().hasCluster()
+            && !onDisk.directory().isEmpty()
+            && nodes.size() >= expect
+            && nodes.getFirst().id().equals(decided.process())
+            && neighbours.members().stream()
+                .allMatch(member ->
+                    neighbours
+                        .of(member.id())
+                        .filter(node -> decided.identity().of(node.identity()).isPresent())
+                        .filter(node -> !node.identity().hasCluster())
+                        .isPresent());
+    return draws ? Optional.of(newId()) : Optional.empty();
+  }
+
+  /** What to write to the directory now, if anything. */
+  Optional<Identity> toSave(Duration now) {
+    if (refusal.isPresent() || saving.isPresent() || decided.stage() == Stage.WAITING) {
+      return Optional.empty();
+    }
+    boolean isLeaving =
+        neighbours.view().node(decided.process()).filter(ClusterView.Node::leaving).isPresent();
+    boolean isDue = untilSaveIsDue(now).isZero() || (isLeaving && hasWritten);
+    if (isDue && hasWritten && decided.isConfirmed()) {
+      hasWritten = false;
+      count(1);
+    }
+    Identity wanted = decided.identity();
+    if (wanted.equals(onDisk)) {
+      shown = decided;
+      return Optional.empty();
+    }
+    boolean isUrgent =
+        decided.stage() != shown.stage() || !decided.cluster().equals(shown.cluster());
+    if (!isDue && !isUrgent) {
+      return Optional.empty();
+    }
+    saving = Optional.of(decided);
+    savedAt = now;
+    return Optional.of(wanted);
+  }
+
+  Duration untilSaveIsDue(Duration now) {
+    Duration left = savedAt.plus(VERSION_EVERY).minus(now);
+    return left.isNegative() ? Duration.ZERO : left;
+  }
+
+  /** Whether something is left to write after a pause. */
+  boolean isUnsaved() {
+    return decided.stage() != Stage.WAITING
+        && saving.isEmpty()
+        && ((hasWritten && decided.isConfirmed()) || !decided.identity().equals(onDisk));
+  }
+
+  /**
+   * The write has ended. A node with a full disk has to serve, so it goes on after a failure. But
+   * it reports no ID or version of its directory that a restart might take back.
+   */
+  void saved(boolean isDurable) {
+    Handshake written = saving.orElseThrow();
+    saving = Optional.empty();
+    if (isDurable) {
+      onDisk = written.identity();
+    }
+    shown =
+        written.with(written.stage(), written.identity().as(onDisk.directory(), onDisk.version()));
+  }
+}

@@ -1,0 +1,259 @@
+package dev.memdi.cluster.admission;
+
+import dev.memdi.api.Clock;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Findings;
+import dev.memdi.api.NodeId;
+import dev.memdi.cluster.transport.ActorLocator;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Keeps foreign, copied and older data directories out of the cluster. It exchanges greetings with
+ * the other nodes, lets {@link Admission} decide, and shows the result through the {@link
+ * AdmissionStatus} and in the views that it passes on.
+ */
+public final class AdmissionController extends AbstractBehavior<Object> {
+  private static final String NAME = "memdi-gatekeeper";
+  private static final Duration ROUND = Duration.ofMillis(250);
+
+  /** Greetings of other nodes arrive as text. */
+  public sealed interface Command {}
+
+  /** The view of Pekko Cluster. */
+  public record ViewChanged(ClusterView view) implements Command {}
+
+  record Wrote() implements Command {}
+
+  record Missed() implements Command {}
+
+  private record NextRound() implements Command {}
+
+  private record SaveDue() implements Command {}
+
+  private record Saved(Optional<String> failure) implements Command {}
+
+  /**
+   * Who this node is.
+   *
+   * @param clusterName {@code memdi.cluster.name}
+   * @param expect {@code memdi.cluster.expect}
+   * @param restored {@code memdi.node.restored}
+   */
+  public record Node(
+      NodeId id,
+      String address,
+      String clusterName,
+      int expect,
+      boolean restored,
+      IdentityFile file) {}
+
+  /**
+   * What this actor can do.
+   *
+   * @param views receives the views for the node's actors
+   * @param stop stops this node, for that reason
+   * @param down marks the node at that address as down
+   */
+  public record Actions(
+      Consumer<ClusterView> views,
+      Consumer<String> stop,
+      Consumer<String> down,
+      Findings findings) {}
+
+  private final TimerScheduler<Object> timers;
+  private final Clock clock;
+  private final long begun;
+  private final Actions actions;
+  private final AdmissionStatus gate;
+  private final KnownPeers neighbours;
+  private final Admission admission;
+  private final AdmittedView admitted;
+  private final HandshakeSender greeter;
+  private final AdmissionReport report;
+  private final ActorRef<Identity> writer;
+  private ClusterView passedOn = ClusterView.EMPTY;
+  private boolean isStopping;
+
+  private AdmissionController(
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers,
+      Node node,
+      Clock clock,
+      AdmissionRules rules,
+      Actions actions) {
+    super(context);
+    context.setLoggerName(AdmissionController.class); // a timer would set a wrong name
+    this.timers = timers;
+    this.clock = clock;
+    this.begun = clock.nanos();
+    this.actions = actions;
+    this.gate = AdmissionStatus.of(context.getSystem());
+    Handshake own =
+        new Handshake(
+            node.id(),
+            node.address(),
+            node.clusterName(),
+            clock.epochMillis(),
+            Handshake.Stage.WAITING,
+            node.file().found());
+    this.neighbours = new KnownPeers(node.id(), rules);
+    this.admission = new Admission(rules, neighbours, own, node.expect(), node.restored());
+    this.admitted = new AdmittedView(neighbours);
+    ActorLocator actors = new ActorLocator(context.getSystem());
+    this.greeter =
+        new HandshakeSender(
+            neighbours,
+            admission.own(),
+            (address, text) -> actors.<String>actorAt(address, "/system/" + NAME).tell(text));
+    this.report = new AdmissionReport(neighbours, actions.findings(), node.restored());
+    this.writer =
+        context.spawn(
+            writer(node.file(), context.getSelf()), "writer", DispatcherSelector.blocking());
+  }
+
+  /** Closes the gate and starts the actor. Call it before the node's replicas start. */
+  public static ActorRef<Command> start(
+      ActorSystem<?> system, Node node, Clock clock, AdmissionRules rules, Actions actions) {
+    Behavior<Object> behavior =
+        Behaviors.setup(context ->
+            Behaviors.withTimers(
+                timers -> new AdmissionController(context, timers, node, clock, rules, actions)));
+    ActorRef<Object> actor = system.systemActorOf(behavior, NAME, Props.empty());
+    AdmissionStatus.of(system).close(actor::tell, !node.clusterName().isEmpty());
+    actor.tell(new NextRound());
+    return actor.narrow();
+  }
+
+  /** A disk that hangs must not stop greetings and views. */
+  private static Behavior<Identity> writer(IdentityFile file, ActorRef<Object> keeper) {
+    return Behaviors.receiveMessage(identity -> {
+      try {
+        file.write(identity);
+        keeper.tell(new Saved(Optional.empty()));
+      } catch (IOException e) {
+        keeper.tell(new Saved(Optional.of(String.valueOf(e.getMessage()))));
+      }
+      return Behaviors.same();
+    });
+  }
+
+  @Override
+  public Receive<Object> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Command.class, this::on)
+        .onMessage(String.class, this::hear)
+        .build();
+  }
+
+  private Behavior<Object> hear(String text) {
+    Handshake.Message.parse(text)
+        .ifPresent(message -> {
+          neighbours.hear(message);
+          review();
+          if (message.asks()) {
+            greeter.answer(message.greeting().address());
+          }
+        });
+    return this;
+  }
+
+  private Behavior<Object> on(Command command) {
+    switch (command) {
+      case ViewChanged(ClusterView view) -> neighbours.viewChanged(view);
+      case Wrote _ -> admission.wrote();
+      case Missed _, SaveDue _ -> {}
+      case NextRound _ -> {
+        greeter.nextRound();
+        gate.nextRound();
+      }
+      case Saved(Optional<String> failure) -> {
+        admission.saved(failure.isEmpty());
+        report.saved(failure);
+      }
+    }
+    review();
+    return this;
+  }
+
+  private void review() {
+    Duration now = Duration.ofNanos(clock.nanos() - begun);
+    admission.review(now);
+    save(now);
+    Handshake own = admission.own();
+    Map<String, Trust> trust = neighbours.trust(own);
+    AdmissionStatus.Decisions decisions = admitted.decisions(own, trust);
+    gate.decide(decisions);
+    greeter.update(own);
+    if (admission.refusal().isPresent()) {
+      stop(admission.refusal().get());
+      return;
+    }
+    if (decisions.isOpen()) {
+      admitted.view(trust, now).filter(view -> !view.equals(passedOn)).ifPresent(this::passOn);
+    }
+    report.superseded(own).forEach(actions.down());
+    report.review(
+        own,
+        trust,
+        decisions.isOpen() ? Optional.empty() : admission.obstacle(now),
+        admitted.overdue(now),
+        now);
+    greet(decisions.isOpen(), trust, now);
+  }
+
+  private void save(Duration now) {
+    admission
+        .toSave(now)
+        .ifPresent(identity -> {
+          gate.watchWrites();
+          writer.tell(identity);
+        });
+    if (admission.isUnsaved() && !timers.isTimerActive(SaveDue.class)) {
+      timers.startSingleTimer(SaveDue.class, new SaveDue(), admission.untilSaveIsDue(now));
+    }
+  }
+
+  private void passOn(ClusterView view) {
+    passedOn = view;
+    actions.views().accept(view);
+  }
+
+  private void stop(String why) {
+    if (!isStopping) {
+      isStopping = true;
+      timers.cancelAll();
+      actions.stop().accept(why);
+    }
+  }
+
+  /** Without anybody to ask, nothing wakes this actor. */
+  private void greet(boolean isOpen, Map<String, Trust> trust, Duration now) {
+    SortedSet<String> due = new TreeSet<>(greeter.due(admitted, trust));
+    due.addAll(gate.missed());
+    if (!isOpen) {
+      due.addAll(admission.silent());
+      due.addAll(trust.keySet());
+    }
+    greeter.ask(due);
+    boolean isBusy = !isOpen || !due.isEmpty() || admitted.isHeldBack(now);
+    if (isBusy && !timers.isTimerActive(NextRound.class)) {
+      timers.startSingleTimer(NextRound.class, new NextRound(), ROUND);
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package dev.memdi.cluster.admission;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Decides whether this node has to stop because of its data directory, and words the reason. */
+record AdmissionRefusals(AdmissionRules rules, KnownPeers neighbours, Handshake own) {
+  private static final String REMEDY =
+      " Nothing was deleted. Start this node with the right directory (memdi.node.data), or with an"
+          + " empty one: the other nodes then send it the data";
+  private static final String RESTORED =
+      ". If you restored the directories of all nodes on purpose, start each of them once with"
+          + " memdi.node.restored = on";
+
+  /**
+   * @param restored whether an operator says that the directory may be older than others know
+   */
+  Optional<String> reason(boolean restored) {
+    List<Handshake> others = neighbours.fellows(own);
+    return others.stream()
+        .filter(node -> rules.givesWay(own, node))
+        .findFirst()
+        .map(this::duplicate)
+        .or(() -> others.stream().filter(this::prevails).findFirst().map(this::foreign))
+        .or(() -> restored ? Optional.empty() : older(others));
+  }
+
+  private Optional<String> older(List<Handshake> others) {
+    for (Handshake witness : others) {
+      if (rules.isOlder(own.identity(), witness.identity())) {
+        Identity.Known known = witness.identity().of(own.identity()).orElseThrow();
+        return Optional.of(
+            ("its data directory is an older copy, so it has forgotten writes that it acknowledged."
+                        + " It has version %d, but %s has heard of version %d at %s.")
+                    .formatted(
+                        own.identity().version().count(),
+                        describe(witness),
+                        known.version().count(),
+                        known.address())
+                + REMEDY
+                + RESTORED);
+      }
+      if (neighbours.isMember(witness) && KnownPeers.isReplaced(own, witness)) {
+        return Optional.of(
+            ("its data directory has data but no identity, and %s knows another directory of %s."
+                        + " So it is a copy from before an upgrade, or belongs to another cluster.")
+                    .formatted(describe(witness), own.name())
+                + REMEDY
+                + RESTORED);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Whether that node's cluster is the one that this node has joined. If both have their
+   * majorities, a node without company gives way. Otherwise the two ignore each other.
+   */
+  private boolean prevails(Handshake other) {
+    if (!rules.isForeign(own, other)
+        || own.hasMet(other)
+        || !other.isConfirmed()
+        || !neighbours.isMember(other)) {
+      return false;
+    }
+    boolean cameLater =
+        own.started() == other.started()
+            ? own.process().compareTo(other.process()) > 0
+            : own.started() > other.started();
+    return !own.isConfirmed()
+        || (members(own.cluster()) == 0 && (members(other.cluster()) > 1 || cameLater));
+  }
+
+  private long members(String cluster) {
+    return neighbours.fellows(own).stream()
+        .filter(node -> neighbours.isMember(node) && node.cluster().equals(cluster))
+        .count();
+  }
+
+  private String foreign(Handshake other) {
+    return "its data directory belongs to another cluster, with the ID %s, but %s is in cluster %s."
+            .formatted(own.cluster(), describe(other), other.cluster())
+        + REMEDY
+        + ". If the directory is right, check the seeds or the registry";
+  }
+
+  private String duplicate(Handshake other) {
+    return ("its data directory is a copy of the one that %s uses, and only one of the two may run."
+            + " Nothing was deleted. To add a node, give it a name of its own and an empty"
+            + " directory. To copy a whole cluster, give the copy another memdi.cluster.name")
+        .formatted(describe(other));
+  }
+
+  private static String describe(Handshake node) {
+    return "node " + node.name() + " at " + node.address();
+  }
+}

@@ -1,0 +1,148 @@
+package dev.memdi.cluster.admission;
+
+import dev.memdi.config.Address;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/**
+ * Shows the decisions of the {@link AdmissionController} to a node's actors: whether they may use
+ * the data directory, and with which nodes they may work. Without a gatekeeper, all is allowed.
+ * Thread-safe.
+ */
+public final class AdmissionStatus implements Extension {
+  private static final ExtensionId<AdmissionStatus> ID =
+      new ExtensionId<>() {
+        @Override
+        public AdmissionStatus createExtension(ActorSystem<?> system) {
+          return new AdmissionStatus();
+        }
+      };
+
+  /**
+   * @param trust by address
+   * @param others that of nodes which have not greeted and are not in the view
+   * @param greeted the addresses from which a node has greeted
+   */
+  record Decisions(boolean isOpen, Map<String, Trust> trust, Trust others, Set<String> greeted) {}
+
+  private final Set<String> missed = ConcurrentHashMap.newKeySet();
+  private final List<Runnable> waiting = new ArrayList<>();
+  private volatile Decisions decisions =
+      new Decisions(true, new HashMap<>(), Trust.TRUSTED, Set.of());
+  private volatile Consumer<AdmissionController.Command> keeper = _ -> {};
+  private volatile boolean isNamed;
+  private volatile boolean hasWritten;
+
+  private AdmissionStatus() {}
+
+  public static AdmissionStatus of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Whether this node may use its data. */
+  public boolean isOpen() {
+    return decisions.isOpen();
+  }
+
+  /** Runs the action once this node may use its data, perhaps on another thread. */
+  public synchronized void whenOpen(Runnable action) {
+    if (isOpen()) {
+      action.run();
+    } else {
+      waiting.add(action);
+    }
+  }
+
+  /** Whether replicas may send to the node at that address: it has greeted, and is trusted. */
+  public boolean maySendTo(String address) {
+    Decisions now = decisions;
+    if (now.trust().getOrDefault(address, now.others()) == Trust.TRUSTED) {
+      return now.isOpen();
+    }
+    greet(address);
+    return false;
+  }
+
+  /**
+   * Whether replicas may take a message from that address. Its sender has checked this node's
+   * greeting, so its own greeting may still be on its way.
+   */
+  public boolean mayHear(String address) {
+    Decisions now = decisions;
+    if (!now.trust().getOrDefault(address, Trust.UNDECIDED).isShunned()) {
+      return now.isOpen();
+    }
+    greet(address);
+    return false;
+  }
+
+  /** A replica has written to its log. */
+  public void wrote() {
+    if (!hasWritten) {
+      hasWritten = true;
+      keeper.accept(new AdmissionController.Wrote());
+    }
+  }
+
+  /** Whether the node at that address has another name of the cluster. Asks it if need be. */
+  public boolean isStranger(Address node) {
+    Decisions now = decisions;
+    String address = node.toString();
+    boolean isStranger = now.trust().get(address) == Trust.STRANGER;
+    if (isStranger || !now.greeted().contains(address)) {
+      greet(address); // another node may have taken a stranger's address
+    }
+    return isStranger;
+  }
+
+  /**
+   * Whether this node may ask that one to let it join. Pekko stops a node that is rejected, so a
+   * node with a name of its cluster asks only those that have reported the same.
+   */
+  public boolean mayJoin(Address node) {
+    return !isStranger(node) && (!isNamed || decisions.greeted().contains(node.toString()));
+  }
+
+  private void greet(String address) {
+    if (missed.add(address)) {
+      keeper.accept(new AdmissionController.Missed());
+    }
+  }
+
+  /** Allows nothing until the gatekeeper decides. */
+  void close(Consumer<AdmissionController.Command> gatekeeper, boolean hasName) {
+    decisions = new Decisions(false, new HashMap<>(), Trust.UNDECIDED, Set.of());
+    keeper = gatekeeper;
+    isNamed = hasName;
+  }
+
+  synchronized void decide(Decisions changed) {
+    decisions = changed;
+    if (changed.isOpen()) {
+      waiting.forEach(Runnable::run);
+      waiting.clear();
+    }
+  }
+
+  /** The addresses that somebody has asked for in this round. */
+  List<String> missed() {
+    return List.copyOf(missed);
+  }
+
+  void nextRound() {
+    missed.clear();
+  }
+
+  /** The next write is reported again. */
+  void watchWrites() {
+    hasWritten = false;
+  }
+}

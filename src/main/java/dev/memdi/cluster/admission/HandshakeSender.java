@@ -1,0 +1,78 @@
+package dev.memdi.cluster.admission;
+
+import dev.memdi.api.ClusterView;
+import java.util.Collection;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+
+/** Sends this node's greeting, again and again until each reachable member has the latest one. */
+final class HandshakeSender {
+  private final KnownPeers neighbours;
+  private final BiConsumer<String, String> post;
+  private final SortedSet<String> greeted = new TreeSet<>(); // in this round
+  private Handshake own;
+  private long number = 1;
+
+  /**
+   * @param post sends a text to an address
+   */
+  HandshakeSender(KnownPeers neighbours, Handshake own, BiConsumer<String, String> post) {
+    this.neighbours = neighbours;
+    this.own = own;
+    this.post = post;
+  }
+
+  /** Tells all nodes that have greeted if more has changed than what this node knows of others. */
+  void update(Handshake now) {
+    boolean isNews =
+        now.stage() != own.stage()
+            || !now.cluster().equals(own.cluster())
+            || !now.identity().directory().equals(own.identity().directory())
+            || !now.identity().version().equals(own.identity().version());
+    own = now;
+    if (isNews) {
+      number++;
+      greeted.clear();
+      ask(neighbours.fellows(own).stream().map(Handshake::address).toList());
+    }
+  }
+
+  void answer(String address) {
+    send(address, false);
+  }
+
+  /** Asks those of the nodes that were not asked in this round. */
+  void ask(Collection<String> addresses) {
+    for (String address : addresses) {
+      if (!address.equals(own.address()) && greeted.add(address)) {
+        send(address, true);
+      }
+    }
+  }
+
+  void nextRound() {
+    greeted.clear();
+  }
+
+  /** The members that lack the latest greeting, or that this node does not trust. */
+  SortedSet<String> due(AdmittedView view, Map<String, Trust> trust) {
+    SortedSet<String> due = new TreeSet<>();
+    for (ClusterView.Node node : neighbours.members()) {
+      boolean hasLatest =
+          neighbours.at(node.address()).filter(message -> message.seen() == number).isPresent();
+      if (KnownPeers.greets(node)
+          && neighbours.view().reaches(node.id())
+          && (!hasLatest || view.trust(node, trust) != Trust.TRUSTED)) {
+        due.add(node.address());
+      }
+    }
+    return due;
+  }
+
+  private void send(String address, boolean asks) {
+    long seen = neighbours.at(address).map(Handshake.Message::number).orElse(0L);
+    post.accept(address, new Handshake.Message(number, seen, asks, own).text());
+  }
+}

@@ -1,0 +1,22 @@
+package dev.memdi.cluster.admission;
+
+/** Whether this node works with another one. */
+enum Trust {
+  /** It has not answered yet, or one of the two has yet to learn the ID of the cluster. */
+  UNDECIDED,
+  TRUSTED,
+  /** It has another {@code memdi.cluster.name}. */
+  STRANGER,
+  /** Its directory belongs to another cluster. */
+  FOREIGN,
+  /** Its directory is an older copy. */
+  OLDER,
+  /** Another process has the same directory, and goes on. */
+  DUPLICATE,
+  /** It has found out that it has to stop. */
+  REFUSED;
+
+  boolean isShunned() {
+    return this != UNDECIDED && this != TRUSTED;
+  }
+}

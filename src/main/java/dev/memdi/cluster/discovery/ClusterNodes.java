@@ -1,0 +1,62 @@
+package dev.memdi.cluster.discovery;
+
+import dev.memdi.cluster.ClusterNameCheck;
+import dev.memdi.cluster.JoinCheck;
+import dev.memdi.cluster.NodeRole;
+import dev.memdi.config.Address;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/** The nodes of this node's cluster, as a {@link NodeRegistry} lists them. */
+public final class ClusterNodes {
+  private static final List<MemberStatus> THERE =
+      List.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
+
+  private ClusterNodes() {}
+
+  /** Those that this node reaches; none if it is in no cluster. */
+  public static List<NodeRegistry.Entry> of(ActorSystem<?> system) {
+    if (!system.settings().config().getString("pekko.actor.provider").equals("cluster")) {
+      return List.of();
+    }
+    CurrentClusterState state = Cluster.get(system).state();
+    Optional<String> name = name(state);
+    String clusterName = JoinCheck.value(system.settings().config(), ClusterNameCheck.KEY);
+    List<NodeRegistry.Entry> nodes = new ArrayList<>();
+    for (Member member : state.getMembers()) {
+      if (THERE.contains(member.status()) && !state.getUnreachable().contains(member)) {
+        Address address = address(member);
+        nodes.add(new NodeRegistry.Entry(nodeName(member, address), address, name, clusterName));
+      }
+    }
+    return nodes;
+  }
+
+  /** A cluster is named after its oldest node; empty if there is no cluster. */
+  static Optional<String> name(CurrentClusterState state) {
+    List<Member> members = new ArrayList<>();
+    state.getMembers().forEach(members::add);
+    return members.stream()
+        .min(Comparator.comparingInt(Member::upNumber))
+        .map(oldest -> address(oldest).toString());
+  }
+
+  private static String nodeName(Member member, Address address) {
+    return member.getRoles().stream()
+        .flatMap(role -> NodeRole.decode(role).stream())
+        .findFirst()
+        .map(role -> role.id().name())
+        .orElse(address.toString());
+  }
+
+  public static Address address(Member member) {
+    return new Address(member.address().getHost().orElse(""), member.address().getPort().orElse(0));
+  }
+}

@@ -1,0 +1,299 @@
+package dev.memdi.cluster.discovery;
+
+import dev.memdi.api.Clock;
+import dev.memdi.cluster.admission.AdmissionStatus;
+import dev.memdi.cluster.discovery.ClusterSearch.Round;
+import dev.memdi.cluster.discovery.Formation.Answer;
+import dev.memdi.cluster.discovery.Formation.Standing;
+import dev.memdi.cluster.transport.ActorLocator;
+import dev.memdi.config.Address;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.cluster.typed.JoinSeedNodes;
+
+/**
+ * Finds the cluster through a {@link NodeSource}, and joins it or starts it. {@link ClusterSearch}
+ * decides. Afterwards it goes on to report this node, and to answer other nodes that look for a
+ * cluster.
+ */
+public final class Discovery extends AbstractBehavior<Discovery.Command> {
+  /** The name of this actor. */
+  public static final String NAME = "memdi-discovery";
+
+  public sealed interface Command {}
+
+  private record NextRound() implements Command {}
+
+  private record AskSource() implements Command {}
+
+  private record Named(NodeSource.Answer answer) implements Command {}
+
+  private record Received(String text) implements Command {}
+
+  private record Remembers(FormerCluster former) implements Command {}
+
+  private static final String PEERS = "peers";
+
+  /** How long all nodes must have found the same before one of them starts a cluster. */
+  private static final Duration STEADY = Duration.ofSeconds(5);
+
+  private static final Duration ROUND = Duration.ofSeconds(1);
+  private static final Duration FIRST_REPORT = Duration.ofSeconds(10);
+  private static final Duration RAREST_REPORT = Duration.ofMinutes(1);
+
+  private final Clock clock;
+  private final Cluster cluster;
+  private final Address self;
+  private final NodeSource source;
+  private final ActorRef<Object> reader;
+  private final ClusterSearch search;
+  private final ActorLocator actors;
+  private final TimerScheduler<Command> timers;
+  private final long begun;
+  private final Map<String, String> problems = new TreeMap<>(); // of the sources that don't answer
+  private Duration nextReport = FIRST_REPORT;
+  private final ForeignNodes strangers = new ForeignNodes();
+  private boolean member;
+
+  private Discovery(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Clock clock,
+      NodeSource source,
+      int expect,
+      boolean othersLost,
+      ClusterMemory memory) {
+    super(context);
+    context.setLoggerName(Discovery.class); // a timer would set a wrong name
+    this.clock = clock;
+    this.begun = clock.nanos();
+    this.cluster = Cluster.get(context.getSystem());
+    String own = cluster.selfMember().address().hostPort();
+    this.self = Address.parse(own.substring(own.indexOf('@') + 1)).orElseThrow();
+    this.source = source;
+    var me = context.getSelf();
+    this.reader =
+        context.spawn(
+            MemoryReader.create(memory, former -> me.tell(new Remembers(former))), "memory");
+    this.search = new ClusterSearch(new Formation(self, expect, STEADY, othersLost));
+    this.actors = new ActorLocator(context.getSystem());
+    this.timers = timers;
+  }
+
+  /**
+   * Joins as soon as a cluster is found.
+   *
+   * @param expect the number of nodes that are needed to serve
+   * @param othersLost whether an operator says that the missing nodes of an earlier cluster never
+   *     return
+   * @param memory of the cluster in which this node was before
+   */
+  public static Behavior<Command> create(
+      Clock clock, NodeSource source, int expect, boolean othersLost, ClusterMemory memory) {
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers ->
+            new Discovery(context, timers, clock, source, expect, othersLost, memory).start()));
+  }
+
+  private Behavior<Command> start() {
+    var me = getContext().getSelf();
+    getContext()
+        .spawn(
+            Behaviors.<String>receiveMessage(text -> {
+              me.tell(new Received(text));
+              return Behaviors.same();
+            }),
+            PEERS);
+    askSource();
+    timers.startTimerWithFixedDelay(new AskSource(), NodeRegistry.SEARCHING_REPORTS_EVERY);
+    timers.startTimerWithFixedDelay(new NextRound(), ROUND);
+    return this;
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder().onAnyMessage(this::on).build();
+  }
+
+  private Behavior<Command> on(Command command) {
+    switch (command) {
+      case AskSource due -> askSource();
+      case NextRound due -> {
+        if (isMember()) {
+          settle();
+        } else {
+          act(search.next(waited()));
+          report();
+        }
+      }
+      case Named named -> hear(named.answer());
+      case Remembers remembers -> search.remembers(remembers.former());
+      case Received received -> PeerMessage.parse(received.text()).ifPresent(this::receive);
+    }
+    return this;
+  }
+
+  private void askSource() {
+    var me = getContext().getSelf();
+    source.ask(self, clusterName(), answer -> me.tell(new Named(answer)));
+  }
+
+  private void hear(NodeSource.Answer answer) {
+    Optional<String> before = Optional.ofNullable(problems.remove(answer.source()));
+    answer.problem().ifPresent(problem -> problems.put(answer.source(), problem));
+    if (answer.problem().isEmpty()) {
+      search.found(
+          answer.source(),
+          answer.nodes().stream().filter(node -> !isStranger(node)).toList(),
+          waited());
+    }
+    if (member) {
+      reportAsMember(answer, before);
+    }
+  }
+
+  /** A DNS name may also lead to nodes with another name of their cluster. */
+  private boolean isStranger(Address node) {
+    return !member
+        && !node.equals(self)
+        && AdmissionStatus.of(getContext().getSystem()).isStranger(node);
+  }
+
+  /** The cluster goes on without a registry, but new nodes may not find it. */
+  private void reportAsMember(NodeSource.Answer answer, Optional<String> before) {
+    if (answer.problem().isPresent()) {
+      if (before.isEmpty()) {
+        getContext()
+            .getLog()
+            .warn(
+                "{}: {} (new nodes can't find this one there; the cluster goes on)",
+                answer.source(),
+                answer.problem().get());
+      }
+      return;
+    }
+    before.ifPresent(_ -> getContext().getLog().info("{} answers again", answer.source()));
+    List<Address> members =
+        ClusterNodes.of(getContext().getSystem()).stream()
+            .map(NodeRegistry.Entry::address)
+            .toList();
+    strangers
+        .report(answer.nodes().stream().filter(node -> !members.contains(node)).toList(), waited())
+        .ifPresent(getContext().getLog()::warn);
+  }
+
+  private void receive(PeerMessage message) {
+    switch (message) {
+      case PeerMessage.Question question -> {
+        Answer own = search.own(waited());
+        Standing standing = isMember() ? Standing.MEMBER : own.standing();
+        send(question.from(), new PeerMessage.Reply(question.round(), self, own.as(standing)));
+      }
+      case PeerMessage.Reply reply -> search.answered(reply.round(), reply.from(), reply.answer());
+    }
+  }
+
+  private void send(Address node, PeerMessage message) {
+    String path = getContext().getSelf().path().toStringWithoutAddress() + "/" + PEERS;
+    actors.<String>actorAt(node.toString(), path).tell(message.text());
+  }
+
+  private void act(Round round) {
+    if (round.begins()) {
+      member = true; // others may ask before Pekko knows it
+      getContext().getLog().info("starts a new cluster: {} agree", search.own(waited()).found());
+      search
+          .overruled()
+          .ifPresent(why ->
+              getContext()
+                  .getLog()
+                  .warn("memdi.cluster.others-lost is on, so this did not count: {}", why));
+      cluster.manager().tell(new Join(cluster.selfMember().address()));
+      return;
+    }
+    round.ask().forEach(node -> send(node, new PeerMessage.Question(round.number(), self)));
+    List<Address> join =
+        round.join().stream()
+            .filter(AdmissionStatus.of(getContext().getSystem())::mayJoin)
+            .toList();
+    if (!join.isEmpty()) {
+      String system = getContext().getSystem().name();
+      cluster
+          .manager()
+          .tell(
+              new JoinSeedNodes(
+                  join.stream()
+                      .map(node -> AddressFromURIString.parse("pekko://" + system + "@" + node))
+                      .toList()));
+    }
+  }
+
+  private boolean isMember() {
+    return member || !cluster.selfMember().status().equals(MemberStatus.removed());
+  }
+
+  /** The search is over. */
+  private void settle() {
+    member = true;
+    getContext().getLog().info("joined the cluster after {} ms", waited().toMillis());
+    if (search.own(waited()).othersLost()) {
+      getContext()
+          .getLog()
+          .warn(
+              "memdi.cluster.others-lost is on: leave it out when this node starts again, or a"
+                  + " second cluster may form after an outage");
+    }
+    timers.cancel(new NextRound());
+    getContext().stop(reader);
+    if (source.needsReports()) {
+      timers.startTimerWithFixedDelay(new AskSource(), NodeRegistry.MEMBER_REPORTS_EVERY);
+    } else {
+      timers.cancel(new AskSource());
+    }
+  }
+
+  private Optional<String> clusterName() {
+    return isMember()
+        ? ClusterNodes.name(cluster.state()).or(() -> Optional.of(self.toString()))
+        : Optional.empty();
+  }
+
+  private void report() {
+    Duration waited = waited();
+    if (waited.compareTo(nextReport) < 0) {
+      return;
+    }
+    nextReport = waited.plus(waited.compareTo(RAREST_REPORT) < 0 ? waited : RAREST_REPORT);
+    List<String> lines =
+        problems.entrySet().stream()
+            .map(problem -> "\n  " + problem.getKey() + ": " + problem.getValue())
+            .toList();
+    getContext()
+        .getLog()
+        .warn(
+            "this node, {}, has been looking for a cluster for {} s: {}{}",
+            self,
+            waited.toSeconds(),
+            search.obstacle().orElse("it is about to start one"),
+            lines.stream().collect(Collectors.joining()));
+  }
+
+  private Duration waited() {
+    return Duration.ofNanos(clock.nanos() - begun);
+  }
+}

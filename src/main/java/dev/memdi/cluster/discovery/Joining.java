@@ -1,0 +1,291 @@
+package dev.memdi.cluster.discovery;
+
+import dev.memdi.api.Clock;
+import dev.memdi.cluster.admission.AdmissionStatus;
+import dev.memdi.cluster.transport.ProbeConnection;
+import dev.memdi.config.Address;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.cluster.typed.JoinSeedNodes;
+
+/**
+ * Joins the cluster through the seeds. While this node sees no other, it logs which seeds it waits
+ * for and what to do. It stops when there is nothing left to wait for.
+ *
+ * <p>Only the first seed may start a new cluster. It does so when every other reachable seed
+ * reports that it is in none, or when nothing has listened at any of them for some seconds. {@link
+ * Bootstrap} decides when it must wait longer.
+ */
+public final class Joining extends AbstractBehavior<Joining.Command> {
+  public sealed interface Command {}
+
+  private record Look() implements Command {}
+
+  private record Probed(int round, Address seed, ProbeConnection.Event event) implements Command {}
+
+  private record Answered(MembershipProbe.Answer answer) implements Command {}
+
+  private static final Duration LOOK_INTERVAL = Duration.ofMillis(250);
+  private static final Duration RAREST_QUESTION = Duration.ofSeconds(5);
+
+  /**
+   * How long the first seed also asks at the short interval, for nodes that start together with it.
+   * Each new question restarts its wait for answers, so it must stop at some point.
+   */
+  private static final Duration FIRST_ASKS_FOR = Duration.ofMillis(1500);
+
+  private static final Duration BEGINS_ALONE_AFTER = Duration.ofSeconds(3);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration FIRST_REPORT = Duration.ofSeconds(5);
+  private static final Duration RAREST_REPORT = Duration.ofMinutes(1);
+
+  private static final String BEGINS_NONE =
+      "\n  too few seeds can be reached to start a new cluster: the others may be in one";
+
+  private final Clock clock;
+  private final Cluster cluster;
+  private final AdmissionStatus gate;
+  private final List<Address> configured;
+  private final int expect;
+  private SeedReport report; // of the seeds that are no strangers
+  private final Address self;
+  private Optional<Bootstrap> bootstrap; // present on the first seed
+  private final long begun;
+  private boolean member;
+  private List<Address> asked;
+  private List<Address> sent = List.of(); // to Pekko
+
+  private final Map<Address, ProbeConnection.Event> answers = new TreeMap<>(SeedReport.ORDER);
+  private final MemberSeeds members = new MemberSeeds();
+  private final MembershipProbe question;
+  private boolean probing;
+  private int round;
+  private Duration nextQuestion = LOOK_INTERVAL;
+  private Duration nextRound = Duration.ZERO;
+  private Duration nextReport = FIRST_REPORT;
+  private Duration lastHope = Duration.ZERO; // that another seed may be in a cluster
+
+  private Joining(
+      ActorContext<Command> context, Clock clock, List<Address> configured, int expect) {
+    super(context);
+    context.setLoggerName(Joining.class); // a timer would set a wrong name
+    this.clock = clock;
+    this.begun = clock.nanos();
+    this.cluster = Cluster.get(context.getSystem());
+    String own = cluster.selfMember().address().hostPort();
+    this.self = Address.parse(own.substring(own.indexOf('@') + 1)).orElseThrow();
+    this.gate = AdmissionStatus.of(context.getSystem());
+    this.configured = configured.isEmpty() ? List.of(self) : configured;
+    this.expect = expect;
+    this.report = new SeedReport(self, this.configured);
+    this.asked = this.configured;
+    this.question = new MembershipProbe(context, Answered::new);
+    this.bootstrap = bootstrap(this.configured);
+  }
+
+  private Optional<Bootstrap> bootstrap(List<Address> seeds) {
+    Duration patience =
+        getContext().getSystem().settings().config().getDuration("pekko.cluster.seed-node-timeout");
+    return seeds.indexOf(self) == 0
+        ? Optional.of(new Bootstrap(self, seeds, expect, patience))
+        : Optional.empty();
+  }
+
+  /** Seeds with another name of their cluster count as if they were not in the list. */
+  private void leaveOutStrangers() {
+    List<Address> seeds =
+        configured.stream().filter(seed -> seed.equals(self) || !gate.isStranger(seed)).toList();
+    if (!seeds.equals(report.seeds())) {
+      report = new SeedReport(self, seeds);
+      bootstrap = bootstrap(seeds);
+      members.retain(seeds);
+      probing = false;
+      round++;
+      lastHope = waited();
+      ask(seeds);
+    }
+  }
+
+  /**
+   * Joins at once.
+   *
+   * @param seeds the same list on every node; if it is empty, this node starts a cluster of its own
+   * @param expect the number of nodes that are needed to serve
+   */
+  public static Behavior<Command> create(Clock clock, List<Address> seeds, int expect) {
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new Joining(context, clock, seeds, expect).start(timers)));
+  }
+
+  private Behavior<Command> start(TimerScheduler<Command> timers) {
+    ask(asked);
+    timers.startTimerWithFixedDelay(new Look(), LOOK_INTERVAL);
+    return this;
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder().onAnyMessage(this::on).build();
+  }
+
+  private Behavior<Command> on(Command command) {
+    return switch (command) {
+      case Look due -> look();
+      case Probed probed -> {
+        if (probed.round() == round) {
+          hear(probed);
+        }
+        yield this;
+      }
+      case Answered(MembershipProbe.Answer answer) -> {
+        if (report.seeds().contains(answer.node())) {
+          members.hear(answer);
+        }
+        yield this;
+      }
+    };
+  }
+
+  private Behavior<Command> look() {
+    Duration waited = waited();
+    if (!member && !cluster.selfMember().status().equals(MemberStatus.removed())) {
+      member = true;
+      getContext().getLog().info("joined the cluster after {} ms", waited.toMillis());
+    }
+    boolean company = cluster.state().members().size() > 1;
+    if (member && (company || report.others().isEmpty())) {
+      return Behaviors.stopped();
+    }
+    if (!member) {
+      leaveOutStrangers();
+    }
+    if (!member && (waited.compareTo(nextQuestion) >= 0 || !allowed(asked).equals(sent))) {
+      ask(asked);
+    }
+    if (!probing && waited.compareTo(nextRound) >= 0) {
+      probe();
+    }
+    return this;
+  }
+
+  /**
+   * If this node is the first of {@code seeds}, it starts a cluster when the others are in none.
+   */
+  private void ask(List<Address> seeds) {
+    asked = seeds;
+    sent = allowed(seeds);
+    nextQuestion = waited().plus(untilNextQuestion());
+    String system = getContext().getSystem().name();
+    cluster
+        .manager()
+        .tell(
+            new JoinSeedNodes(
+                sent.stream()
+                    .map(seed -> AddressFromURIString.parse("pekko://" + system + "@" + seed))
+                    .toList()));
+  }
+
+  /** While some seeds may be strangers, this node asks the others, and starts no cluster. */
+  private List<Address> allowed(List<Address> seeds) {
+    List<Address> allowed =
+        seeds.stream().filter(seed -> !seed.equals(self) && gate.mayJoin(seed)).toList();
+    return seeds.stream().allMatch(seed -> seed.equals(self) || allowed.contains(seed))
+        ? seeds
+        : allowed;
+  }
+
+  /**
+   * If no seed answers for {@code seed-node-timeout}, Pekko starts a cluster. But silence is no
+   * proof that there is none, so the first seed asks again before that.
+   */
+  private Duration untilNextQuestion() {
+    boolean mayBegin = bootstrap.isPresent() && asked.contains(self);
+    return mayBegin && waited().compareTo(FIRST_ASKS_FOR) >= 0
+        ? bootstrap.get().patience().dividedBy(2)
+        : patience(waited());
+  }
+
+  /**
+   * How long the seeds have for an answer. Pekko repeats the question only after {@code
+   * seed-node-timeout}. That is also how long the first seed waits for the other seeds' answers, so
+   * it should be long, while this time should be short. But after a new question, Pekko ignores
+   * answers to the one before. So where answers are slow, this time grows.
+   */
+  static Duration patience(Duration waited) {
+    Duration quarter = waited.dividedBy(4);
+    Duration longer = quarter.compareTo(LOOK_INTERVAL) > 0 ? quarter : LOOK_INTERVAL;
+    return longer.compareTo(RAREST_QUESTION) < 0 ? longer : RAREST_QUESTION;
+  }
+
+  private void probe() {
+    probing = true;
+    round++;
+    nextRound = waited().plus(PROBE_INTERVAL);
+    answers.clear();
+    int current = round;
+    var me = getContext().getSelf();
+    for (Address seed : report.others()) {
+      if (!member && bootstrap.isPresent()) {
+        question.ask(seed);
+      }
+      Adapter.actorOf(
+          getContext(),
+          ProbeConnection.probe(
+              seed, PROBE_TIMEOUT, event -> me.tell(new Probed(current, seed, event))));
+    }
+  }
+
+  private void hear(Probed probed) {
+    answers.put(probed.seed(), probed.event());
+    if (answers.size() < report.others().size()) {
+      return;
+    }
+    probing = false;
+    Duration waited = waited();
+    members.probed(answers);
+    if (!member) {
+      bootstrap.ifPresent(first -> begin(first.ask(answers, members.all(), waited), waited));
+    }
+    if (waited.compareTo(nextReport) >= 0) {
+      boolean lacksSeeds = !member && bootstrap.filter(b -> b.lacksSeeds(answers)).isPresent();
+      getContext()
+          .getLog()
+          .warn(
+              report.text(member, waited, answers)
+                  + (lacksSeeds ? BEGINS_NONE : "")
+                  + (member ? "" : members.text()));
+      Duration pause = waited.compareTo(RAREST_REPORT) < 0 ? waited : RAREST_REPORT;
+      nextReport = waited.plus(member ? pause : FIRST_REPORT);
+    }
+  }
+
+  private void begin(List<Address> seeds, Duration waited) {
+    if (!seeds.equals(List.of(self))) {
+      lastHope = waited;
+      if (!seeds.equals(asked)) {
+        ask(seeds);
+      }
+    } else if (waited.minus(lastHope).compareTo(BEGINS_ALONE_AFTER) >= 0) {
+      cluster.manager().tell(new Join(cluster.selfMember().address()));
+    }
+  }
+
+  private Duration waited() {
+    return Duration.ofNanos(clock.nanos() - begun);
+  }
+}

@@ -1,0 +1,52 @@
+package dev.memdi.cluster.transport;
+
+import dev.memdi.cluster.admission.AdmissionStatus;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Sends messages of any size to actors of any node. Messages that take more than three quarters of
+ * an ordinary frame (192 of 256 KiB) go through the receiving node's {@link LargeMessageReceiver}.
+ * Others use the {@link DirectTransport} if that accepts them. Two messages to one actor may arrive
+ * in any order if they take different routes. Thread-safe.
+ */
+public final class MessageSender {
+  private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
+
+  private final ActorRefResolver resolver;
+  private final DirectTransport direct;
+  private final long largestOrdinary;
+  private final AdmissionStatus gate;
+
+  /** Uses Pekko remoting only. */
+  public MessageSender(ActorSystem<?> system) {
+    this(system, DirectTransport.NONE);
+  }
+
+  public MessageSender(ActorSystem<?> system, DirectTransport direct) {
+    this.direct = direct;
+    this.gate = AdmissionStatus.of(system);
+    this.resolver = ActorRefResolver.get(system);
+    // leaves room for the envelope, and for estimates that are slightly too low
+    this.largestOrdinary = system.settings().config().getBytes(FRAME) / 4 * 3;
+  }
+
+  /** See {@link AdmissionStatus#maySendTo}. */
+  public boolean maySendTo(String address) {
+    return gate.maySendTo(address);
+  }
+
+  /** Sends a message that takes about {@code sizeEstimate} bytes. */
+  public <T> void send(ActorRef<T> to, T message, int sizeEstimate) {
+    Address node = to.path().address();
+    boolean remote = node.hasGlobalScope();
+    if (remote && sizeEstimate > largestOrdinary) {
+      LargeMessageReceiver.at(node, resolver)
+          .tell(new LargeMessageReceiver.LargeMessage<>(to, message));
+    } else if (!remote || !direct.send(to, message, sizeEstimate)) {
+      to.tell(message);
+    }
+  }
+}

@@ -1,0 +1,205 @@
+package dev.memdi.node.partition;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Request;
+import dev.memdi.catalog.CatalogFollower;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.PartitionEntries;
+import dev.memdi.leaderless.Partition;
+import dev.memdi.leaderless.core.PartitionSeats;
+import dev.memdi.leaderless.core.SeatGoal;
+import dev.memdi.leaderless.core.Seating;
+import dev.memdi.routing.Router;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Lets the nodes agree on which of them have the replicas of a keyspace's partitions. The catalog
+ * has the seats, and this actor tells this node's partitions of them.
+ *
+ * <p>It begins with the catalog as it is after the start of this node. So a restarted node never
+ * goes by seats that are older than those it knew before.
+ */
+final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Command> {
+  sealed interface Command {}
+
+  private record CatalogChanged(ClusterCatalog catalog) implements Command {}
+
+  /** A partition asks for other seats. */
+  record Move(int partition, PartitionSeats now, PartitionSeats next) implements Command {}
+
+  private record Answered(Key key) implements Command {}
+
+  private record TryAgain() implements Command {}
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final TimerScheduler<Command> timers;
+  private final LeaderlessKeyspace keyspace;
+  private final int expect;
+  private final List<ActorRef<Partition.Command>> partitions;
+  private final Router router;
+  private final Set<Key> underWay = new HashSet<>();
+  private ClusterCatalog catalog = ClusterCatalog.NONE;
+
+  private AssignmentAgreement(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      LeaderlessKeyspace keyspace,
+      int expect,
+      List<ActorRef<Partition.Command>> partitions,
+      Router router) {
+    super(context);
+    this.timers = timers;
+    this.keyspace = keyspace;
+    this.expect = expect;
+    this.partitions = List.copyOf(partitions);
+    this.router = router;
+    ActorRef<Command> self = context.getSelf();
+    context.spawn(
+        CatalogFollower.create(
+            router, Optional.empty(), changed -> self.tell(new CatalogChanged(changed))),
+        "catalog-follower");
+  }
+
+  /**
+   * @param expect how many nodes there must be before the first seats are chosen
+   * @param partitions those of this node, in order
+   * @param router of the catalog's keyspace
+   */
+  static Behavior<Command> create(
+      LeaderlessKeyspace keyspace,
+      int expect,
+      List<ActorRef<Partition.Command>> partitions,
+      Router router) {
+    return Behaviors.withTimers(timers ->
+        Behaviors.setup(context ->
+            new AssignmentAgreement(context, timers, keyspace, expect, partitions, router)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder().onAnyMessage(this::on).build();
+  }
+
+  private Behavior<Command> on(Command command) {
+    switch (command) {
+      case CatalogChanged(ClusterCatalog changed) -> {
+        catalog = changed;
+        tellPartitions();
+      }
+      case Move move -> move(move);
+      case Answered(Key key) -> underWay.remove(key);
+      case TryAgain _ -> tellPartitions();
+    }
+    return this;
+  }
+
+  private void tellPartitions() {
+    Set<String> members = new TreeSet<>();
+    catalog
+        .nodes()
+        .forEach((name, node) -> {
+          if (!NodeEntries.isGone(node)) {
+            members.add(name);
+          }
+        });
+    Set<String> lasting = new TreeSet<>(members);
+    lasting.removeAll(catalog.draining());
+    List<List<String>> goals =
+        Seating.of(
+            keyspace.id(),
+            partitions.size(),
+            keyspace.copies(),
+            lasting.size() < keyspace.copies() ? members : lasting);
+    if (catalog.ageOf(key(0)) == 0) {
+      begin(goals);
+      return;
+    }
+    for (int i = 0; i < partitions.size(); i++) {
+      CatalogEntry entry = catalog.entry(key(i));
+      PartitionSeats seats =
+          new PartitionSeats(
+              catalog.ageOf(key(i)),
+              PartitionEntries.seats(entry),
+              PartitionEntries.former(entry),
+              PartitionEntries.after(entry));
+      partitions
+          .get(i)
+          .tell(new Partition.SeatsChanged(seats, new SeatGoal(goals.get(i), members)));
+    }
+  }
+
+  private Key key(int partition) {
+    return PartitionEntries.keyOf(keyspace.id(), partition);
+  }
+
+  /** Chooses the first seats, unless another node does. */
+  private void begin(List<List<String>> goals) {
+    if (catalog.size() < expect || !isThere() || !underWay.add(key(0))) {
+      return;
+    }
+    List<Operation.Change> changes = new ArrayList<>();
+    for (int i = 0; i < partitions.size(); i++) {
+      CatalogEntry entry =
+          PartitionEntries.with(CatalogEntry.EMPTY, goals.get(i), List.of(), Map.of());
+      changes.add(Operation.Set.of(key(i), entry.toBytes()));
+    }
+    write(
+        key(0),
+        new Operation.Batch(
+            List.of(new Operation.Check(key(0), Condition.ABSENT), stillThere()), changes));
+    timers.startSingleTimer(TryAgain.class, new TryAgain(), PAUSE);
+  }
+
+  /** Whether the keyspace is not one that was created and dropped. */
+  private boolean isThere() {
+    return !keyspace.isCreated() || catalog.keyspaces().lists(keyspace.view().first());
+  }
+
+  /** Else seats would be chosen again after a drop. */
+  private Operation.Check stillThere() {
+    Key key = ClusterCatalog.keyOfKeyspace(keyspace.name());
+    return new Operation.Check(key, catalog.unchanged(key));
+  }
+
+  private void move(Move move) {
+    Key key = key(move.partition());
+    if (catalog.ageOf(key) == move.now().epoch() && underWay.add(key)) {
+      CatalogEntry entry =
+          PartitionEntries.with(
+              catalog.entry(key), move.next().nodes(), move.next().former(), move.next().after());
+      write(key, new Operation.Set(key, entry.toBytes(), Expiry.NEVER, catalog.unchanged(key)));
+    }
+  }
+
+  /** Who asked sees in the catalog whether it is done, or asks again. */
+  private void write(Key key, Operation write) {
+    ActorRef<Command> self = getContext().getSelf();
+    router.submit(
+        new Request(write, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT),
+        _ -> self.tell(new Answered(key)));
+  }
+}

@@ -1,0 +1,70 @@
+package dev.memdi.node.partition;
+
+import dev.memdi.durable.DamagedLog;
+import dev.memdi.durable.DurableLog;
+import dev.memdi.leaderless.Partition;
+import dev.memdi.leaderless.PartitionStorage;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** Waits for the end of a partition whose keyspace was dropped, and deletes its log. */
+final class DroppedPartition {
+  private record Ended() {}
+
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private DroppedPartition() {}
+
+  /** Stops when nothing is left. */
+  static Behavior<Object> create(
+      ActorRef<Partition.Command> partition, Optional<PartitionStorage> log) {
+    return Behaviors.setup(context -> {
+      context.watchWith(partition, new Ended());
+      return Behaviors.receive(Object.class)
+          .onMessage(
+              Ended.class,
+              ended -> {
+                log.ifPresent(present -> delete(present, context));
+                return log.isPresent() ? Behaviors.same() : Behaviors.stopped();
+              })
+          .onMessage(
+              DurableLog.GivenUp.class,
+              deleted ->
+                  deleted.failure().isPresent()
+                      ? tryAgain(log.orElseThrow(), deleted.failure().get(), context)
+                      : dispose(log.orElseThrow(), context))
+          .onMessage(
+              DamagedLog.Disposed.class,
+              disposed ->
+                  disposed.failure().isPresent()
+                      ? tryAgain(log.orElseThrow(), disposed.failure().get(), context)
+                      : Behaviors.stopped())
+          .build();
+    });
+  }
+
+  private static Behavior<Object> tryAgain(
+      PartitionStorage log, Throwable cause, ActorContext<Object> context) {
+    context.getLog().error("{}: can't delete the log: {}", log.name(), DurableLog.reason(cause));
+    context.scheduleOnce(PAUSE, context.getSelf(), new Ended());
+    return Behaviors.same();
+  }
+
+  /** A quarantined log goes with its keyspace. */
+  private static Behavior<Object> dispose(PartitionStorage log, ActorContext<Object> context) {
+    if (DamagedLog.place(context.getSystem(), log.name(), log.plugins()).isEmpty()) {
+      return Behaviors.stopped();
+    }
+    context.spawnAnonymous(
+        DamagedLog.dispose(log.name(), log.plugins(), context.getSelf().narrow()));
+    return Behaviors.same();
+  }
+
+  private static void delete(PartitionStorage log, ActorContext<Object> context) {
+    context.spawnAnonymous(DurableLog.empty(log.name(), log.plugins(), context.getSelf().narrow()));
+  }
+}

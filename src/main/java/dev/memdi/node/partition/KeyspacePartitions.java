@@ -1,0 +1,295 @@
+package dev.memdi.node.partition;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Status;
+import dev.memdi.cluster.transport.ActorLocator;
+import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.config.NodeSettings;
+import dev.memdi.durable.DurableLog;
+import dev.memdi.leaderless.DigestMessage;
+import dev.memdi.leaderless.DigestReads;
+import dev.memdi.leaderless.LocalReads;
+import dev.memdi.leaderless.Partition;
+import dev.memdi.leaderless.PartitionHistory;
+import dev.memdi.leaderless.PartitionListener;
+import dev.memdi.leaderless.PartitionMessage;
+import dev.memdi.leaderless.PartitionParts;
+import dev.memdi.leaderless.PartitionPlan;
+import dev.memdi.leaderless.PartitionPost;
+import dev.memdi.leaderless.PartitionRecovery;
+import dev.memdi.leaderless.PartitionStorage;
+import dev.memdi.leaderless.PublishedKeys;
+import dev.memdi.leaderless.Referee;
+import dev.memdi.leaderless.core.CatalogMembers;
+import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.PartitionSeats;
+import dev.memdi.leaderless.core.ReadQuorum;
+import dev.memdi.node.NodeGuardian;
+import dev.memdi.node.NodeParts;
+import dev.memdi.raft.DirectReads;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.ShardRouter;
+import dev.memdi.routing.ShardSession;
+import dev.memdi.routing.partition.LeaderlessRouter;
+import dev.memdi.routing.partition.PartitionSession;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/** This node's part in one keyspace without leaders. */
+public final class KeyspacePartitions {
+  private final LeaderlessKeyspace keyspace;
+  private final List<ActorRef<Partition.Command>> partitions = new ArrayList<>();
+  private final List<PartitionStorage> logs = new ArrayList<>(); // empty if there is no disk
+  private final List<ActorRef<ShardSession.Command>> sessions = new ArrayList<>();
+  private final List<LocalReads> reads = new ArrayList<>();
+  private final List<Key> decisions = new ArrayList<>();
+  private final PartitionSizes sizes = new PartitionSizes();
+  private final PartitionsReport report;
+  private volatile Keyspace shown; // it may get another name
+  private final NodeParts parts;
+  private final PartitionBudget.Share share;
+  private final ActorRef<DigestReads.Command> digestReads;
+  private volatile Optional<ActorRef<AssignmentAgreement.Command>> agreement = Optional.empty();
+
+  /**
+   * @param share what its partitions may keep
+   * @param isFounder see {@link PartitionPlan}
+   */
+  KeyspacePartitions(
+      ActorContext<NodeGuardian.Command> context,
+      NodeParts parts,
+      MessageSender sender,
+      Referee referee,
+      LeaderlessKeyspace keyspace,
+      PartitionBudget.Share share,
+      boolean isFounder) {
+    this.keyspace = keyspace;
+    this.share = share;
+    ActorLocator locator = new ActorLocator(context.getSystem());
+    this.parts = parts;
+    this.shown = keyspace.view();
+    this.report =
+        new PartitionsReport(
+            parts.self().id().name(),
+            () -> parts.live().keyspace(shown),
+            parts.memory(),
+            parts.clock());
+    parts.board().started(report);
+    for (int i = 0; i < LeaderlessKeyspace.PARTITIONS; i++) {
+      PartitionPlan plan =
+          new PartitionPlan(
+              keyspace.id(),
+              i,
+              LeaderlessKeyspace.PARTITIONS,
+              parts.settings().cluster().expect(),
+              keyspace.copies(),
+              keyspace.siblings(),
+              isFounder);
+      decisions.add(plan.decisions());
+      // A keyspace that is created again has another number, so earlier tokens get a gap.
+      long life = parts.self().id().incarnation() + keyspace.number();
+      PartitionHistory history = new PartitionHistory(life, share::historyBytes, parts.clock());
+      PublishedKeys published = new PublishedKeys();
+      reads.add(new LocalReads(published, parts.clock(), keyspace.siblings().shown()));
+      PartitionsReport.Part part = report.part(i);
+      PartitionParts of =
+          PartitionParts.of(
+              parts.self().id(),
+              plan,
+              parts.clock(),
+              (keys, bytes, heap) -> {
+                sizes.changed(keys, bytes);
+                part.heapChanged(heap);
+              },
+              part::isFull,
+              parts.settings().limits().sessionPendingBytes(),
+              share::recentBytes,
+              post(plan, locator, sender),
+              (now, next) -> move(plan.partition(), now, next),
+              referee,
+              listener(plan, history, published),
+              history,
+              published);
+      if (keyspace.isOnDisk()) {
+        logs.add(storage(plan));
+      }
+      ActorRef<Partition.Command> partition =
+          context.spawn(
+              keyspace.isOnDisk()
+                  ? PartitionRecovery.create(of, logs.getLast())
+                  : Partition.create(of),
+              plan.actorName(),
+              DispatcherSelector.sameAsParent());
+      partitions.add(partition);
+      sessions.add(
+          context.spawn(
+              PartitionSession.create(partition, history),
+              "session-" + plan.actorName(),
+              DispatcherSelector.sameAsParent()));
+    }
+    this.digestReads = digestReads(context, locator, sender);
+  }
+
+  private ActorRef<DigestReads.Command> digestReads(
+      ActorContext<NodeGuardian.Command> context, ActorLocator locator, MessageSender sender) {
+    String name = "digests-" + keyspace.id();
+    PeerSender<DigestMessage> post = new PeerSender<>(name, locator, sender);
+    return context.spawn(
+        DigestReads.create(
+            parts.self().id(),
+            parts.clock(),
+            reads,
+            LeaderlessRules.SOUND,
+            parts.settings().limits().sessionPendingBytes(),
+            (address, message) -> post.send(address, message, message.sizeEstimate()),
+            read ->
+                sessions
+                    .get(read.partition())
+                    .tell(new ShardSession.Submit(read.request(), read.whenDone()))),
+        name,
+        DispatcherSelector.sameAsParent());
+  }
+
+  /**
+   * A router to them.
+   *
+   * @param now the keyspace, which may have got another name
+   */
+  public Router router(LeaderlessKeyspace now) {
+    shown = now.view();
+    return new LeaderlessRouter(
+        now, router(now.view(), sessions, parts), sizes::sum, reads, digestReads);
+  }
+
+  private void move(int partition, PartitionSeats now, PartitionSeats next) {
+    agreement.ifPresent(seats -> seats.tell(new AssignmentAgreement.Move(partition, now, next)));
+  }
+
+  /**
+   * Lets the nodes agree on the seats of partitions that are not on all of them.
+   *
+   * @param catalog the router of its keyspace
+   */
+  void agree(ActorContext<NodeGuardian.Command> context, int expect, Router catalog) {
+    if (keyspace.copies() != LeaderlessKeyspace.EVERYWHERE) {
+      agreement =
+          Optional.of(
+              context.spawn(
+                  AssignmentAgreement.create(keyspace, expect, partitions, catalog),
+                  "seats-" + keyspace.id()));
+    }
+  }
+
+  void viewChanged(ClusterView view) {
+    report.viewChanged(view);
+    partitions.forEach(partition -> partition.tell(new Partition.ViewChanged(view)));
+    digestReads.tell(new DigestReads.ViewChanged(view));
+  }
+
+  void membersChanged(CatalogMembers members) {
+    partitions.forEach(partition -> partition.tell(new Partition.MembersChanged(members)));
+  }
+
+  List<ActorRef<Partition.Command>> partitions() {
+    return List.copyOf(partitions);
+  }
+
+  /** Where the referee has their conditional writes. */
+  List<Key> decisions() {
+    return List.copyOf(decisions);
+  }
+
+  /** The keyspace was dropped. The guardian hears of the end of each partition. */
+  void drop(ActorContext<NodeGuardian.Command> context) {
+    parts.board().dropped(report);
+    agreement.ifPresent(context::stop);
+    digestReads.tell(new DigestReads.Drop());
+    int first = keyspace.view().first();
+    for (int i = 0; i < partitions.size(); i++) {
+      Optional<PartitionStorage> log =
+          keyspace.isOnDisk() ? Optional.of(logs.get(i)) : Optional.empty();
+      context.watchWith(
+          context.spawnAnonymous(DroppedPartition.create(partitions.get(i), log)),
+          new NodeGuardian.ReplicaEnded(first, first + i));
+      sessions.get(i).tell(new ShardSession.Dropped(keyspace.name()));
+    }
+  }
+
+  private static PartitionPost post(
+      PartitionPlan plan, ActorLocator locator, MessageSender sender) {
+    PeerSender<PartitionMessage> post = new PeerSender<>(plan.actorName(), locator, sender);
+    return (address, message) -> post.send(address, message, message.sizeEstimate());
+  }
+
+  private PartitionStorage storage(PartitionPlan plan) {
+    NodeSettings.Storage storage = parts.settings().node().storage();
+    return new PartitionStorage(
+        PartitionStorage.logName(parts.self().id().name(), keyspace.id(), plan.partition()),
+        new DurableLog.Plugins(storage.journal(), storage.snapshotStore()),
+        keyspace.durability() == Durability.SYNC,
+        share::logBytes,
+        report.part(plan.partition()).log());
+  }
+
+  private PartitionListener listener(
+      PartitionPlan plan, PartitionHistory history, PublishedKeys published) {
+    PartitionsReport.Part part = report.part(plan.partition());
+    return new PartitionListener() {
+      @Override
+      public void knows(ReadQuorum quorum) {
+        published.know(quorum);
+        part.knows(quorum);
+      }
+
+      @Override
+      public void seated(List<String> nodes) {
+        boolean here = nodes.contains(parts.self().id().name());
+        part.seated(nodes);
+        history.isElsewhere(!here);
+        sizes.isElsewhere(plan.partition(), !here);
+      }
+
+      @Override
+      public void catchesUp(boolean catchesUp) {
+        parts.board().catchesUp(keyspace.name(), catchesUp);
+      }
+
+      @Override
+      public void replaced(Key key, Revision revision, long writer, long count) {
+        if (!keyspace.siblings().shown()) {
+          parts
+              .board()
+              .replaced(
+                  new Status.Loss(
+                      keyspace.view().first() + plan.partition(),
+                      key,
+                      revision,
+                      writer,
+                      count,
+                      parts.clock().epochMillis(),
+                      true,
+                      "another node took a later write before it knew of this one"));
+        }
+      }
+    };
+  }
+
+  private static Router router(
+      Keyspace keyspace, List<ActorRef<ShardSession.Command>> sessions, NodeParts parts) {
+    return ShardRouter.ofShards(
+        keyspace,
+        sessions,
+        sessions.stream().map(_ -> new DirectReads(parts.clock())).toList(),
+        parts.settings().limits().sessionPendingBytes(),
+        parts.limits());
+  }
+}

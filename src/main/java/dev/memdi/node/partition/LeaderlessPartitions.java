@@ -1,0 +1,149 @@
+package dev.memdi.node.partition;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.leaderless.Partition;
+import dev.memdi.leaderless.PartitionLogMessage;
+import dev.memdi.leaderless.PartitionPlan;
+import dev.memdi.leaderless.core.CatalogMembers;
+import dev.memdi.node.CatalogActors;
+import dev.memdi.node.NodeGuardian;
+import dev.memdi.node.NodeParts;
+import dev.memdi.node.UsableRouters;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.Router;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/** This node's part in the keyspaces without leaders. */
+public final class LeaderlessPartitions {
+  private final ActorContext<NodeGuardian.Command> context;
+  private final NodeParts parts;
+  private final MessageSender sender;
+  private final SequencerKeyspace referee;
+  private final PartitionBudget budget;
+  private final List<KeyspacePartitions> keyspaces = new ArrayList<>();
+  private final List<Router> configured;
+  private Optional<Router> catalog = Optional.empty();
+  private ClusterView view = ClusterView.EMPTY;
+  private Optional<CatalogMembers> members = Optional.empty();
+
+  /** Starts those in the configuration. */
+  public LeaderlessPartitions(
+      ActorContext<NodeGuardian.Command> context, NodeParts parts, MessageSender sender) {
+    this.context = context;
+    this.parts = parts;
+    this.sender = sender;
+    this.budget = new PartitionBudget(parts.settings());
+    this.referee =
+        new SequencerKeyspace(
+            context.getSystem(),
+            parts.settings().cluster().keyspaces(),
+            parts.limits()::allowsCollections);
+    this.configured =
+        parts.settings().cluster().leaderless().stream()
+            .map(keyspace -> start(keyspace, false).router(keyspace))
+            .toList();
+  }
+
+  /**
+   * @param isFounder see {@link PartitionPlan}
+   */
+  public KeyspacePartitions start(LeaderlessKeyspace keyspace, boolean isFounder) {
+    KeyspacePartitions started =
+        new KeyspacePartitions(
+            context, parts, sender, referee, keyspace, budget.start(keyspace), isFounder);
+    keyspaces.add(started);
+    if (!view.nodes().isEmpty()) {
+      started.viewChanged(view);
+    }
+    members.ifPresent(started::membersChanged);
+    catalog.ifPresent(router -> started.agree(context, expect(), router));
+    return started;
+  }
+
+  private int expect() {
+    return parts.settings().cluster().expect();
+  }
+
+  /** The keyspace was dropped. */
+  public void drop(KeyspacePartitions dropped) {
+    keyspaces.remove(dropped);
+    dropped.drop(context);
+  }
+
+  /** The partitions of a dropped keyspace have ended. */
+  public void ended(KeyspacePartitions dropped) {
+    referee.forget(dropped.decisions());
+    budget.ended();
+  }
+
+  /**
+   * The node has a catalog. It has the seats of partitions that are not on all nodes.
+   *
+   * @param administration creates the keyspace that decides on conditions
+   * @param created the routers of created keyspaces
+   */
+  public void agree(
+      CatalogActors actors, Administration administration, Supplier<UsableRouters> created) {
+    referee.createWith(
+        actors.addTo(administration, parts.settings().cluster(), parts.clock()),
+        () -> created.get().referee());
+    catalog = Optional.of(actors.router());
+    keyspaces.forEach(keyspace -> keyspace.agree(context, expect(), actors.router()));
+  }
+
+  public void viewChanged(ClusterView changed) {
+    view = changed;
+    keyspaces.forEach(keyspace -> keyspace.viewChanged(view));
+  }
+
+  /** The catalog also has the nodes that are stopped or dead. */
+  public void catalogChanged(ClusterCatalog changed) {
+    Set<String> nodes = new TreeSet<>();
+    Set<String> removed = new TreeSet<>();
+    changed.nodes().forEach((name, node) -> (NodeEntries.isGone(node) ? removed : nodes).add(name));
+    CatalogMembers now = new CatalogMembers(nodes, removed);
+    if (!nodes.isEmpty() && !members.equals(Optional.of(now))) {
+      members = Optional.of(now);
+      keyspaces.forEach(keyspace -> keyspace.membersChanged(now));
+    }
+  }
+
+  /**
+   * The node stops: makes durable what the partitions have taken in, and sends other nodes what
+   * they lack.
+   */
+  public void settle(ActorRef<Done> replyTo) {
+    List<ActorRef<Partition.Command>> partitions =
+        keyspaces.stream().flatMap(keyspace -> keyspace.partitions().stream()).toList();
+    AtomicInteger left = new AtomicInteger(partitions.size());
+    if (partitions.isEmpty()) {
+      replyTo.tell(Done.getInstance());
+    }
+    for (ActorRef<Partition.Command> partition : partitions) {
+      partition.tell(
+          new PartitionLogMessage.Settle(() -> {
+            if (left.decrementAndGet() == 0) {
+              replyTo.tell(Done.getInstance());
+            }
+          }));
+    }
+  }
+
+  /** The routers of the keyspaces in the configuration. */
+  public List<Router> configured() {
+    return configured;
+  }
+}

@@ -1,0 +1,85 @@
+package dev.memdi.node.partition;
+
+import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.config.Settings;
+import java.util.function.Supplier;
+
+/**
+ * Divides the memory that a node has beside its data among its leaderless keyspaces. Half is for
+ * those in the configuration, and half for created ones. Each half is divided equally, so the
+ * shares of created keyspaces change when one is created or dropped.
+ */
+final class PartitionBudget {
+  /** Up to so many created keyspaces, none has to give anything away for the next one. */
+  private static final int RESERVED = 4;
+
+  private record Amounts(long recentBytes, long historyBytes, long logBytes) {}
+
+  /** What each partition of a keyspace may keep now. Thread-safe. */
+  static final class Share {
+    private final Supplier<Amounts> amounts;
+
+    private Share(Supplier<Amounts> amounts) {
+      this.amounts = amounts;
+    }
+
+    /** What nodes that are away may miss, before they have to compare all keys. */
+    long recentBytes() {
+      return amounts.get().recentBytes();
+    }
+
+    /** For watches. */
+    long historyBytes() {
+      return amounts.get().historyBytes();
+    }
+
+    /** The log on disk, which a restart reads into memory. */
+    long logBytes() {
+      return amounts.get().logBytes();
+    }
+  }
+
+  private final Settings settings;
+  private final Share ofConfigured;
+  private final Share ofCreated = new Share(this::ofCreated);
+  private int created;
+  private volatile Amounts eachCreated;
+
+  PartitionBudget(Settings settings) {
+    this.settings = settings;
+    Amounts configured = half(Math.max(1, settings.cluster().leaderless().size()));
+    this.ofConfigured = new Share(() -> configured);
+    this.eachCreated = half(RESERVED);
+  }
+
+  private Amounts ofCreated() {
+    return eachCreated;
+  }
+
+  Share start(LeaderlessKeyspace keyspace) {
+    if (!keyspace.isCreated()) {
+      return ofConfigured;
+    }
+    change(1);
+    return ofCreated;
+  }
+
+  /** A created keyspace was dropped, and its partitions have ended. */
+  void ended() {
+    change(-1);
+  }
+
+  private void change(int by) {
+    created += by;
+    eachCreated = half(Math.max(RESERVED, created));
+  }
+
+  /** The share of one of these keyspaces, which have half of all. */
+  private Amounts half(int keyspaces) {
+    int partitions = 2 * keyspaces * LeaderlessKeyspace.PARTITIONS;
+    return new Amounts(
+        settings.limits().beside(settings.raft().snapshot().memoryLogBytes(), partitions, 8),
+        settings.limits().beside(settings.store().historyBytes(), partitions, 8),
+        settings.raft().within(settings.limits(), partitions).snapshot().logBytes());
+  }
+}

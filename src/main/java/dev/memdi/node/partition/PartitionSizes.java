@@ -1,0 +1,40 @@
+package dev.memdi.node.partition;
+
+import dev.memdi.api.KeyspaceSize;
+import dev.memdi.api.LeaderlessKeyspace;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Adds up what this node's partitions of a leaderless keyspace hold. Thread-safe. */
+final class PartitionSizes {
+  private final LongAdder keys = new LongAdder();
+  private final LongAdder bytes = new LongAdder();
+  private final Set<Integer> elsewhere = ConcurrentHashMap.newKeySet();
+
+  void changed(int moreKeys, long moreBytes) {
+    keys.add(moreKeys);
+    bytes.add(moreBytes);
+  }
+
+  /** Whether this node has no replica of a partition. */
+  void isElsewhere(int partition, boolean now) {
+    if (now) {
+      elsewhere.add(partition);
+    } else {
+      elsewhere.remove(partition);
+    }
+  }
+
+  /**
+   * All partitions. Those that are elsewhere are taken to be like the others. If all are, what the
+   * node has is not multiplied: it may not know yet what belongs here, or still gives it away.
+   */
+  KeyspaceSize sum() {
+    int seated = LeaderlessKeyspace.PARTITIONS - elsewhere.size();
+    int here = seated == 0 ? LeaderlessKeyspace.PARTITIONS : seated;
+    return new KeyspaceSize(
+        keys.sum() * LeaderlessKeyspace.PARTITIONS / here,
+        bytes.sum() * LeaderlessKeyspace.PARTITIONS / here);
+  }
+}

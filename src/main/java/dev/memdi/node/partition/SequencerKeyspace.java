@@ -1,0 +1,130 @@
+package dev.memdi.node.partition;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.config.RequestDefaults;
+import dev.memdi.leaderless.Referee;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.Router;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * The keyspace that decides on conditions in keyspaces without leaders. It is created when the
+ * first client needs it, like one that an operator creates, and never dropped.
+ */
+final class SequencerKeyspace implements Referee {
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private final ActorSystem<?> system;
+  private final Keyspaces configured;
+  private final BooleanSupplier allowed;
+  private final SecureRandom random = new SecureRandom();
+  private final AtomicBoolean creating = new AtomicBoolean();
+  private volatile Optional<Administration> administration = Optional.empty();
+  private volatile Supplier<Optional<Router>> router = Optional::empty;
+
+  /**
+   * @param allowed whether all nodes have a release that knows such a keyspace
+   */
+  SequencerKeyspace(ActorSystem<?> system, Keyspaces configured, BooleanSupplier allowed) {
+    this.system = system;
+    this.configured = configured;
+    this.allowed = allowed;
+  }
+
+  /**
+   * To be called when this node has a catalog.
+   *
+   * @param created empty while this node does not know the keyspace
+   */
+  void createWith(Administration administrator, Supplier<Optional<Router>> created) {
+    router = created;
+    administration = Optional.of(administrator);
+  }
+
+  @Override
+  public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+    Optional<Router> present = router.get();
+    if (present.isPresent()) {
+      present
+          .get()
+          .submit(new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout), whenDone);
+    } else if (timeout.compareTo(PAUSE) < 0) {
+      whenDone.accept(
+          new Outcome.Refused(
+              new Refusal.Unavailable(
+                  "the keyspace that decides on conditions can't be created: a majority of the nodes"
+                      + " has to be there, and all nodes need this release")));
+    } else {
+      create();
+      var _ =
+          system
+              .scheduler()
+              .scheduleOnce(
+                  PAUSE,
+                  () -> submit(operation, timeout.minus(PAUSE), whenDone),
+                  system.executionContext());
+    }
+  }
+
+  @Override
+  public boolean isOnDisk() {
+    return configured.referee().isOnDisk();
+  }
+
+  @Override
+  public Bytes random(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return Bytes.wrap(bytes);
+  }
+
+  /**
+   * Deletes what it has for a dropped keyspace. Each node does that when it has dropped its part,
+   * so the last one leaves nothing.
+   */
+  void forget(List<Key> decisions) {
+    List<Operation.Change> deletions =
+        decisions.stream()
+            .<Operation.Change>map(key -> new Operation.Delete(key, Condition.ALWAYS))
+            .toList();
+    router
+        .get()
+        .ifPresent(present ->
+            present.submit(
+                new Request(
+                    new Operation.Batch(List.of(), deletions),
+                    Ack.QUORUM,
+                    Consistency.LINEARIZABLE,
+                    RequestDefaults.LONGEST),
+                _ -> {}));
+  }
+
+  /** Does nothing if another node has created it. */
+  private void create() {
+    if (allowed.getAsBoolean()
+        && administration.isPresent()
+        && creating.compareAndSet(false, true)) {
+      administration
+          .get()
+          .createKeyspace(configured.referee())
+          .whenComplete((verdict, failure) -> creating.set(false));
+    }
+  }
+}

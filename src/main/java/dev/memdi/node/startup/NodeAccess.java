@@ -1,0 +1,76 @@
+package dev.memdi.node.startup;
+
+import dev.memdi.CannotStartException;
+import dev.memdi.access.Access;
+import dev.memdi.access.AccessControl;
+import dev.memdi.access.OpenPorts;
+import dev.memdi.api.Clock;
+import dev.memdi.config.Settings;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.dispatch.ExecutionContexts;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The users of a node, from its start to its end. */
+public final class NodeAccess {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeAccess.class);
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  private NodeAccess() {}
+
+  /** Throws an {@link dev.memdi.config.InvalidConfigException} if the file of users is wrong. */
+  public static Access open(
+      ActorSystem<?> system, Settings settings, Clock clock, MeterRegistry meters) {
+    AccessControl access =
+        new AccessControl(settings.access(), settings.node().name(), clock, meters);
+    if (settings.access().isLimited()) {
+      tick(system, access);
+    }
+    var _ = system.getWhenTerminated().thenRun(access::close);
+    return access;
+  }
+
+  /**
+   * Of a second, the node's scheduler waits for another timer that is due soon, so this costs an
+   * idle node a single wake-up. The thread is not one of the node's others, since a network disk
+   * may keep it waiting.
+   */
+  private static void tick(ActorSystem<?> system, AccessControl access) {
+    ExecutorService thread =
+        Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("memdi-access").factory());
+    var _ =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                TICK, TICK, access::tick, ExecutionContexts.fromExecutor(thread));
+    var _ = system.getWhenTerminated().thenRun(thread::shutdown);
+  }
+
+  /**
+   * Warns of ports that everyone can use.
+   *
+   * @throws CannotStartException if {@code memdi.access.required} is on
+   */
+  public static void check(OpenPorts ports, Access access, Settings settings) {
+    List<String> refusals = refusals(ports, access, settings);
+    if (!refusals.isEmpty()) {
+      throw new CannotStartException(refusals);
+    }
+    ports.warnings(access).forEach(LOG::warn);
+  }
+
+  /** The ports that everyone can use, if {@code memdi.access.required} forbids that. */
+  static List<String> refusals(OpenPorts ports, Access access, Settings settings) {
+    return settings.access().required()
+        ? ports.warnings(access).stream()
+            .map(warning -> warning + " (memdi.access.required = on)")
+            .toList()
+        : List.of();
+  }
+}

@@ -1,0 +1,101 @@
+package dev.memdi.node.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.memdi.cluster.admission.Identity;
+import dev.memdi.cluster.admission.IdentityFile;
+import dev.memdi.config.InvalidConfigException;
+import dev.memdi.config.NodeSettings;
+import dev.memdi.config.Settings;
+import dev.memdi.durable.DataDirectory;
+import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.JournalNote;
+import dev.memdi.durable.Note;
+import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.journal.JournalDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file {@code identity} in a node's data directory, or a note in its database. It is apart from
+ * {@code memdi.properties}, because it changes every few seconds, and because earlier releases drop
+ * what they don't know there.
+ */
+public final class IdentityOnDisk implements IdentityFile {
+  private static final String NAME = "identity";
+  private static final String CHECKSUM = "checksum ";
+  private static final String DAMAGED =
+      "the identity of this node's data is damaged. If other nodes know this one, it stops: then"
+          + " start it with an empty directory, and they send it the data";
+
+  private final Note note;
+  private final Identity found;
+
+  /** Reads that of a data directory. */
+  public IdentityOnDisk(Disk disk) throws IOException {
+    this(Note.inFile(disk, NAME), new DataDirectory(disk).wasUsed());
+  }
+
+  private IdentityOnDisk(Note note, boolean hasData) throws IOException {
+    this.note = note;
+    String text = note.read();
+    Optional<Identity> intact = decode(text);
+    if (intact.isEmpty() && !text.isEmpty()) {
+      LoggerFactory.getLogger(IdentityOnDisk.class).warn(DAMAGED);
+    }
+    this.found = intact.orElse(hasData || !text.isEmpty() ? Identity.INHERITED : Identity.NONE);
+  }
+
+  /** That of the node's logs. A directory must be {@linkplain DataClaim claimed}. */
+  public static IdentityFile of(ActorSystem<?> system, Settings settings) {
+    NodeSettings.Storage storage = settings.node().storage();
+    if (!settings.cluster().areOnDisk()) {
+      return IdentityFile.NONE;
+    }
+    try {
+      if (storage.journal().equals(NodeSettings.Storage.EMBEDDED_JOURNAL)) {
+        return new IdentityOnDisk(
+            JournalDirectory.of(Adapter.toClassic(system), Path.of(storage.data())).disk());
+      }
+      var plugins = new DurableLog.Plugins(storage.journal(), storage.snapshotStore());
+      return new IdentityOnDisk(
+          JournalNote.of(system, plugins, settings.node().name(), NAME), false);
+    } catch (IOException e) {
+      throw new InvalidConfigException(
+          List.of("memdi.node.data: can't read the identity of the data: " + e.getMessage()));
+    }
+  }
+
+  /** The warning of a start about the identity of that directory, if there is one. */
+  static Optional<String> preview(Disk disk) throws IOException {
+    String text = Note.inFile(disk, NAME).read();
+    return text.isEmpty() || decode(text).isPresent() ? Optional.empty() : Optional.of(DAMAGED);
+  }
+
+  @Override
+  public Identity found() {
+    return found;
+  }
+
+  @Override
+  public void write(Identity identity) throws IOException {
+    note.write(withChecksum(identity.text()));
+  }
+
+  private static Optional<Identity> decode(String text) {
+    String content = text.substring(0, Math.max(0, text.lastIndexOf(CHECKSUM)));
+    return withChecksum(content).equals(text) ? Identity.parse(content) : Optional.empty();
+  }
+
+  private static String withChecksum(String content) {
+    CRC32C sum = new CRC32C();
+    sum.update(content.getBytes(UTF_8));
+    return content + CHECKSUM + Long.toHexString(sum.getValue()) + "\n";
+  }
+}

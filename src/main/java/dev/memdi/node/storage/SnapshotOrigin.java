@@ -1,0 +1,62 @@
+package dev.memdi.node.storage;
+
+import dev.memdi.durable.Note;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Checks that the snapshots belong to the node's journal, if one of the two is not memdi's own.
+ * With another journal, a snapshot would pass for a whole log and lack the writes after it.
+ *
+ * @param withSnapshots a note in the place of the snapshots; it says which journal they belong to
+ */
+record SnapshotOrigin(Note withSnapshots) {
+  private static final String OWN = "memdi's own journal";
+  private static final String OTHER = "a journal other than memdi's own";
+
+  /** Tells whether there are snapshots but no journal files. Earlier releases left no note. */
+  interface Orphans {
+    boolean exist() throws IOException;
+  }
+
+  /** Returns why a node with another journal must not start, if so. */
+  Optional<String> checkOtherJournal() throws IOException {
+    String noted = withSnapshots.read();
+    if (noted.isEmpty()) {
+      withSnapshots.write(OTHER);
+    }
+    return noted.equals(OWN) ? refusal(OWN) : Optional.empty();
+  }
+
+  /** The same with both of memdi's own plugins. It writes nothing. */
+  Optional<String> checkOwnPlugins() throws IOException {
+    return withSnapshots.read().equals(OTHER) ? refusal(OTHER) : Optional.empty();
+  }
+
+  /**
+   * The same with memdi's own journal and another snapshot store.
+   *
+   * @param inDirectory is written first, so a directory without it is not that of the snapshots
+   */
+  Optional<String> checkOwnJournal(Note inDirectory, Orphans orphans) throws IOException {
+    String noted = withSnapshots.read();
+    if (noted.equals(OTHER)) {
+      return refusal(OTHER);
+    }
+    if (noted.isEmpty() ? orphans.exist() : inDirectory.read().isEmpty()) {
+      return refusal("a journal that is not in memdi.node.data");
+    }
+    if (noted.isEmpty()) {
+      inDirectory.write(OWN);
+      withSnapshots.write(OWN);
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> refusal(String journal) {
+    return Optional.of(
+        ("the node's snapshots belong to %s, and lack the later writes: use that journal again, or"
+                + " start the node under a new name with an empty data directory")
+            .formatted(journal));
+  }
+}

@@ -1,0 +1,316 @@
+package dev.memdi.node.storage;
+
+import com.typesafe.config.Config;
+import dev.memdi.api.Finding;
+import dev.memdi.api.Findings;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.KeyspaceLayout;
+import dev.memdi.api.NodeId;
+import dev.memdi.config.InvalidConfigException;
+import dev.memdi.config.NodeSettings;
+import dev.memdi.config.Settings;
+import dev.memdi.durable.DataDirectory;
+import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.JournalNote;
+import dev.memdi.durable.JournalQuarantine;
+import dev.memdi.durable.Note;
+import dev.memdi.durable.SnapshotNote;
+import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.ReadOnlyDisk;
+import dev.memdi.durable.journal.JournalDirectory;
+import dev.memdi.node.NodeConfig;
+import dev.memdi.raft.ReplicaEnvironment;
+import dev.memdi.routing.StoredData;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares what a node has stored with its settings, before any log is opened. It deletes nothing.
+ * The node does not start if it would misread its data, and warns of data that it does not use.
+ */
+public final class StorageCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(StorageCheck.class);
+  private static final String LEADERLESS = "leaderless-keyspaces.txt";
+  private static final String PLACES = "plugin-directories.txt";
+  private static final String ORIGIN = "journal-of-snapshots.txt";
+
+  private final ActorSystem<?> system;
+  private final Settings settings;
+  private final Findings findings;
+  private final NodeSettings.Storage storage;
+  private final DurableLog.Plugins plugins;
+  private final String node;
+  private final KeyspaceLayout layout;
+  private final Executor blocking;
+
+  private StorageCheck(ActorSystem<?> system, Settings settings, Findings findings) {
+    this.system = system;
+    this.settings = settings;
+    this.findings = findings;
+    this.storage = settings.node().storage();
+    this.plugins = new DurableLog.Plugins(storage.journal(), storage.snapshotStore());
+    this.node = settings.node().name();
+    this.layout = settings.cluster().keyspaces().layout();
+    this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+  }
+
+  /**
+   * Call it after {@link DataClaim#make}. A node with keyspaces in a database waits here until the
+   * database answers.
+   *
+   * @throws InvalidConfigException if the settings do not fit the stored data
+   */
+  public static StoredData.Source run(ActorSystem<?> system, Settings settings, Findings findings) {
+    StorageCheck check = new StorageCheck(system, settings, findings);
+    try {
+      return settings.cluster().areOnDisk() ? check.onDisk() : check.inMemory();
+    } catch (IOException e) {
+      throw refusal("memdi.node.data", String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Like {@link #run} for the data directory, but changes and locks nothing.
+   *
+   * @param warnings gets the data that the node would not use
+   */
+  public static void preview(Config config, Settings settings, Consumer<String> warnings) {
+    NodeSettings.Storage storage = settings.node().storage();
+    if (storage.data().isBlank() || !DataDirectory.isClaimed(Path.of(storage.data()))) {
+      return;
+    }
+    if (!settings.cluster().areOnDisk() || !storage.isEmbedded()) {
+      warnings.accept(storage.data() + " holds data, but no keyspace would be kept there");
+      return;
+    }
+    try (Disk disk = ReadOnlyDisk.open(Path.of(storage.data()))) {
+      Optional<String> parted =
+          PluginPlaces.of(storage, NodeConfig.withData(config, storage))
+              .problem(Note.inFile(disk, PLACES).read());
+      if (parted.isPresent()) {
+        throw refusal("memdi.node.data", parted.get());
+      }
+      if (storage.journal().equals(NodeSettings.Storage.EMBEDDED_JOURNAL)) {
+        new SnapshotOrigin(Note.inFile(disk, ORIGIN))
+            .checkOwnPlugins()
+            .ifPresent(StorageCheck::refuseJournal);
+      }
+      UnusedData.unusedWith(Note.inFile(disk, LEADERLESS), settings.cluster().leaderless()).stream()
+          .map(
+              "keyspace %s has data on disk, but is missing in memdi.keyspaces or in memory"
+                  ::formatted)
+          .forEach(warnings);
+    } catch (IOException e) {
+      throw refusal("memdi.node.data", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private boolean hasOwnJournal() {
+    return storage.journal().equals(NodeSettings.Storage.EMBEDDED_JOURNAL);
+  }
+
+  private boolean hasOwnSnapshots() {
+    return storage.snapshotStore().equals(NodeSettings.Storage.EMBEDDED_SNAPSHOT_STORE);
+  }
+
+  private boolean hasDirectory() {
+    return !storage.data().isBlank() && DataDirectory.isClaimed(Path.of(storage.data()));
+  }
+
+  private Disk disk() throws IOException {
+    return JournalDirectory.of(Adapter.toClassic(system), Path.of(storage.data())).disk();
+  }
+
+  private StoredData.Source onDisk() throws IOException {
+    if (storage.isEmbedded()) {
+      Optional<String> parted =
+          PluginPlaces.of(storage, system.settings().config()).check(Note.inFile(disk(), PLACES));
+      if (parted.isPresent()) {
+        throw refusal("memdi.node.data", parted.get());
+      }
+    } else if (hasDirectory()) {
+      warn(storage.data(), "memdi.node.journal is " + storage.journal());
+    }
+    if (!hasOwnJournal()) {
+      return await(storage.journal(), this::openJournal);
+    }
+    if (hasOwnSnapshots()) {
+      origin().checkOwnPlugins().ifPresent(StorageCheck::refuseJournal);
+    } else {
+      Note inDirectory = Note.inFile(disk(), ORIGIN);
+      await(
+              storage.snapshotStore(),
+              () -> origin().checkOwnJournal(inDirectory, this::hasSnapshotsWithoutJournal))
+          .ifPresent(StorageCheck::refuseJournal);
+    }
+    return serve(unused(Note.inFile(disk(), LEADERLESS)));
+  }
+
+  private StoredData.Source openJournal() throws IOException {
+    JournalQuarantine.load(system, plugins, node);
+    checkLayout();
+    origin().checkOtherJournal().ifPresent(StorageCheck::refuseJournal);
+    return serve(unused(inJournal("leaderless")));
+  }
+
+  private interface Attempt<T> {
+    T run() throws IOException;
+  }
+
+  /** The database may start at the same time as the node. */
+  private <T> T await(String plugin, Attempt<T> attempt) throws IOException {
+    CompletableFuture<?> stopped = system.getWhenTerminated().toCompletableFuture();
+    while (true) {
+      try {
+        return attempt.run();
+      } catch (IOException e) {
+        if (stopped.isDone()) {
+          throw e;
+        }
+        LOG.warn("waiting for {}: {}", plugin, e.getMessage());
+        stopped.thenApply(_ -> true).completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
+      }
+    }
+  }
+
+  private SnapshotOrigin origin() throws IOException {
+    return new SnapshotOrigin(
+        hasOwnSnapshots()
+            ? Note.inFile(disk(), ORIGIN)
+            : inSnapshots("memdi/%s/.journal".formatted(node)));
+  }
+
+  private SnapshotNote inSnapshots(String name) {
+    return new SnapshotNote(system, storage.snapshotStore(), name);
+  }
+
+  /** Looks at the logs of the configured keyspaces. */
+  private boolean hasSnapshotsWithoutJournal() throws IOException {
+    if (PluginPlaces.of(storage, system.settings().config()).hasJournalFiles()) {
+      return false;
+    }
+    List<String> logs = new ArrayList<>();
+    for (Keyspace keyspace : settings.cluster().keyspaces().inOrder()) {
+      for (int i = 0; i < keyspace.shards(); i++) {
+        logs.add(ReplicaEnvironment.logName(new NodeId(node, 0), keyspace, keyspace.first() + i));
+      }
+    }
+    PartitionLogs partitions = new PartitionLogs(system, plugins, node);
+    settings.cluster().leaderless().forEach(each -> logs.addAll(partitions.names(each.name())));
+    for (String log : logs) {
+      if (inSnapshots(log).exists()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static void refuseJournal(String why) {
+    throw refusal("memdi.node.journal", why);
+  }
+
+  private Note inJournal(String subject) {
+    return JournalNote.of(system, plugins, node, subject);
+  }
+
+  /** Does for another journal what {@link DataDirectory} does for a directory. */
+  private void checkLayout() throws IOException {
+    Note note = inJournal("layout");
+    String noted = note.read();
+    Optional<String> conflict = layoutConflict(noted);
+    if (conflict.isPresent()) {
+      throw refusal("memdi.node.journal", conflict.get());
+    }
+    String now = layout + "\n" + hasOwnSnapshots();
+    if (!noted.equals(now)) { // only in the cluster: a list that the others lack must not stay
+      DataClaim.whenInCluster(system, () -> writeLayout(note, now));
+    }
+  }
+
+  private static void writeLayout(Note note, String text) {
+    try {
+      note.write(text);
+    } catch (IOException e) {
+      LOG.warn("can't note the list of keyspaces; the next start tries again: {}", e.getMessage());
+    }
+  }
+
+  private Optional<String> layoutConflict(String noted) {
+    List<String> lines = noted.lines().toList();
+    if (lines.size() < 2) {
+      return Optional.empty();
+    }
+    if (Boolean.parseBoolean(lines.get(1)) != hasOwnSnapshots()) {
+      return Optional.of(
+          "the snapshots of the logs in %s are not in %s: correct memdi.node.snapshot-store"
+              .formatted(storage.journal(), storage.snapshotStore()));
+    }
+    return KeyspaceLayout.parse(lines.getFirst())
+        .flatMap(had -> layout.breakWith(had, "in " + storage.journal(), "in memdi.keyspaces"));
+  }
+
+  /** The node needs no storage, so it starts whatever it finds there. */
+  private StoredData.Source inMemory() {
+    String place = hasOwnJournal() ? storage.data() : storage.journal();
+    try {
+      if (!hasOwnJournal()) {
+        JournalQuarantine.load(system, plugins, node);
+        return beside(
+            unused(inJournal("leaderless")), place, layoutConflict(inJournal("layout").read()));
+      }
+      if (hasDirectory()) {
+        return beside(
+            unused(Note.inFile(disk(), LEADERLESS)),
+            place,
+            new DataDirectory(disk()).claim(node, layout));
+      }
+    } catch (IOException e) {
+      LOG.warn("can't look for unused data in {}: {}", place, e.getMessage());
+    }
+    return StoredData.Source.NONE;
+  }
+
+  private StoredData.Source beside(UnusedData unused, String place, Optional<String> conflict) {
+    if (conflict.isEmpty()) {
+      return serve(unused);
+    }
+    warn(place, "all keyspaces are in memory (%s)".formatted(conflict.get()));
+    return StoredData.Source.NONE;
+  }
+
+  private void warn(String place, String why) {
+    findings.raise(
+        "unused-storage",
+        new Finding(
+            Finding.Kind.UNUSED_DATA,
+            "%s holds data, but %s. Correct the configuration to use the data again, or delete it there"
+                .formatted(place, why)));
+  }
+
+  private UnusedData unused(Note note) throws IOException {
+    return new UnusedData(
+        note, new PartitionLogs(system, plugins, node), settings.cluster().leaderless(), blocking);
+  }
+
+  private StoredData.Source serve(UnusedData unused) {
+    findings.watch(unused::findings);
+    unused.resumeDrops();
+    return unused;
+  }
+
+  private static InvalidConfigException refusal(String key, String why) {
+    return new InvalidConfigException(List.of(key + ": " + why));
+  }
+}

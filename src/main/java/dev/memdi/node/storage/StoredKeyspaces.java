@@ -1,0 +1,82 @@
+package dev.memdi.node.storage;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
+import dev.memdi.durable.DataDirectory;
+import dev.memdi.routing.StoredData;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** The keyspaces that were created at run time, as a node's data directory has them. */
+public final class StoredKeyspaces {
+  /** Those of a node without data on disk. */
+  static final StoredKeyspaces NONE = new StoredKeyspaces(Optional.empty(), CreatedKeyspaces.NONE);
+
+  private record Place(DataDirectory directory, String node) {}
+
+  private final Optional<Place> place;
+  private final CreatedKeyspaces found;
+
+  private StoredKeyspaces(Optional<Place> place, CreatedKeyspaces found) {
+    this.place = place;
+    this.found = found;
+  }
+
+  /** Reads them from a directory that the node has claimed. */
+  static StoredKeyspaces read(DataDirectory directory, String node) throws IOException {
+    Optional<String> text = directory.created();
+    try {
+      return new StoredKeyspaces(
+          Optional.of(new Place(directory, node)),
+          text.map(CreatedKeyspaces::parse).orElse(CreatedKeyspaces.NONE));
+    } catch (IllegalArgumentException e) {
+      throw new IOException("unreadable list of created keyspaces: " + e.getMessage(), e);
+    }
+  }
+
+  /** Why they can't be beside the configured ones, if they can't. */
+  Optional<String> conflict(Predicate<String> isConfigured) {
+    return KeyspaceConflict.name(found, isConfigured)
+        .map(name ->
+            "keyspace %s was created at run time: remove it from memdi.keyspaces".formatted(name));
+  }
+
+  /**
+   * @param configured the data of the keyspaces that are or were in the configuration
+   * @param starting called before the node starts the shards of a keyspace
+   * @param dropped called when it has no data of a keyspace any more
+   */
+  public KeyspaceRecords records(
+      StoredData.Source configured, Consumer<Keyspace> starting, Consumer<Keyspace> dropped) {
+    return new KeyspaceRecords() {
+      @Override
+      public CreatedKeyspaces load() {
+        return found;
+      }
+
+      @Override
+      public void save(CreatedKeyspaces keyspaces) throws IOException {
+        if (place.isPresent()) {
+          place.get().directory().noteCreated(place.get().node(), keyspaces.toString());
+        }
+      }
+
+      @Override
+      public StoredData.Source configured() {
+        return configured;
+      }
+
+      @Override
+      public void starting(Keyspace keyspace) {
+        starting.accept(keyspace);
+      }
+
+      @Override
+      public void dropped(Keyspace keyspace) {
+        dropped.accept(keyspace);
+      }
+    };
+  }
+}
