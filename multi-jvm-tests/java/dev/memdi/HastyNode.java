@@ -1,8 +1,8 @@
 package dev.memdi;
 
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.SafetyRules;
+import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.store.StoreRules;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.ClusterSettings;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Probe;

@@ -4,7 +4,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.raft.Replicator;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.ArrayList;
 import java.util.List;

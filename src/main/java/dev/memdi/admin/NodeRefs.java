@@ -5,7 +5,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 

@@ -6,14 +6,25 @@ import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
-import dev.memdi.leaderless.core.CatalogMembers;
-import dev.memdi.leaderless.core.DotSet;
-import dev.memdi.leaderless.core.Heard;
-import dev.memdi.leaderless.core.OtherReplicas;
-import dev.memdi.leaderless.core.PartitionSeats;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
-import dev.memdi.leaderless.core.SeatGoal;
+import dev.memdi.leaderless.core.replication.CatalogMembers;
+import dev.memdi.leaderless.core.replication.OtherReplicas;
+import dev.memdi.leaderless.core.replication.PartitionAssignment;
+import dev.memdi.leaderless.core.replication.ReplicaStatus;
+import dev.memdi.leaderless.core.replication.TargetAssignment;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.data.KeyOperations;
+import dev.memdi.leaderless.data.PartitionCopy;
+import dev.memdi.leaderless.log.PartitionDisk;
+import dev.memdi.leaderless.replication.AntiEntropy;
+import dev.memdi.leaderless.replication.AssignmentFollower;
+import dev.memdi.leaderless.replication.AwaitedReports;
+import dev.memdi.leaderless.replication.PartitionNodes;
+import dev.memdi.leaderless.replication.ReceivedPages;
+import dev.memdi.leaderless.replication.WriteFanOut;
+import dev.memdi.leaderless.request.Coordinator;
+import dev.memdi.leaderless.request.RequestsOfOthers;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -59,7 +70,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
   public record MembersChanged(CatalogMembers members) implements Command {}
 
   /** Only for partitions that are not on every node. */
-  public record SeatsChanged(PartitionSeats seats, SeatGoal goal) implements Command {}
+  public record SeatsChanged(PartitionAssignment seats, TargetAssignment goal) implements Command {}
 
   record Flush() implements Command {}
 
@@ -78,9 +89,9 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
   private final OtherReplicas others;
   private final Coordinator coordinator;
   private final RequestsOfOthers ofOthers;
-  private final Comparisons comparisons;
+  private final AntiEntropy comparisons;
   private final ReceivedPages pages;
-  private final SeatKeeper seats;
+  private final AssignmentFollower seats;
   private final PartitionDisk disk;
   private final AwaitedReports reports;
   private final WriteFanOut fanOut;
@@ -108,10 +119,10 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
     Executor thread = code -> context.getSelf().tell(new Resume(code));
     this.ofOthers = new RequestsOfOthers(parts.rules());
     this.coordinator = new Coordinator(parts, nodes, disk, operations, thread, this::merge);
-    this.comparisons = new Comparisons(self.name(), nodes, state, others, KEYS_AT_ONCE);
+    this.comparisons = new AntiEntropy(self.name(), nodes, state, others, KEYS_AT_ONCE);
     this.pages = new ReceivedPages(parts, nodes, disk);
     this.fanOut = new WriteFanOut(parts, nodes, others, state);
-    this.seats = new SeatKeeper(parts, nodes, disk, readsLog);
+    this.seats = new AssignmentFollower(parts, nodes, disk, readsLog);
   }
 
   public static Behavior<Command> create(PartitionParts parts) {
@@ -175,7 +186,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
         heard(states.from(), states.heard());
         reports.add(states.from(), states.heard().forDisk());
       }
-      case PartitionMessage.Have have -> {
+      case PartitionMessage.ReplicaAck have -> {
         heard(have.from(), have.heard());
         if (have.asks()) {
           reports.add(have.from(), have.heard().forDisk());
@@ -197,11 +208,11 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
                       asked.from(),
                       new PartitionMessage.Answered(self.name(), asked.number(), outcome)));
       case PartitionMessage.Answered answered -> coordinator.answered(answered);
-      case PartitionMessage.Look look -> {
+      case PartitionMessage.ReadRequest look -> {
         coordinator.quorumReads().answer(look);
         return this; // nothing has changed
       }
-      case PartitionMessage.Seen seen -> {
+      case PartitionMessage.ReadResponse seen -> {
         Put news = seen.put().newsFor(state);
         merge(news);
         if (coordinator.quorumReads().isNews(seen)) {
@@ -227,7 +238,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
     parts.table().endChanges();
   }
 
-  private void heard(String from, Heard heard) {
+  private void heard(String from, ReplicaStatus heard) {
     fanOut.heard(from, heard.clock());
     comparisons.heard(from, heard);
     coordinator.review();
@@ -253,7 +264,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
     }
     reportedCount = others.counted();
     for (String node : reports.take()) {
-      nodes.send(node, new PartitionMessage.Have(self.name(), others.own(), false));
+      nodes.send(node, new PartitionMessage.ReplicaAck(self.name(), others.own(), false));
     }
     flushing = false;
     if (fanOut.isBehind()) {
@@ -291,7 +302,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
     if (nodes.review(clock.nanos())) {
       nodesChanged();
     }
-    nodes.probe(clock.nanos(), new PartitionMessage.Have(self.name(), others.own(), true));
+    nodes.probe(clock.nanos(), new PartitionMessage.ReplicaAck(self.name(), others.own(), true));
     askForReports();
     coordinator.review();
     comparisons.mend();
@@ -313,7 +324,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
 
   private void askForReports() {
     if (countsTooMany()) {
-      PartitionMessage question = new PartitionMessage.Have(self.name(), others.own(), true);
+      PartitionMessage question = new PartitionMessage.ReplicaAck(self.name(), others.own(), true);
       nodes.others().forEach(node -> nodes.send(node, question));
     }
   }

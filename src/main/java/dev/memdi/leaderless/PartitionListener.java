@@ -2,12 +2,12 @@ package dev.memdi.leaderless;
 
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
-import dev.memdi.leaderless.core.Dot;
-import dev.memdi.leaderless.core.DotSet;
 import dev.memdi.leaderless.core.PartitionState;
-import dev.memdi.leaderless.core.ReadQuorum;
-import dev.memdi.leaderless.core.TableKeys;
-import dev.memdi.leaderless.core.Version;
+import dev.memdi.leaderless.core.replication.ReadQuorum;
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

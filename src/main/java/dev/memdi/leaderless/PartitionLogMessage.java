@@ -2,6 +2,8 @@ package dev.memdi.leaderless;
 
 import dev.memdi.durable.DurableLog;
 import dev.memdi.leaderless.core.StoredChange;
+import dev.memdi.leaderless.log.PartitionEvent;
+import dev.memdi.leaderless.log.StoredPartition;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What a partition hears of its log. */

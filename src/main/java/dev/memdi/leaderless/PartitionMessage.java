@@ -6,12 +6,12 @@ import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.SizeEstimate;
-import dev.memdi.leaderless.core.DotSet;
-import dev.memdi.leaderless.core.Heard;
 import dev.memdi.leaderless.core.Page;
-import dev.memdi.leaderless.core.PageOutline;
-import dev.memdi.leaderless.core.PastWrites;
 import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.RetiredWriters;
+import dev.memdi.leaderless.core.replication.PageOutline;
+import dev.memdi.leaderless.core.replication.ReplicaStatus;
+import dev.memdi.leaderless.core.version.DotSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -33,10 +33,11 @@ public sealed interface PartitionMessage extends Partition.Command {
           case Wanted wanted -> 8L * wanted.hashes().size();
           case Forwarded forwarded -> OperationSize.of(forwarded.request().operation());
           case Answered answered -> SizeEstimate.of(answered.outcome());
-          case Have have -> 0;
+          case ReplicaAck have -> 0;
           case PageTaken taken -> 0;
-          case Look look -> look.keys().stream().mapToLong(key -> 8L + key.bytes().length()).sum();
-          case Seen seen -> seen.put().bytes();
+          case ReadRequest look ->
+              look.keys().stream().mapToLong(key -> 8L + key.bytes().length()).sum();
+          case ReadResponse seen -> seen.put().bytes();
           case Slice slice -> slice.bytes().length();
           case SliceTaken taken -> 0;
           case Brief brief -> brief.report().sizeEstimate() - OTHER_BYTES;
@@ -46,7 +47,7 @@ public sealed interface PartitionMessage extends Partition.Command {
 
   /** A message that tells what its sender has taken in. */
   sealed interface Report extends PartitionMessage {
-    Heard heard();
+    ReplicaStatus heard();
 
     /** The same with other clocks. */
     Report with(UnaryOperator<DotSet> change);
@@ -57,17 +58,17 @@ public sealed interface PartitionMessage extends Partition.Command {
   }
 
   /**
-   * A message whose clocks leave out what the receiver has as well: see {@link PastWrites}.
+   * A message whose clocks leave out what the receiver has as well: see {@link RetiredWriters}.
    *
    * @param past the name of what its sender can leave out, and put back
    * @param leftOut the name of what is left out, or {@link #WHOLE}
    */
   record Brief(String from, long past, long leftOut, Report report) implements PartitionMessage {
-    static final long WHOLE = 0;
+    public static final long WHOLE = 0;
   }
 
   /** Whole states of some keys, with all that the sender has taken in. */
-  record States(String from, Heard heard, Put put) implements Report {
+  record States(String from, ReplicaStatus heard, Put put) implements Report {
     @Override
     public States with(UnaryOperator<DotSet> change) {
       return new States(from, heard.with(change), PartitionMessage.with(change, put));
@@ -79,10 +80,10 @@ public sealed interface PartitionMessage extends Partition.Command {
    *
    * @param asks whether the sender wants to know the same of the receiver
    */
-  record Have(String from, Heard heard, boolean asks) implements Report {
+  record ReplicaAck(String from, ReplicaStatus heard, boolean asks) implements Report {
     @Override
-    public Have with(UnaryOperator<DotSet> change) {
-      return new Have(from, heard.with(change), asks);
+    public ReplicaAck with(UnaryOperator<DotSet> change) {
+      return new ReplicaAck(from, heard.with(change), asks);
     }
   }
 
@@ -106,7 +107,7 @@ public sealed interface PartitionMessage extends Partition.Command {
   /**
    * @param follows whether the page followed the one before; else the sender begins anew
    */
-  record PageTaken(String from, Heard heard, boolean follows) implements Report {
+  record PageTaken(String from, ReplicaStatus heard, boolean follows) implements Report {
     @Override
     public PageTaken with(UnaryOperator<DotSet> change) {
       return new PageTaken(from, heard.with(change), follows);
@@ -120,17 +121,17 @@ public sealed interface PartitionMessage extends Partition.Command {
   record Answered(String from, long number, Outcome outcome) implements PartitionMessage {}
 
   /** Asks what the receiver has of some keys, for a read that one replica can't answer. */
-  record Look(String from, long number, List<Key> keys) implements PartitionMessage {
-    public Look {
+  record ReadRequest(String from, long number, List<Key> keys) implements PartitionMessage {
+    public ReadRequest {
       keys = List.copyOf(keys);
     }
   }
 
-  /** The answer to {@link Look}. */
-  record Seen(String from, Heard heard, long number, Put put) implements Report {
+  /** The answer to {@link ReadRequest}. */
+  record ReadResponse(String from, ReplicaStatus heard, long number, Put put) implements Report {
     @Override
-    public Seen with(UnaryOperator<DotSet> change) {
-      return new Seen(from, heard.with(change), number, PartitionMessage.with(change, put));
+    public ReadResponse with(UnaryOperator<DotSet> change) {
+      return new ReadResponse(from, heard.with(change), number, PartitionMessage.with(change, put));
     }
   }
 

@@ -2,11 +2,19 @@ package dev.memdi.leaderless;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
-import dev.memdi.leaderless.core.KeyTable;
+import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
-import dev.memdi.leaderless.core.ReadQuorum;
-import dev.memdi.leaderless.core.Version;
+import dev.memdi.leaderless.core.replication.ReadQuorum;
+import dev.memdi.leaderless.core.version.KeyTable;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.data.PartitionHistory;
+import dev.memdi.leaderless.data.PublishedKeys;
+import dev.memdi.leaderless.data.TableListener;
+import dev.memdi.leaderless.data.VersionTable;
+import dev.memdi.leaderless.data.WatchedTable;
+import dev.memdi.leaderless.replication.AssignmentRequests;
+import dev.memdi.leaderless.replication.PartitionTransport;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -31,11 +39,11 @@ public record PartitionParts(
     BooleanSupplier isFull,
     long answerBytes,
     LongSupplier recentBytes,
-    PartitionPost post,
-    SeatOrders seatOrders,
-    Referee referee,
+    PartitionTransport post,
+    AssignmentRequests seatOrders,
+    Sequencer referee,
     PartitionListener listener) {
-  PartitionState emptyState() {
+  public PartitionState emptyState() {
     return new PartitionState(self.incarnation(), recentBytes, table, rules);
   }
 
@@ -87,9 +95,9 @@ public record PartitionParts(
       BooleanSupplier isFull,
       long answerBytes,
       LongSupplier recentBytes,
-      PartitionPost post,
-      SeatOrders seatOrders,
-      Referee referee,
+      PartitionTransport post,
+      AssignmentRequests seatOrders,
+      Sequencer referee,
       PartitionListener listener,
       PartitionHistory history,
       PublishedKeys published) {

@@ -31,16 +31,16 @@ public record PartitionPlan(
   }
 
   /** Whether the cluster agrees on the nodes that have a replica. */
-  boolean hasSeats() {
+  public boolean hasSeats() {
     return copies != LeaderlessKeyspace.EVERYWHERE;
   }
 
   /** What a replica begins with if it finds no log. */
-  StoredChange.Complete found() {
+  public StoredChange.Complete found() {
     return isFounder ? StoredChange.Complete.FROM_THE_START : StoredChange.Complete.NOT;
   }
 
-  /** Where the {@link Referee} has its latest conditional writes. */
+  /** Where the {@code Sequencer} has its latest conditional writes. */
   public Key decisions() {
     return Key.utf8("%s/%d-of-%d".formatted(keyspace, partition, partitions));
   }

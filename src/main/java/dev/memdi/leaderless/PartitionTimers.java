@@ -1,5 +1,6 @@
 package dev.memdi.leaderless;
 
+import dev.memdi.leaderless.replication.QuorumReads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -2,11 +2,11 @@ package dev.memdi.metrics;
 
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
-import dev.memdi.raft.core.Configuration;
-import dev.memdi.raft.core.Member;
 import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Member;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,10 +2,10 @@ package dev.memdi.metrics;
 
 import dev.memdi.api.Revision;
 import dev.memdi.raft.core.DurableChange;
-import dev.memdi.raft.core.Entry;
-import dev.memdi.raft.core.Log;
-import dev.memdi.raft.core.Payload;
 import dev.memdi.raft.core.StepResult;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Payload;
 import java.util.ArrayList;
 import java.util.List;
 

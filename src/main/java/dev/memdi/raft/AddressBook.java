@@ -1,10 +1,10 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Configuration;
-import dev.memdi.raft.core.Member;
-import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.Peer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package dev.memdi.raft;
 
-import dev.memdi.raft.core.Entry;
-import dev.memdi.raft.core.Log;
-import dev.memdi.raft.core.Payload;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Payload;
 import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.Store;
 import java.util.ArrayList;

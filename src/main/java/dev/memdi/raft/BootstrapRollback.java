@@ -1,8 +1,8 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.raft.core.log.Peer;
 import java.util.SortedSet;
 import java.util.TreeSet;
 

@@ -2,7 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.config.RaftSettings;
 import dev.memdi.raft.core.Input;
-import dev.memdi.raft.core.Log;
+import dev.memdi.raft.core.log.Log;
 import dev.memdi.store.ShardSnapshot;
 import java.util.Optional;
 

@@ -1,15 +1,15 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.Effect;
-import dev.memdi.raft.core.Log;
 import dev.memdi.raft.core.Message;
-import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.VoteRequest;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Peer;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.memdi.raft;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Revision;
 import dev.memdi.config.ClusterSettings;
-import dev.memdi.raft.core.Log;
+import dev.memdi.raft.core.log.Log;
 import java.util.Optional;
 import java.util.function.Supplier;
 

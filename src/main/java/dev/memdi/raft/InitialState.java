@@ -1,11 +1,11 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.store.ShardSnapshot;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package dev.memdi.raft;
 
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.util.Optional;
 
 /** Informs the edge of the same node that a replica follows another leader, or none. */

@@ -1,8 +1,8 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.log.Peer;
 import java.util.Optional;
 
 /** Passes on news of the leader: to the replica's actors at a bounded rate, to the edge at once. */

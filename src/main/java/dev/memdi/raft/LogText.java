@@ -1,13 +1,13 @@
 package dev.memdi.raft;
 
-import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
-import dev.memdi.raft.core.Entry;
-import dev.memdi.raft.core.Log;
-import dev.memdi.raft.core.Payload;
-import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Payload;
+import dev.memdi.raft.core.log.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -4,10 +4,10 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Input;
-import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.ReplicaIdentity;
 import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Configuration;
-import dev.memdi.raft.core.Member;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -3,8 +3,8 @@ package dev.memdi.raft;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
-import dev.memdi.raft.core.Entry;
 import dev.memdi.raft.core.Message;
+import dev.memdi.raft.core.log.Entry;
 
 /** Estimates the size of a message on the wire, in bytes. Large messages take another route. */
 public final class MessageSize {

@@ -2,8 +2,8 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.LeaderWait;
+import dev.memdi.raft.core.log.Configuration;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,10 +1,10 @@
 package dev.memdi.raft;
 
-import dev.memdi.raft.core.MembershipChange;
 import dev.memdi.raft.core.MembershipPlan.Action;
 import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
+import dev.memdi.raft.core.log.MembershipChange;
 import java.util.Optional;
 
 /**

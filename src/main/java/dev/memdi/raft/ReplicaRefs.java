@@ -2,7 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.transport.ActorLocator;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;

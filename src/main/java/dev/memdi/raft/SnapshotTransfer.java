@@ -1,10 +1,10 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.raft.core.Log;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
+import dev.memdi.raft.core.log.Log;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import dev.memdi.raft.CopyReader;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

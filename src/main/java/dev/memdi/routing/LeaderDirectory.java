@@ -3,7 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.LeaderChange;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

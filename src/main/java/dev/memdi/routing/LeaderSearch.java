@@ -2,7 +2,7 @@ package dev.memdi.routing;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.raft.LeaderChange;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

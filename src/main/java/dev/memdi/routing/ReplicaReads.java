@@ -3,7 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.raft.ReplicaRefs;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

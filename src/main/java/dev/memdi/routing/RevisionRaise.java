@@ -7,7 +7,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

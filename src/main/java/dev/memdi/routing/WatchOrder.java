@@ -1,7 +1,7 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.ClusterView;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -21,7 +21,7 @@ import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
 import dev.memdi.raft.Replicator;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.StoredData;

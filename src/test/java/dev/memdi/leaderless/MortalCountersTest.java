@@ -1,5 +1,6 @@
 package dev.memdi.leaderless;
 
+import dev.memdi.leaderless.data.MortalCounter;
 import dev.memdi.testing.TestProfile;
 import org.junit.jupiter.api.Test;
 

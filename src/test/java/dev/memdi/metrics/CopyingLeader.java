@@ -1,16 +1,16 @@
 package dev.memdi.metrics;
 
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.Input;
-import dev.memdi.raft.core.Log;
-import dev.memdi.raft.core.Member;
-import dev.memdi.raft.core.MembershipChange;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Parameters;
-import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.MembershipChange;
+import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 
 /** The only voter of a shard, which sends a snapshot of 100 chunks to a learner. */

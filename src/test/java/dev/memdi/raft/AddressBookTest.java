@@ -2,9 +2,9 @@ package dev.memdi.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.raft.core.Configuration;
-import dev.memdi.raft.core.Member;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.DurableState;
-import dev.memdi.raft.core.Entry;
-import dev.memdi.raft.core.Log;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Parameters;
-import dev.memdi.raft.core.Payload;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Payload;
 import dev.memdi.store.AnswerDelivery;
 import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.PublishedTable;

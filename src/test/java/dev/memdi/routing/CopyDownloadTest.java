@@ -12,7 +12,7 @@ import dev.memdi.raft.CopyReader;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;

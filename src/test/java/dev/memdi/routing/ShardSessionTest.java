@@ -21,7 +21,7 @@ import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

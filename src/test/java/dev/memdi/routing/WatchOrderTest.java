@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

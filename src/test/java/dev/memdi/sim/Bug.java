@@ -1,8 +1,8 @@
 package dev.memdi.sim;
 
 import dev.memdi.catalog.rebuild.GenerationRules;
-import dev.memdi.raft.core.RemovedWriteRules;
 import dev.memdi.raft.core.SafetyRules;
+import dev.memdi.raft.core.loss.RemovedWriteRules;
 import dev.memdi.store.StoreRules;
 
 /**

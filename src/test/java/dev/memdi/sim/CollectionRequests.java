@@ -7,7 +7,7 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.core.TableKeys;
+import dev.memdi.leaderless.core.version.TableKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

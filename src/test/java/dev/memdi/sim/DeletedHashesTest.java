@@ -1,8 +1,8 @@
 package dev.memdi.sim;
 
 import dev.memdi.api.Durability;
-import dev.memdi.leaderless.core.DotSet;
 import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.testing.PlantedBug;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.storage.IdentityOnDisk;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import dev.memdi.sim.disk.SimDisk;
 import dev.memdi.sim.engine.NodeDisks;
 import dev.memdi.sim.engine.SimNode;

@@ -16,7 +16,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
-import dev.memdi.leaderless.core.TableKeys;
+import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.testing.PlantedBug;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.leaderless.core.LeaderlessRules;
-import dev.memdi.leaderless.core.Version;
+import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.sim.engine.Disturbance;
 import dev.memdi.sim.engine.LinkProfile;
 import dev.memdi.sim.engine.SimNode;

@@ -1,8 +1,8 @@
 package dev.memdi.sim;
 
-import dev.memdi.leaderless.core.DotSet;
 import dev.memdi.leaderless.core.LeaderlessRules;
-import dev.memdi.leaderless.core.Version;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.testing.PlantedBug;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -8,7 +8,7 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.PartitionRecovery;
-import dev.memdi.leaderless.PartitionStorage;
+import dev.memdi.leaderless.log.PartitionStorage;
 import dev.memdi.sim.engine.DiskFaultPlan;
 import dev.memdi.sim.engine.DiskFaultScript;
 import dev.memdi.sim.engine.DiskNemesis;

@@ -17,11 +17,11 @@ import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.PartitionPlan;
-import dev.memdi.leaderless.PartitionPost;
-import dev.memdi.leaderless.SeatOrders;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
-import dev.memdi.leaderless.core.TreeKeyTable;
+import dev.memdi.leaderless.core.replication.TreeKeyTable;
+import dev.memdi.leaderless.replication.AssignmentRequests;
+import dev.memdi.leaderless.replication.PartitionTransport;
 import dev.memdi.linearizability.ClientHistory;
 import dev.memdi.linearizability.HistoryRecorder;
 import dev.memdi.sim.engine.LinkProfile;
@@ -119,7 +119,7 @@ final class RefereedCluster implements AutoCloseable {
     machine.start(
         Behaviors.<Partition.Command>setup(context -> {
           ActorLocator locator = new ActorLocator(context.getSystem());
-          PartitionPost post =
+          PartitionTransport post =
               (address, message) ->
                   locator
                       .<PartitionMessage>actorAt(address, "/user/" + PLAN.actorName())
@@ -137,7 +137,7 @@ final class RefereedCluster implements AutoCloseable {
                           1 << 20,
                           () -> 700_000,
                           post,
-                          SeatOrders.NONE,
+                          AssignmentRequests.NONE,
                           referee.from(machine),
                           new PartitionListener() {
                             @Override

@@ -1,8 +1,8 @@
 package dev.memdi.sim;
 
 import dev.memdi.leaderless.Partition;
-import dev.memdi.leaderless.core.PartitionSeats;
-import dev.memdi.leaderless.core.SeatGoal;
+import dev.memdi.leaderless.core.replication.PartitionAssignment;
+import dev.memdi.leaderless.core.replication.TargetAssignment;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +23,8 @@ final class SeatRegister {
   private final RandomGenerator random;
   private final Set<String> members;
   private final Supplier<Collection<ActorRef<Partition.Command>>> partitions;
-  private PartitionSeats seats;
-  private SeatGoal goal;
+  private PartitionAssignment seats;
+  private TargetAssignment goal;
 
   /**
    * @param partitions the actors that run
@@ -39,21 +39,22 @@ final class SeatRegister {
     this.members = members;
     this.partitions = partitions;
     List<String> first = List.of("n1", "n2", "n3");
-    this.seats = new PartitionSeats(1, first, List.of());
-    this.goal = new SeatGoal(first, Set.copyOf(first));
+    this.seats = new PartitionAssignment(1, first, List.of());
+    this.goal = new TargetAssignment(first, Set.copyOf(first));
   }
 
-  PartitionSeats seats() {
+  PartitionAssignment seats() {
     return seats;
   }
 
-  void move(PartitionSeats now, PartitionSeats next) {
+  void move(PartitionAssignment now, PartitionAssignment next) {
     world.schedule(
         Duration.ofMillis(random.nextInt(20)),
         () -> {
           if (now.epoch() == seats.epoch()) {
             seats =
-                new PartitionSeats(seats.epoch() + 1, next.nodes(), next.former(), next.after());
+                new PartitionAssignment(
+                    seats.epoch() + 1, next.nodes(), next.former(), next.after());
             spread();
           }
         });
@@ -65,7 +66,7 @@ final class SeatRegister {
     while (nodes.size() > COPIES) {
       nodes.remove(random.nextInt(nodes.size()));
     }
-    goal = new SeatGoal(nodes, members);
+    goal = new TargetAssignment(nodes, members);
     spread();
   }
 

@@ -7,7 +7,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
-import dev.memdi.leaderless.Referee;
+import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.leaderless.wire.DecisionsCodec;
 import dev.memdi.linearizability.PlainStore;
 import dev.memdi.sim.engine.SimNode;
@@ -75,8 +75,8 @@ final class SimReferee {
   }
 
   /** How a node reaches it. */
-  Referee from(SimNode node) {
-    return new Referee() {
+  Sequencer from(SimNode node) {
+    return new Sequencer() {
       @Override
       public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
         world.schedule(delay(), () -> arrive(node, operation, timeout, whenDone));

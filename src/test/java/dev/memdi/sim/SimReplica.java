@@ -3,17 +3,17 @@ package dev.memdi.sim;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.transport.ActorLocator;
-import dev.memdi.leaderless.DigestMessage;
-import dev.memdi.leaderless.DigestReads;
-import dev.memdi.leaderless.LocalReads;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.PartitionPlan;
-import dev.memdi.leaderless.PublishedKeys;
-import dev.memdi.leaderless.Referee;
-import dev.memdi.leaderless.SeatOrders;
-import dev.memdi.leaderless.SharedTable;
+import dev.memdi.leaderless.conditional.Sequencer;
+import dev.memdi.leaderless.data.PublishedKeys;
+import dev.memdi.leaderless.data.SharedTable;
+import dev.memdi.leaderless.replication.AssignmentRequests;
+import dev.memdi.leaderless.request.DigestMessage;
+import dev.memdi.leaderless.request.DigestReads;
+import dev.memdi.leaderless.request.LocalReads;
 import dev.memdi.sim.engine.SimNode;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -35,7 +35,7 @@ record SimReplica(
       NodeId id,
       PartitionPlan plan,
       LeaderlessRun run,
-      SeatOrders orders,
+      AssignmentRequests orders,
       LeaderlessChecks checks) {
     ActorLocator locator = new ActorLocator(context.getSystem());
     PublishedKeys published = new PublishedKeys();
@@ -58,7 +58,7 @@ record SimReplica(
               }
             },
             orders,
-            Referee.NONE,
+            Sequencer.NONE,
             checks.listener(machine.name(), published));
     ActorRef<Partition.Command> partition =
         context.spawn(run.disks().partition(parts), plan.actorName());

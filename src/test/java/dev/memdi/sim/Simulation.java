@@ -18,7 +18,7 @@ import dev.memdi.linearizability.Linearizability;
 import dev.memdi.linearizability.Verdict;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.Router;
 import dev.memdi.sim.disk.SimDisk;
 import dev.memdi.sim.engine.DiskFaultKind;

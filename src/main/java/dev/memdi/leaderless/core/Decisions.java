@@ -1,5 +1,6 @@
 package dev.memdi.leaderless.core;
 
+import dev.memdi.leaderless.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,6 +1,8 @@
 package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.TableKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

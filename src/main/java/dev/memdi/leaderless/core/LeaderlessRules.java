@@ -1,5 +1,8 @@
 package dev.memdi.leaderless.core;
 
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.KeyVersions;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.List;
 
 /**
@@ -75,7 +78,7 @@ public interface LeaderlessRules {
     return complete;
   }
 
-  /** When nodes leave, quorums keep their size until {@link ReplicaCount} finds a smaller safe. */
+  /** When nodes leave, quorums keep their size until {@code ReplicaCount} finds a smaller safe. */
   default int countedReplicas(int before, int now) {
     return Math.max(before, now);
   }

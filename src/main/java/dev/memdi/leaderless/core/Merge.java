@@ -2,6 +2,9 @@ package dev.memdi.leaderless.core;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.TableKeys;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -10,7 +12,7 @@ import java.util.Map;
  * The keys of writes that another replica lacks, to be sent in pieces. As in {@link Put#divided}, a
  * piece does not speak of the writes of those that come later.
  */
-final class MissedKeys {
+public final class MissedKeys {
   private final PartitionState state;
   private final Iterator<Map.Entry<Key, DotSet>> deletions; // of collections, a message for each
   private final Iterator<Map.Entry<Key, DotSet>> keys; // these may take the deletions into account
@@ -31,12 +33,12 @@ final class MissedKeys {
     this.mostBytes = mostBytes;
   }
 
-  boolean isOver() {
+  public boolean isOver() {
     return !deletions.hasNext() && !keys.hasNext();
   }
 
   /** At most {@code limit} keys, and about as much as a message should have. */
-  Put next(int limit) {
+  public Put next(int limit) {
     if (deletions.hasNext()) {
       Map.Entry<Key, DotSet> next = deletions.next();
       later = later.without(next.getValue());

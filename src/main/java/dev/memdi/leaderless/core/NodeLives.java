@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record NodeLives(Map<String, List<Long>> processes) {
   /** Without a cluster, nobody can tell which process is the later one. */
-  static final NodeLives UNKNOWN = new NodeLives(Map.of());
+  public static final NodeLives UNKNOWN = new NodeLives(Map.of());
 
   private static final long STEP = 0x9E3779B97F4A7C15L;
   private static final long BACK = inverse(STEP);
@@ -55,7 +55,7 @@ public record NodeLives(Map<String, List<Long>> processes) {
    *
    * @param known the writer of the node's replica, as far as anybody has told
    */
-  boolean isOver(String node, long writer, Optional<Long> known) {
+  public boolean isOver(String node, long writer, Optional<Long> known) {
     List<Long> now = processes.getOrDefault(node, List.of());
     return known.filter(later -> follows(later, writer)).isPresent()
         || (!now.isEmpty() && now.stream().noneMatch(process -> follows(writer, process)));

@@ -1,6 +1,10 @@
 package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.KeyTable;
+import dev.memdi.leaderless.core.version.KeyVersions;
+import dev.memdi.leaderless.core.version.TableKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -68,7 +72,7 @@ public record Page(
   }
 
   /** The same range with other items. */
-  Page with(List<Put.Item> others) {
+  public Page with(List<Put.Item> others) {
     return new Page(clock, open, after, last, others);
   }
 
@@ -77,7 +81,7 @@ public record Page(
     return Put.bytes(items);
   }
 
-  boolean holds(Key key) {
+  public boolean holds(Key key) {
     return after.map(before -> key.compareTo(before) > 0).orElse(true)
         && last.map(end -> key.compareTo(end) <= 0).orElse(true);
   }

@@ -2,6 +2,15 @@ package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.KeyTable;
+import dev.memdi.leaderless.core.version.KeyVersions;
+import dev.memdi.leaderless.core.version.Share;
+import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Timing;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.core.version.VisibleVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +73,7 @@ public final class PartitionState {
     return writer;
   }
 
-  LeaderlessRules rules() {
+  public LeaderlessRules rules() {
     return rules;
   }
 
@@ -284,7 +293,7 @@ public final class PartitionState {
   }
 
   /** The keys of these writes. Empty if any is forgotten. */
-  Optional<MissedKeys> keysOf(DotSet missing) {
+  public Optional<MissedKeys> keysOf(DotSet missing) {
     return recent
         .keysOf(missing)
         .filter(deletions::areKnown)
@@ -310,8 +319,8 @@ public final class PartitionState {
   }
 
   /** Begins to send all keys, as of now. */
-  public Comparison compare() {
-    return new Comparison(clock, table.view(), contexts.ranges(), contexts.byKey());
+  public FullSync compare() {
+    return new FullSync(clock, table.view(), contexts.ranges(), contexts.byKey());
   }
 
   /**

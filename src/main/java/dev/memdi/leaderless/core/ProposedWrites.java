@@ -2,6 +2,11 @@ package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.Header;
+import dev.memdi.leaderless.core.version.KeyVersions;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,9 @@
 package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.KeyVersions;
+import dev.memdi.leaderless.core.version.TableKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,8 @@
 package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,5 +1,8 @@
 package dev.memdi.leaderless.core;
 
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,8 @@
 package dev.memdi.leaderless.core;
 
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.KeyVersions;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.Optional;
 
 /**
@@ -10,7 +13,7 @@ import java.util.Optional;
  * @param shown the writes in the past whose versions were there
  */
 public record ShortContext(Replaced seen, Optional<Long> past, DotSet shown) {
-  public static ShortContext of(Replaced seen, KeyVersions versions, PastWrites past) {
+  public static ShortContext of(Replaced seen, KeyVersions versions, RetiredWriters past) {
     return past.knownToAll()
         .filter(known -> seen.writes().hasAll(known.writes()))
         .map(known -> {
@@ -30,7 +33,7 @@ public record ShortContext(Replaced seen, Optional<Long> past, DotSet shown) {
    *
    * @param mine all writes that the versions of this replica take into account
    */
-  public Replaced whole(DotSet mine, PastWrites replica) {
+  public Replaced whole(DotSet mine, RetiredWriters replica) {
     if (past.isEmpty()) {
       return seen;
     }

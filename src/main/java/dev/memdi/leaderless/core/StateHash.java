@@ -1,6 +1,9 @@
 package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.Header;
+import dev.memdi.leaderless.core.version.Share;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.List;
 
 /** A number for what a replica has of a key, the same for equal versions on all nodes. */
@@ -15,27 +18,29 @@ public final class StateHash {
     for (Version version : versions) {
       hash += of(version); // they have no order
     }
-    return Seating.mix(hash);
+    return RendezvousHashing.mix(hash);
   }
 
   /** Joins the hashes of several keys, in their order. */
   public static long join(long one, long next) {
-    return Seating.mix(one) ^ next;
+    return RendezvousHashing.mix(one) ^ next;
   }
 
   private static long of(Version version) {
-    long hash = Seating.mix(version.dot().writer()) ^ version.dot().count();
-    hash = Seating.mix(hash) ^ version.stamp();
-    hash = Seating.mix(hash) ^ version.deadline();
-    hash = Seating.mix(hash) ^ version.share().map(StateHash::of).orElse(0L);
-    return Seating.mix(hash) ^ version.header().map(Header::timedAt).orElse(0L);
+    long hash = RendezvousHashing.mix(version.dot().writer()) ^ version.dot().count();
+    hash = RendezvousHashing.mix(hash) ^ version.stamp();
+    hash = RendezvousHashing.mix(hash) ^ version.deadline();
+    hash = RendezvousHashing.mix(hash) ^ version.share().map(StateHash::of).orElse(0L);
+    return RendezvousHashing.mix(hash) ^ version.header().map(Header::timedAt).orElse(0L);
   }
 
   /** What was taken from a share. The rest depends on its last increment alone. */
   private static long of(Share share) {
     return share
         .takenBy()
-        .map(by -> Seating.mix(Seating.mix(by.writer()) ^ by.count()) ^ share.takenAt())
+        .map(by ->
+            RendezvousHashing.mix(RendezvousHashing.mix(by.writer()) ^ by.count())
+                ^ share.takenAt())
         .orElse(0L);
   }
 }

@@ -14,7 +14,7 @@ public sealed interface StoredChange {
   /**
    * Whether the log has all that other replicas count on, from here on.
    *
-   * @param complete see {@link OtherReplicas#isComplete}
+   * @param complete see {@code OtherReplicas.isComplete}
    * @param epoch that of the seats that the replica knew; 0 if every node has a replica
    * @param copies how many replicas it counted; 0 if these were no more than expected
    */

@@ -1,6 +1,7 @@
 package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

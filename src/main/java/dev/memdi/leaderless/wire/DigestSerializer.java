@@ -4,7 +4,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.cluster.transport.ActorMessageSerializer;
-import dev.memdi.leaderless.DigestMessage;
+import dev.memdi.leaderless.request.DigestMessage;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
 import java.util.List;

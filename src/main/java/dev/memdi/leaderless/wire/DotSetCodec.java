@@ -3,8 +3,8 @@ package dev.memdi.leaderless.wire;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.leaderless.core.Dot;
-import dev.memdi.leaderless.core.DotSet;
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
 
 /**
  * Encodes sets of writes.

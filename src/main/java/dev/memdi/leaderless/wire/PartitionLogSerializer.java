@@ -4,8 +4,8 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.cluster.transport.ActorMessageSerializer;
-import dev.memdi.leaderless.PartitionEvent;
 import dev.memdi.leaderless.core.StoredChange;
+import dev.memdi.leaderless.log.PartitionEvent;
 import java.io.NotSerializableException;
 import java.util.function.Function;
 

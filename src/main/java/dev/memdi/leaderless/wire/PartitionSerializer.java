@@ -12,9 +12,9 @@ import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.cluster.transport.ActorMessageSerializer;
 import dev.memdi.leaderless.PartitionMessage;
-import dev.memdi.leaderless.core.DotSet;
-import dev.memdi.leaderless.core.Heard;
-import dev.memdi.leaderless.core.PageOutline;
+import dev.memdi.leaderless.core.replication.PageOutline;
+import dev.memdi.leaderless.core.replication.ReplicaStatus;
+import dev.memdi.leaderless.core.version.DotSet;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,15 +60,15 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
   protected String nameOf(PartitionMessage message) {
     return switch (message) {
       case PartitionMessage.States states -> STATES;
-      case PartitionMessage.Have have -> HAVE;
+      case PartitionMessage.ReplicaAck have -> HAVE;
       case PartitionMessage.Compare compare -> COMPARE;
       case PartitionMessage.Outline outline -> OUTLINE;
       case PartitionMessage.Wanted wanted -> WANTED;
       case PartitionMessage.PageTaken taken -> PAGE_TAKEN;
       case PartitionMessage.Forwarded forwarded -> FORWARDED;
       case PartitionMessage.Answered answered -> ANSWERED;
-      case PartitionMessage.Look look -> LOOK;
-      case PartitionMessage.Seen seen -> SEEN;
+      case PartitionMessage.ReadRequest look -> LOOK;
+      case PartitionMessage.ReadResponse seen -> SEEN;
       case PartitionMessage.Slice slice -> SLICE;
       case PartitionMessage.SliceTaken taken -> SLICE_TAKEN;
       case PartitionMessage.Brief brief -> BRIEF + nameOf(brief.report());
@@ -83,7 +83,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
         write(states.heard(), out);
         StatesCodec.write(states.put(), out);
       }
-      case PartitionMessage.Have have -> {
+      case PartitionMessage.ReplicaAck have -> {
         write(have.heard(), out);
         out.putBoolean(have.asks());
       }
@@ -112,12 +112,12 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
         out.putVarint(answered.number());
         OutcomeCodec.write(answered.outcome(), out);
       }
-      case PartitionMessage.Look look -> {
+      case PartitionMessage.ReadRequest look -> {
         out.putVarint(look.number());
         out.putVarint(look.keys().size());
         look.keys().forEach(key -> out.putBytes(key.bytes()));
       }
-      case PartitionMessage.Seen seen -> {
+      case PartitionMessage.ReadResponse seen -> {
         write(seen.heard(), out);
         out.putVarint(seen.number());
         StatesCodec.write(seen.put(), out);
@@ -145,7 +145,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
     String from = in.takeText();
     return switch (name) {
       case STATES -> new PartitionMessage.States(from, readHeard(in), StatesCodec.readPut(in));
-      case HAVE -> new PartitionMessage.Have(from, readHeard(in), in.takeBoolean());
+      case HAVE -> new PartitionMessage.ReplicaAck(from, readHeard(in), in.takeBoolean());
       case COMPARE ->
           new PartitionMessage.Compare(from, StatesCodec.readPage(in), in.takeBoolean());
       case OUTLINE ->
@@ -163,9 +163,10 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
             from, number, new Request(OperationCodec.read(in), ack, consistency, timeout));
       }
       case ANSWERED -> new PartitionMessage.Answered(from, in.takeVarint(), OutcomeCodec.read(in));
-      case LOOK -> new PartitionMessage.Look(from, in.takeVarint(), readKeys(in));
+      case LOOK -> new PartitionMessage.ReadRequest(from, in.takeVarint(), readKeys(in));
       case SEEN ->
-          new PartitionMessage.Seen(from, readHeard(in), in.takeVarint(), StatesCodec.readPut(in));
+          new PartitionMessage.ReadResponse(
+              from, readHeard(in), in.takeVarint(), StatesCodec.readPut(in));
       case SLICE -> {
         long number = in.takeLong();
         int total = takeLength(in);
@@ -226,7 +227,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
     return keys;
   }
 
-  private static void write(Heard heard, ByteWriter out) {
+  private static void write(ReplicaStatus heard, ByteWriter out) {
     out.putLong(heard.writer());
     out.putInt(heard.openHash());
     out.putBoolean(heard.complete());
@@ -256,7 +257,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
     return numbers;
   }
 
-  private static Heard readHeard(ByteReader in) {
+  private static ReplicaStatus readHeard(ByteReader in) {
     long writer = in.takeLong();
     int openHash = in.takeInt();
     boolean complete = in.takeBoolean();
@@ -266,7 +267,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
     boolean forDisk = in.takeBoolean();
     DotSet clock = DotSetCodec.read(in);
     DotSet onDisk = in.takeBoolean() ? clock : DotSetCodec.read(in);
-    return new Heard(
+    return new ReplicaStatus(
         writer,
         clock,
         openHash,

@@ -1,9 +1,9 @@
 package dev.memdi.leaderless.wire;
 
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.leaderless.core.Header;
-import dev.memdi.leaderless.core.Share;
-import dev.memdi.leaderless.core.Version;
+import dev.memdi.leaderless.core.version.Header;
+import dev.memdi.leaderless.core.version.Share;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.List;
 
 /**

@@ -14,9 +14,9 @@ import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.catalog.entry.PartitionEntries;
 import dev.memdi.leaderless.Partition;
-import dev.memdi.leaderless.core.PartitionSeats;
-import dev.memdi.leaderless.core.SeatGoal;
-import dev.memdi.leaderless.core.Seating;
+import dev.memdi.leaderless.core.RendezvousHashing;
+import dev.memdi.leaderless.core.replication.PartitionAssignment;
+import dev.memdi.leaderless.core.replication.TargetAssignment;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,8 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
   private record CatalogChanged(ClusterCatalog catalog) implements Command {}
 
   /** A partition asks for other seats. */
-  record Move(int partition, PartitionSeats now, PartitionSeats next) implements Command {}
+  record Move(int partition, PartitionAssignment now, PartitionAssignment next)
+      implements Command {}
 
   private record Answered(Key key) implements Command {}
 
@@ -129,7 +130,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
     Set<String> lasting = new TreeSet<>(members);
     lasting.removeAll(catalog.draining());
     List<List<String>> goals =
-        Seating.of(
+        RendezvousHashing.of(
             keyspace.id(),
             partitions.size(),
             keyspace.copies(),
@@ -140,15 +141,15 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
     }
     for (int i = 0; i < partitions.size(); i++) {
       CatalogEntry entry = catalog.entry(key(i));
-      PartitionSeats seats =
-          new PartitionSeats(
+      PartitionAssignment seats =
+          new PartitionAssignment(
               catalog.ageOf(key(i)),
               PartitionEntries.seats(entry),
               PartitionEntries.former(entry),
               PartitionEntries.after(entry));
       partitions
           .get(i)
-          .tell(new Partition.SeatsChanged(seats, new SeatGoal(goals.get(i), members)));
+          .tell(new Partition.SeatsChanged(seats, new TargetAssignment(goals.get(i), members)));
     }
   }
 

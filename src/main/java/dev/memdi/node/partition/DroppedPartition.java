@@ -3,7 +3,7 @@ package dev.memdi.node.partition;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.leaderless.Partition;
-import dev.memdi.leaderless.PartitionStorage;
+import dev.memdi.leaderless.log.PartitionStorage;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;

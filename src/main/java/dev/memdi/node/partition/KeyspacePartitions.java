@@ -11,24 +11,24 @@ import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.durable.DurableLog;
-import dev.memdi.leaderless.DigestMessage;
-import dev.memdi.leaderless.DigestReads;
-import dev.memdi.leaderless.LocalReads;
 import dev.memdi.leaderless.Partition;
-import dev.memdi.leaderless.PartitionHistory;
 import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.PartitionPlan;
-import dev.memdi.leaderless.PartitionPost;
 import dev.memdi.leaderless.PartitionRecovery;
-import dev.memdi.leaderless.PartitionStorage;
-import dev.memdi.leaderless.PublishedKeys;
-import dev.memdi.leaderless.Referee;
-import dev.memdi.leaderless.core.CatalogMembers;
+import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.leaderless.core.LeaderlessRules;
-import dev.memdi.leaderless.core.PartitionSeats;
-import dev.memdi.leaderless.core.ReadQuorum;
+import dev.memdi.leaderless.core.replication.CatalogMembers;
+import dev.memdi.leaderless.core.replication.PartitionAssignment;
+import dev.memdi.leaderless.core.replication.ReadQuorum;
+import dev.memdi.leaderless.data.PartitionHistory;
+import dev.memdi.leaderless.data.PublishedKeys;
+import dev.memdi.leaderless.log.PartitionStorage;
+import dev.memdi.leaderless.replication.PartitionTransport;
+import dev.memdi.leaderless.request.DigestMessage;
+import dev.memdi.leaderless.request.DigestReads;
+import dev.memdi.leaderless.request.LocalReads;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeParts;
 import dev.memdi.raft.DirectReads;
@@ -68,7 +68,7 @@ public final class KeyspacePartitions {
       ActorContext<NodeGuardian.Command> context,
       NodeParts parts,
       MessageSender sender,
-      Referee referee,
+      Sequencer referee,
       LeaderlessKeyspace keyspace,
       PartitionBudget.Share share,
       boolean isFounder) {
@@ -170,7 +170,7 @@ public final class KeyspacePartitions {
         now, router(now.view(), sessions, parts), sizes::sum, reads, digestReads);
   }
 
-  private void move(int partition, PartitionSeats now, PartitionSeats next) {
+  private void move(int partition, PartitionAssignment now, PartitionAssignment next) {
     agreement.ifPresent(seats -> seats.tell(new AssignmentAgreement.Move(partition, now, next)));
   }
 
@@ -224,7 +224,7 @@ public final class KeyspacePartitions {
     }
   }
 
-  private static PartitionPost post(
+  private static PartitionTransport post(
       PartitionPlan plan, ActorLocator locator, MessageSender sender) {
     PeerSender<PartitionMessage> post = new PeerSender<>(plan.actorName(), locator, sender);
     return (address, message) -> post.send(address, message, message.sizeEstimate());

@@ -8,7 +8,7 @@ import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionLogMessage;
 import dev.memdi.leaderless.PartitionPlan;
-import dev.memdi.leaderless.core.CatalogMembers;
+import dev.memdi.leaderless.core.replication.CatalogMembers;
 import dev.memdi.node.CatalogActors;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeParts;

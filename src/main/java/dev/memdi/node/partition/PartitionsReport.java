@@ -9,7 +9,7 @@ import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.durable.LogHealth;
-import dev.memdi.leaderless.core.ReadQuorum;
+import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.store.DataMemory;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.config.RequestDefaults;
-import dev.memdi.leaderless.Referee;
+import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import java.security.SecureRandom;
@@ -28,7 +28,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * The keyspace that decides on conditions in keyspaces without leaders. It is created when the
  * first client needs it, like one that an operator creates, and never dropped.
  */
-final class SequencerKeyspace implements Referee {
+final class SequencerKeyspace implements Sequencer {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private final ActorSystem<?> system;

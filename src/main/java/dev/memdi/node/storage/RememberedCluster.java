@@ -14,7 +14,7 @@ import dev.memdi.config.Settings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.StoredLog;
 import dev.memdi.raft.core.DurableState;
-import dev.memdi.raft.core.Member;
+import dev.memdi.raft.core.log.Member;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -1,6 +1,8 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,9 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.Payload;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

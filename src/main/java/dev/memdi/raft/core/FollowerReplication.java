@@ -1,6 +1,7 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Entry;
 import java.util.OptionalLong;
 
 /** The follower's part of log replication (Raft paper, figure 2, AppendEntries, receiver). */

@@ -2,6 +2,8 @@ package dev.memdi.raft.core;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.MembershipChange;
 import java.util.List;
 
 /** An event that a replica reacts to. */

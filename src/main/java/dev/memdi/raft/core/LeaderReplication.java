@@ -2,6 +2,8 @@ package dev.memdi.raft.core;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Payload;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,7 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 

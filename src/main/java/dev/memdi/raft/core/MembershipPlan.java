@@ -2,6 +2,10 @@ package dev.memdi.raft.core;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.MembershipChange;
+import dev.memdi.raft.core.log.Peer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -90,14 +94,14 @@ public final class MembershipPlan {
 
   /**
    * The next action, if any, towards a replica on each node with a seat and on no other: see {@link
-   * SeatedMembership}.
+   * AssignedMembership}.
    *
    * @param seats the names of the nodes with a seat
    */
   public static Optional<Action> next(
       RaftCore core, long now, ClusterView view, SortedSet<String> seats) {
     return core.role() instanceof Role.Leader leader && !seats.isEmpty()
-        ? new SeatedMembership(core, leader, now, view, seats).next()
+        ? new AssignedMembership(core, leader, now, view, seats).next()
         : Optional.empty();
   }
 

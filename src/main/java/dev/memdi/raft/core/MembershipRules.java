@@ -1,5 +1,7 @@
 package dev.memdi.raft.core;
 
+import dev.memdi.raft.core.log.Member;
+
 /**
  * The rules of the membership plans that other products had bugs in, with one method each. A broken
  * one costs copies or never comes to rest, but it breaks no promise of Raft. Production uses them

@@ -1,6 +1,10 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Payload;
 import java.util.Optional;
 import java.util.function.Predicate;
 

@@ -2,6 +2,9 @@ package dev.memdi.raft.core;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.Peer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

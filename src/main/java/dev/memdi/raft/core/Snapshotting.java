@@ -2,6 +2,7 @@ package dev.memdi.raft.core;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Log;
 import java.util.List;
 
 /** Sends and receives snapshots in chunks, and compacts the log (Raft paper §7, thesis ch. 5). */

@@ -1,6 +1,10 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

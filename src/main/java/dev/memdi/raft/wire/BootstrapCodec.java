@@ -5,10 +5,10 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.raft.ShardReplica;
-import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.ShardBootstrap.Ballot;
 import dev.memdi.raft.core.ShardBootstrap.Founders;
+import dev.memdi.raft.core.log.Peer;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,8 +5,8 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.raft.ElectionCoordinator.Answer;
 import dev.memdi.raft.ElectionCoordinator.Ask;
-import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.VoteRequest;
+import dev.memdi.raft.core.log.Peer;
 import java.util.OptionalLong;
 
 /** Encodes the messages between election coordinators. */

@@ -7,8 +7,8 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.FrameReader;
 import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.raft.core.Entry;
-import dev.memdi.raft.core.Payload;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Payload;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -8,9 +8,9 @@ import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
-import dev.memdi.raft.core.Entry;
-import dev.memdi.raft.core.Log;
 import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
 import java.util.List;
 import java.util.Optional;
 

@@ -8,10 +8,10 @@ import dev.memdi.api.codec.FrameReader;
 import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.raft.Replicator;
-import dev.memdi.raft.core.Entry;
-import dev.memdi.raft.core.Log;
 import dev.memdi.raft.core.Message;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 
 /** Encodes the messages between replicators as frames: a tag and the term, then the fields. */

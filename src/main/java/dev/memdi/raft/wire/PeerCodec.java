@@ -4,7 +4,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.StatusCodec;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -7,7 +7,7 @@ import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.RejectedBurst.Reason;
 import dev.memdi.raft.Replicator.TransferLeadership;
-import dev.memdi.raft.core.Peer;
+import dev.memdi.raft.core.log.Peer;
 import java.util.Optional;
 
 /** Encodes messages about leadership, to replicas and from replicas to edges. */

@@ -1,6 +1,6 @@
 package dev.memdi.routing.partition;
 
-import dev.memdi.leaderless.PartitionCopy;
+import dev.memdi.leaderless.data.PartitionCopy;
 import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
 import java.util.Optional;

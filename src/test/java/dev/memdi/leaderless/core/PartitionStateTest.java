@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.replication.TreeKeyTable;
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.KeyVersions;
+import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.testing.PlantedBug;
 import dev.memdi.testing.TestProfile;
 import java.util.List;

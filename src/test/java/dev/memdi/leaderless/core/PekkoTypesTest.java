@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.replication.TreeKeyTable;
+import dev.memdi.leaderless.core.version.Timing;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.core.version.VisibleVersions;
 import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,9 @@ package dev.memdi.leaderless.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

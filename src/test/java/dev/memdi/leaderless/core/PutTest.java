@@ -3,6 +3,8 @@ package dev.memdi.leaderless.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.KeyVersions;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -1,18 +1,20 @@
 package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** The log of a replica that is run without actors. It survives the node's process. */
-final class ReplicaLog {
+public final class ReplicaLog {
   private final List<StoredChange> stored = new ArrayList<>();
   private StoredChange.Complete complete = StoredChange.Complete.NOT;
   private DotSet clock = DotSet.NONE;
 
   /** One life of the replica. */
-  final class Writer {
+  public final class Writer {
     private final PartitionState state;
     private final UnsavedChanges unsaved;
     private boolean begins;
@@ -23,22 +25,22 @@ final class ReplicaLog {
       this.begins = begins;
     }
 
-    void wrote(Key key, Dot dot) {
+    public void wrote(Key key, Dot dot) {
       unsaved.add(Map.of(key, DotSet.of(dot)));
     }
 
-    void merge(Put put) {
+    public void merge(Put put) {
       unsaved.addNext(put);
       state.merge(put);
     }
 
-    void merge(Page page) {
+    public void merge(Page page) {
       unsaved.addNext(page);
       state.merge(page);
     }
 
     /** All that the replica knows is on disk then. */
-    void store(StoredChange.Complete known) {
+    public void store(StoredChange.Complete known) {
       if (begins) {
         stored.clear();
         begins = false;
@@ -50,7 +52,7 @@ final class ReplicaLog {
   }
 
   /** Reads the log into an empty replica. */
-  Writer read(PartitionState empty) {
+  public Writer read(PartitionState empty) {
     for (StoredChange change : stored) {
       switch (change) {
         case StoredChange.Keys keys -> empty.merge(keys.put());
@@ -62,16 +64,16 @@ final class ReplicaLog {
   }
 
   /** The replica has forgotten everything. The log does when it is written next. */
-  Writer beginAnew(PartitionState empty) {
+  public Writer beginAnew(PartitionState empty) {
     return new Writer(empty, true);
   }
 
   /** An epoch in which the replica was complete; 0 if there is none. */
-  long completeAt() {
+  public long completeAt() {
     return complete.complete() ? complete.epoch() : 0;
   }
 
-  DotSet clock() {
+  public DotSet clock() {
     return clock;
   }
 }

@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.replication.TreeKeyTable;
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.Share;
+import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Timing;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -176,7 +183,7 @@ final class Replicas {
     if (lacked.isPresent()) {
       send(from, to, lacked.get());
     } else {
-      Comparison comparison = replicas[from].compare();
+      FullSync comparison = replicas[from].compare();
       while (!comparison.isOver()) {
         Page page = comparison.next(1 + random.nextInt(2));
         network.add(new Message(from, () -> replicas[to].merge(page)));

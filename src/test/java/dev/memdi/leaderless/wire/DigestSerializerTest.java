@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Key;
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.leaderless.DigestMessage;
+import dev.memdi.leaderless.request.DigestMessage;
 import java.io.NotSerializableException;
 import java.util.Arrays;
 import java.util.HexFormat;

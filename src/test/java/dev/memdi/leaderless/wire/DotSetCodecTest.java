@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.leaderless.core.DotSet;
+import dev.memdi.leaderless.core.version.DotSet;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

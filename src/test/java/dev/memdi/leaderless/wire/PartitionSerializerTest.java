@@ -16,17 +16,17 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.leaderless.PartitionMessage;
-import dev.memdi.leaderless.core.Dot;
-import dev.memdi.leaderless.core.DotSet;
-import dev.memdi.leaderless.core.Header;
-import dev.memdi.leaderless.core.Heard;
-import dev.memdi.leaderless.core.KeyVersions;
 import dev.memdi.leaderless.core.Page;
-import dev.memdi.leaderless.core.PageOutline;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.Range;
-import dev.memdi.leaderless.core.Share;
-import dev.memdi.leaderless.core.Version;
+import dev.memdi.leaderless.core.replication.PageOutline;
+import dev.memdi.leaderless.core.replication.ReplicaStatus;
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.Header;
+import dev.memdi.leaderless.core.version.KeyVersions;
+import dev.memdi.leaderless.core.version.Share;
+import dev.memdi.leaderless.core.version.Version;
 import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -39,7 +39,7 @@ class PartitionSerializerTest {
   private static final Key KEY = Key.utf8("k");
   private static final DotSet CLOCK =
       DotSet.ofRun(-5, 1, 800).and(DotSet.ofRun(7, 3, 3)).and(DotSet.ofRun(7, 9, 12));
-  private static final Heard HEARD = new Heard(7, CLOCK, -3, true, 3);
+  private static final ReplicaStatus HEARD = new ReplicaStatus(7, CLOCK, -3, true, 3);
 
   private final PartitionSerializer serializer = new PartitionSerializer();
 
@@ -65,7 +65,7 @@ class PartitionSerializerTest {
             Duration.ofSeconds(2));
     return List.of(
         new PartitionMessage.States("a", HEARD, new Put(CLOCK, items)),
-        new PartitionMessage.Have("b", HEARD, true),
+        new PartitionMessage.ReplicaAck("b", HEARD, true),
         new PartitionMessage.Compare(
             "a",
             new Page(
@@ -88,11 +88,11 @@ class PartitionSerializerTest {
             4,
             new Outcome.Done(
                 new Result.Written(new Revision(9), true), new Assurance.Acknowledged(Ack.QUORUM))),
-        new PartitionMessage.Look("b", 5, List.of(KEY, Key.utf8("gone"))),
-        new PartitionMessage.Seen("c", HEARD, 5, new Put(CLOCK, items)),
+        new PartitionMessage.ReadRequest("b", 5, List.of(KEY, Key.utf8("gone"))),
+        new PartitionMessage.ReadResponse("c", HEARD, 5, new Put(CLOCK, items)),
         new PartitionMessage.Slice("a", -6, 200, 100, Bytes.utf8("slice")),
         new PartitionMessage.SliceTaken("b", -6, 105),
-        new PartitionMessage.Brief("a", 3, 4, new PartitionMessage.Have("a", HEARD, true)),
+        new PartitionMessage.Brief("a", 3, 4, new PartitionMessage.ReplicaAck("a", HEARD, true)),
         new PartitionMessage.Brief(
             "a", 3, 0, new PartitionMessage.States("a", HEARD, new Put(CLOCK, items))));
   }

@@ -13,7 +13,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.OnMajorityLoss;
-import dev.memdi.leaderless.core.ReadQuorum;
+import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.store.DataMemory;
 import java.util.List;
 import java.util.Optional;

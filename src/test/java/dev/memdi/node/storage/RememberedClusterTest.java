@@ -9,10 +9,10 @@ import dev.memdi.cluster.discovery.CatalogLog;
 import dev.memdi.cluster.discovery.CatalogLog.Content;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
-import dev.memdi.raft.core.Entry;
-import dev.memdi.raft.core.Payload;
-import dev.memdi.raft.core.Peer;
 import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Payload;
+import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

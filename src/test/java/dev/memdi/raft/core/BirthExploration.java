@@ -2,6 +2,7 @@ package dev.memdi.raft.core;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Peer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -2,6 +2,9 @@ package dev.memdi.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.MembershipChange;
+import dev.memdi.raft.core.log.Payload;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package dev.memdi.raft.core;
 
+import dev.memdi.raft.core.log.Entry;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 

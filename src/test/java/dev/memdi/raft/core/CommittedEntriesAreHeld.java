@@ -1,6 +1,7 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Log;
 import java.util.Collection;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package dev.memdi.raft.core;
 
+import dev.memdi.raft.core.log.Log;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -3,6 +3,8 @@ package dev.memdi.raft.core;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.MembershipChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package dev.memdi.raft.core;
 
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.MembershipChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -6,6 +6,8 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.discovery.CatalogLog;
 import dev.memdi.cluster.discovery.StartAfterOutage;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Member;
 import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.List;

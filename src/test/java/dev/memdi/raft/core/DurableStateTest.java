@@ -3,6 +3,8 @@ package dev.memdi.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,8 @@ package dev.memdi.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Entry;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,13 +3,20 @@ package dev.memdi.raft.core;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.MembershipChange;
+import dev.memdi.raft.core.log.Payload;
+import dev.memdi.raft.core.log.Peer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** The values that tests speak of, by short names. */
-final class Given {
+public final class Given {
   static final Parameters PARAMETERS =
       new Parameters(ms(100), 0.1, true, ms(200), ms(150), 400, 800, 2, 3, false);
 
@@ -53,7 +60,7 @@ final class Given {
     return Stream.of(texts).map(Given::peer).toArray(Peer[]::new);
   }
 
-  static Configuration voters(String... texts) {
+  public static Configuration voters(String... texts) {
     return Configuration.of(Stream.of(peers(texts)).map(Member::voter).toList());
   }
 
@@ -65,16 +72,16 @@ final class Given {
     return new Burst(count, Bytes.utf8(text));
   }
 
-  static Payload.Commands commands(String... texts) {
+  public static Payload.Commands commands(String... texts) {
     return new Payload.Commands(Arrays.stream(texts).map(text -> burst(1, text)).toList());
   }
 
   /** An entry of {@code count} indices. */
-  static Entry wide(long term, long first, int count) {
+  public static Entry wide(long term, long first, int count) {
     return new Entry(term, first, first, new Payload.Commands(List.of(burst(count, "w" + first))));
   }
 
-  static Entry entry(long term, long first) {
+  public static Entry entry(long term, long first) {
     return wide(term, first, 1);
   }
 
@@ -87,7 +94,7 @@ final class Given {
     return entries;
   }
 
-  static Log logOf(Log.Base base, List<Entry> entries) {
+  public static Log logOf(Log.Base base, List<Entry> entries) {
     Log log = Log.startingAt(base);
     for (Entry entry : entries) {
       log = log.append(entry);

@@ -1,6 +1,9 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Member;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

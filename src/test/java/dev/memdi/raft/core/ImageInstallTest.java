@@ -3,6 +3,7 @@ package dev.memdi.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.raft.core.log.Log;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,9 @@ package dev.memdi.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,8 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.MembershipPlan.Action;
+import dev.memdi.raft.core.log.MembershipChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,10 @@ package dev.memdi.raft.core;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.MembershipChange;
+import dev.memdi.raft.core.log.Payload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -3,6 +3,8 @@ package dev.memdi.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.MembershipChange;
+import dev.memdi.raft.core.log.Peer;
 import org.junit.jupiter.api.Test;
 
 /** Candidates with an old disk, whose node got another replica in the meantime. */

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.MembershipChange;
+import dev.memdi.raft.core.log.Peer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

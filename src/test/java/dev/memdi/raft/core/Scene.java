@@ -1,6 +1,8 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Log;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

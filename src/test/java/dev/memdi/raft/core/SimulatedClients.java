@@ -1,6 +1,7 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.Burst;
+import dev.memdi.raft.core.log.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,17 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** One replica, told one thing at a time; {@link #last} is what came of it. */
-final class Subject {
-  RaftCore core;
+public final class Subject {
+  public RaftCore core;
   StepResult last;
   long now = Given.ms(1_000);
 
@@ -24,7 +27,7 @@ final class Subject {
   }
 
   /** {@code a}, a voter of a, b and c that has taken part in nothing. */
-  static Subject ofThree() {
+  public static Subject ofThree() {
     return blank("a", Given.voters("a", "b", "c"));
   }
 
@@ -130,13 +133,13 @@ final class Subject {
     return Arrays.stream(texts).map(Given::id).toList();
   }
 
-  StepResult tell(Input input) {
+  public StepResult tell(Input input) {
     last = core.step(now, input);
     core = last.next();
     return last;
   }
 
-  StepResult hear(String from, Message message) {
+  public StepResult hear(String from, Message message) {
     return tell(new Input.Received(Given.id(from), message));
   }
 

@@ -3,6 +3,9 @@ package dev.memdi.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.MembershipChange;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -2,12 +2,12 @@ package dev.memdi.sim.invariant;
 
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Input;
-import dev.memdi.raft.core.Log;
 import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.TailState;
+import dev.memdi.raft.core.log.Log;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,13 +1,13 @@
 package dev.memdi.sim.invariant;
 
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.StepResult;
+import dev.memdi.raft.core.log.Configuration;
 
 /**
  * Whenever a replica takes office, no other believes, by its own clock, that it holds the lease of

@@ -1,10 +1,10 @@
 package dev.memdi.sim.invariant;
 
 import dev.memdi.raft.core.DurableChange;
-import dev.memdi.raft.core.Entry;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
+import dev.memdi.raft.core.log.Entry;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,12 +1,12 @@
 package dev.memdi.sim.invariant;
 
-import dev.memdi.raft.core.Configuration;
 import dev.memdi.raft.core.DurableChange;
-import dev.memdi.raft.core.Entry;
 import dev.memdi.raft.core.Input;
-import dev.memdi.raft.core.Payload;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Payload;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,0 +1,85 @@
+package dev.memdi.leaderless.conditional;
+
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import java.util.function.Consumer;
+
+/** A request that waits for a {@link Sequencer}. */
+final class ConditionalRequest {
+  private static final DryRun.Played NOT_PLAYED =
+      new DryRun.Played(new Outcome.Unknown("nobody has tried it"), false);
+
+  private final Request request;
+  private final long deadline;
+  private final Consumer<Outcome> whenDone;
+  private DryRun.Played played = NOT_PLAYED;
+  private boolean over;
+
+  ConditionalRequest(Request request, long deadline, Consumer<Outcome> whenDone) {
+    this.request = request;
+    this.deadline = deadline;
+    this.whenDone = whenDone;
+  }
+
+  Request request() {
+    return request;
+  }
+
+  Operation.Write write() {
+    return (Operation.Write) request.operation();
+  }
+
+  long deadline() {
+    return deadline;
+  }
+
+  /** What comes of it if the referee accepts the writes. */
+  DryRun.Played played() {
+    return played;
+  }
+
+  void played(DryRun.Played result) {
+    played = result;
+  }
+
+  /** Whether it was answered already. */
+  boolean isOver() {
+    return over;
+  }
+
+  /** To be called before the answer. Returns false if there was one. */
+  boolean end() {
+    boolean isFirst = !over;
+    over = true;
+    return isFirst;
+  }
+
+  Consumer<Outcome> whenDone() {
+    return whenDone;
+  }
+
+  void answer(Outcome outcome) {
+    if (end()) {
+      whenDone.accept(outcome);
+    }
+  }
+
+  /** Answers it if it has waited for too long. */
+  void expire(long now, boolean isInDoubt) {
+    if (now - deadline >= 0) {
+      fail("the majority that decides on conditions has not answered in time", isInDoubt);
+    }
+  }
+
+  /**
+   * @param isInDoubt whether the referee may have accepted the writes
+   */
+  void fail(String why, boolean isInDoubt) {
+    answer(
+        isInDoubt && played.changes()
+            ? new Outcome.Unknown(why)
+            : new Outcome.Refused(new Refusal.Unavailable(why)));
+  }
+}

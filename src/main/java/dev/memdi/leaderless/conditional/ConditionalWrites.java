@@ -1,0 +1,350 @@
+package dev.memdi.leaderless.conditional;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Clock;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.leaderless.PartitionParts;
+import dev.memdi.leaderless.core.Decisions;
+import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.ProposedWrites;
+import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.replication.OtherReplicas;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.data.KeyExpiry;
+import dev.memdi.leaderless.data.KeyOperations;
+import dev.memdi.leaderless.log.PartitionDisk;
+import dev.memdi.leaderless.replication.AwaitedWrites;
+import dev.memdi.leaderless.replication.PartitionNodes;
+import dev.memdi.leaderless.replication.QuorumReads;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Executes writes that depend on what their keys hold. Any replica may do that at the same time, so
+ * a {@link Sequencer} decides whose writes come next. Those that wait are decided together:
+ *
+ * <pre>
+ *   read what the referee has, take it in ──► read a quorum of replicas ──► {@link DryRun}
+ *        ▲                                                                      │
+ *        └── another replica was faster ── replace what the referee has ◄───────┘
+ *                                               │
+ *                                               └──► take it in, send it to all
+ * </pre>
+ *
+ * <p>Whoever comes next takes in what a replica had decided before it died, unless the data of the
+ * partition are gone since: see {@link DecisionSecrets}.
+ */
+public final class ConditionalWrites {
+  private static final int MOST_AT_ONCE = 100;
+
+  /** Beyond it, a quorum has to have the latest writes before there are more. */
+  private static final long MOST_BYTES = 8 << 20;
+
+  private final PartitionParts parts;
+  private final Clock clock;
+  private final PartitionState state;
+  private final OtherReplicas others;
+  private final QuorumReads reads;
+  private final KeyExpiry expiry;
+  private final DecidedWrites effects;
+  private final WriteAnswers answers;
+  private final DecisionLog log;
+  private final DecisionSecrets secrets;
+  private final boolean waitsForQuorum;
+  private final ProposedWrites proposals;
+  private final AwaitedWrites awaited;
+  private final Deque<ConditionalRequest> queue = new ArrayDeque<>();
+  private final List<ConditionalRequest> round = new ArrayList<>();
+  private Optional<DecisionLog.Known> known = Optional.empty();
+  private boolean awaitsSecret; // the round goes on when a quorum has it
+  private boolean deciding; // the referee may have accepted the writes of the round
+
+  /**
+   * @param thread runs code on the thread of the replica
+   */
+  public ConditionalWrites(
+      PartitionParts parts,
+      PartitionDisk disk,
+      PartitionNodes nodes,
+      QuorumReads reads,
+      Executor thread,
+      KeyOperations operations,
+      DecidedWrites effects,
+      WriteAnswers answers) {
+    this.parts = parts;
+    this.clock = parts.clock();
+    this.state = disk.state();
+    this.others = disk.others();
+    this.reads = reads;
+    this.expiry = operations.expiry();
+    this.effects = effects;
+    this.answers = answers;
+    this.log = new DecisionLog(parts.referee(), thread, parts.plan());
+    this.secrets = new DecisionSecrets(parts, state, others, nodes, operations.writes());
+    this.waitsForQuorum =
+        parts.rules().waitsForQuorum(disk.isPresent() && !parts.referee().isOnDisk());
+    this.proposals = new ProposedWrites(state.writer());
+    this.awaited = new AwaitedWrites(state);
+  }
+
+  public boolean isEmpty() {
+    return queue.isEmpty() && round.isEmpty();
+  }
+
+  public void add(Request request, long deadline, Consumer<Outcome> whenDone) {
+    queue.add(new ConditionalRequest(request, deadline, whenDone));
+    next();
+  }
+
+  private void next() {
+    boolean isBehind = known.filter(last -> unheldBytes(last) > MOST_BYTES).isPresent();
+    if (round.isEmpty() && !queue.isEmpty() && !isBehind) {
+      while (!queue.isEmpty() && round.size() < MOST_AT_ONCE) {
+        round.add(queue.remove());
+      }
+      attempt();
+    }
+  }
+
+  private long unheldBytes(DecisionLog.Known last) {
+    return last.decisions().writes().stream()
+        .filter(put -> !isHeld(put.brings()))
+        .mapToLong(Put::bytes)
+        .sum();
+  }
+
+  private boolean isHeld(DotSet writes) {
+    return others.holders(writes, false) >= others.quorum();
+  }
+
+  private void attempt() {
+    deciding = false;
+    round.removeIf(ConditionalRequest::isOver);
+    if (round.isEmpty()) {
+      next();
+    } else if (known.isPresent()) {
+      readKeys(known.get());
+    } else {
+      log.read(
+          timeout(),
+          found -> found.ifPresentOrElse(this::open, () -> take(DecisionLog.Known.NOTHING)),
+          this::fail);
+    }
+  }
+
+  /** Decisions are outdated if not even a quorum shows that they belong to the present data. */
+  private void open(DecisionLog.Stored found) {
+    if (!take(found, DotSet.NONE)) {
+      readQuorum(
+          secrets.needs(found.value()),
+          () -> {
+            if (!take(found, reads.clocks())) {
+              take(found.outdated());
+            }
+          });
+    }
+  }
+
+  private boolean take(DecisionLog.Stored found, DotSet ofQuorum) {
+    Optional<Decisions> opened = secrets.open(found.value(), ofQuorum);
+    opened.ifPresent(decisions -> take(new DecisionLog.Known(found.revision(), decisions)));
+    return opened.isPresent();
+  }
+
+  private void take(DecisionLog.Known found) {
+    known = Optional.of(found);
+    found.decisions().writes().forEach(put -> effects.take(put, false));
+    readKeys(found);
+  }
+
+  private Duration timeout() {
+    return Duration.ofNanos(Math.max(1_000_000, deadline() - clock.nanos()));
+  }
+
+  /** That of the request that waits longest. */
+  private long deadline() {
+    long latest = round.getFirst().deadline();
+    for (ConditionalRequest request : round) {
+      latest = request.deadline() - latest > 0 ? request.deadline() : latest;
+    }
+    return latest;
+  }
+
+  /** Afterwards this replica has every write that a quorum had acknowledged. */
+  private void readKeys(DecisionLog.Known present) {
+    readQuorum(places(), () -> catchUp(present));
+  }
+
+  private void readQuorum(List<Key> places, Runnable whenRead) {
+    reads.begin(
+        Consistency.QUORUM,
+        places,
+        clock.nanos(),
+        deadline(),
+        failure -> failure.ifPresentOrElse(this::notRead, whenRead));
+  }
+
+  private void catchUp(DecisionLog.Known present) {
+    boolean needsAll =
+        round.stream().anyMatch(each -> ElementNeeds.dependsOnAll(each.write(), parts.table()));
+    DotSet writes = needsAll ? parts.rules().awaited(reads.clocks()) : DotSet.NONE;
+    awaited.await(writes, _ -> isRoundOver(), () -> play(present));
+  }
+
+  private boolean isRoundOver() {
+    return round.stream().allMatch(ConditionalRequest::isOver);
+  }
+
+  /** Those of all keys in the table. */
+  private List<Key> places() {
+    return round.stream()
+        .flatMap(request -> ElementNeeds.places(request.write()))
+        .distinct()
+        .toList();
+  }
+
+  private void notRead(Refusal why) {
+    if (why instanceof Refusal.Invalid && round.size() > 1) { // too large: one after the other
+      while (round.size() > 1) {
+        queue.addFirst(round.removeLast());
+      }
+      attempt();
+    } else {
+      fail(new Outcome.Refused(why));
+    }
+  }
+
+  private void play(DecisionLog.Known present) {
+    round.removeIf(ConditionalRequest::isOver);
+    if (round.isEmpty()) {
+      next();
+      return;
+    }
+    places().forEach(expiry::expire);
+    DryRun rehearsal =
+        new DryRun(
+            state,
+            parts.table(),
+            present.decisions().lastStamp(),
+            clock.epochMillis(),
+            parts.plan().siblings(),
+            parts.isFull().getAsBoolean() ? WriteBounds.Room.FULL : WriteBounds.Room.FREE);
+    round.forEach(request -> request.played(rehearsal.play(request.write())));
+    rehearsal.propose(proposals);
+    Put proposal = proposals.take();
+    if (proposal.items().isEmpty()) {
+      confirm(present);
+    } else if (secrets.prepare()) {
+      decide(present, proposal, rehearsal.stamp());
+    } else {
+      awaitsSecret = true;
+    }
+  }
+
+  /** Nothing changes, but what was seen may be old. */
+  private void confirm(DecisionLog.Known present) {
+    log.confirm(
+        present,
+        timeout(),
+        isSame -> {
+          if (isSame) {
+            finish(DotSet.NONE);
+          } else {
+            known = Optional.empty();
+            attempt();
+          }
+        },
+        this::fail);
+  }
+
+  private void decide(DecisionLog.Known present, Put proposal, long stamp) {
+    deciding = true;
+    known = Optional.empty();
+    Decisions next = present.decisions().and(proposal, stamp, this::isHeld, parts.rules());
+    log.replace(
+        present,
+        next,
+        secrets.close(next),
+        timeout(),
+        after -> {
+          known = after;
+          if (after.isPresent()) {
+            proposals.use(proposal);
+            round.forEach(each -> ElementNeeds.edits(each.write()).forEach(parts.table()::explain));
+            effects.take(proposal, true);
+            finish(proposal.brings());
+          } else {
+            attempt();
+          }
+        },
+        outcome -> {
+          deciding = outcome instanceof Outcome.Unknown;
+          if (deciding) {
+            proposals.use(proposal); // others may have seen it
+          }
+          fail(outcome);
+        });
+  }
+
+  private void finish(DotSet writes) {
+    for (ConditionalRequest request : endRound()) {
+      DryRun.Played played = request.played();
+      if (!(played.outcome() instanceof Outcome.Done(Result result, _))) {
+        request.answer(played.outcome());
+      } else if (request.end()) {
+        Ack ack = request.request().ack();
+        answers.done(
+            result,
+            played.changes() ? writes : DotSet.NONE,
+            waitsForQuorum && ack == Ack.ONE ? Ack.QUORUM : ack,
+            request.deadline(),
+            request.whenDone());
+      }
+    }
+    next();
+  }
+
+  private List<ConditionalRequest> endRound() {
+    List<ConditionalRequest> ended = List.copyOf(round);
+    round.clear();
+    return ended;
+  }
+
+  private void fail(Outcome outcome) {
+    boolean isInDoubt = deciding;
+    for (ConditionalRequest request : endRound()) {
+      switch (outcome) {
+        case Outcome.Refused(Refusal.Invalid _) -> request.answer(outcome);
+        case Outcome.Refused(Refusal why) -> request.fail(why.message(), isInDoubt);
+        case Outcome.Unknown(String why) -> request.fail(why, isInDoubt);
+        case Outcome.Done _ -> request.fail("the referee does not understand", isInDoubt);
+      }
+    }
+    next();
+  }
+
+  /** Answers what has waited for too long, and goes on if enough replicas have the last writes. */
+  public void review(long now) {
+    queue.forEach(request -> request.expire(now, false));
+    round.forEach(request -> request.expire(now, deciding));
+    awaited.review(now);
+    if (awaitsSecret && (secrets.prepare() || isRoundOver())) {
+      awaitsSecret = false;
+      attempt();
+    }
+    queue.removeIf(ConditionalRequest::isOver);
+    next();
+  }
+}

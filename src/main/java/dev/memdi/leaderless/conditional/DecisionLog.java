@@ -1,0 +1,113 @@
+package dev.memdi.leaderless.conditional;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.leaderless.PartitionPlan;
+import dev.memdi.leaderless.core.Decisions;
+import dev.memdi.leaderless.wire.DecisionsCodec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** The latest conditional writes of a partition, as its {@link Sequencer} has them. */
+final class DecisionLog {
+  /** What the referee had at one time. It never deletes it, so no revision comes back. */
+  record Known(Revision revision, Decisions decisions) {
+    static final Known NOTHING = new Known(Revision.NONE, Decisions.NONE);
+  }
+
+  /** The referee's value, before it is decrypted. */
+  record Stored(Revision revision, Bytes value) {
+    /** The same without any writes. Later stamps are still higher than all earlier ones. */
+    Known outdated() {
+      return new Known(revision, new Decisions(DecisionsCodec.lastStamp(value), List.of()));
+    }
+  }
+
+  private final Sequencer referee;
+  private final Executor thread;
+  private final Key key;
+
+  /**
+   * @param thread where answers are handled
+   */
+  DecisionLog(Sequencer referee, Executor thread, PartitionPlan plan) {
+    this.referee = referee;
+    this.thread = thread;
+    this.key = plan.decisions();
+  }
+
+  private void ask(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+    referee.submit(operation, timeout, outcome -> thread.execute(() -> whenDone.accept(outcome)));
+  }
+
+  void read(Duration timeout, Consumer<Optional<Stored>> whenRead, Consumer<Outcome> whenFailed) {
+    ask(
+        new Operation.Get(key),
+        timeout,
+        outcome -> {
+          switch (outcome) {
+            case Outcome.Done(Result.Found found, _) ->
+                whenRead.accept(Optional.of(new Stored(found.revision(), found.value())));
+            case Outcome.Done(Result.Missing _, _) -> whenRead.accept(Optional.empty());
+            default -> whenFailed.accept(outcome);
+          }
+        });
+  }
+
+  /** Finds out whether the referee has still the same. */
+  void confirm(
+      Known known, Duration timeout, Consumer<Boolean> whenRead, Consumer<Outcome> whenFailed) {
+    ask(
+        new Operation.Contains(key),
+        timeout,
+        outcome -> {
+          switch (outcome) {
+            case Outcome.Done(Result.Found found, _) ->
+                whenRead.accept(found.revision().equals(known.revision()));
+            case Outcome.Done(Result.Missing _, _) ->
+                whenRead.accept(known.revision().equals(Revision.NONE));
+            default -> whenFailed.accept(outcome);
+          }
+        });
+  }
+
+  /**
+   * Replaces what the referee has.
+   *
+   * @param value the encoded form of {@code after}
+   * @param whenDone called without anything if somebody else was faster
+   */
+  void replace(
+      Known known,
+      Decisions after,
+      Bytes value,
+      Duration timeout,
+      Consumer<Optional<Known>> whenDone,
+      Consumer<Outcome> whenFailed) {
+    Condition unchanged =
+        known.revision().equals(Revision.NONE)
+            ? Condition.ABSENT
+            : new Condition.AtRevision(known.revision());
+    ask(
+        new Operation.Set(key, value, Expiry.NEVER, unchanged),
+        timeout,
+        outcome -> {
+          switch (outcome) {
+            case Outcome.Done(Result.Written written, _) ->
+                whenDone.accept(Optional.of(new Known(written.revision(), after)));
+            case Outcome.Refused(Refusal.ConditionFailed _) -> whenDone.accept(Optional.empty());
+            default -> whenFailed.accept(outcome);
+          }
+        });
+  }
+}

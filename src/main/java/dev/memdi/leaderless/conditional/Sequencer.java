@@ -1,0 +1,46 @@
+package dev.memdi.leaderless.conditional;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * A small keyspace with leaders, which decides in which order conditional writes take effect. It
+ * has one key for each partition.
+ */
+public interface Sequencer {
+  /** For partitions whose clients use no conditions. */
+  Sequencer NONE =
+      new Sequencer() {
+        @Override
+        public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+          whenDone.accept(new Outcome.Refused(new Refusal.Unavailable("there is no referee")));
+        }
+
+        @Override
+        public boolean isOnDisk() {
+          return false;
+        }
+
+        @Override
+        public Bytes random(int length) {
+          throw new IllegalStateException("there is no referee");
+        }
+      };
+
+  /**
+   * Executes an operation, linearizably and at most once.
+   *
+   * @param whenDone runs on any thread
+   */
+  void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone);
+
+  /** Whether its decisions survive a restart of all nodes. */
+  boolean isOnDisk();
+
+  /** Returns unpredictable bytes, for the encryption of decisions. */
+  Bytes random(int length);
+}

@@ -1,0 +1,53 @@
+package dev.memdi.leaderless.core;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/**
+ * Spreads the replicas of a keyspace's partitions over nodes by rendezvous hashing: each partition
+ * has an order of its own for all nodes, and takes the first ones that have room. So a node that
+ * joins or leaves moves little else.
+ */
+public final class RendezvousHashing {
+  private RendezvousHashing() {}
+
+  /**
+   * Returns the names of the nodes of each partition. No node has more than its share, but for one
+   * that the last partitions may need.
+   */
+  public static List<List<String>> of(
+      String keyspace, int partitions, int copies, Collection<String> nodes) {
+    List<String> all = List.copyOf(new TreeSet<>(nodes));
+    int each = Math.min(copies, all.size());
+    int share = all.isEmpty() ? 0 : Math.ceilDiv(partitions * each, all.size());
+    Map<String, Integer> held = new HashMap<>();
+    List<List<String>> seats = new ArrayList<>();
+    for (int partition = 0; partition < partitions; partition++) {
+      long seed = mix(31L * keyspace.hashCode() + partition);
+      List<String> chosen =
+          all.stream()
+              .sorted(
+                  Comparator.<String>comparingInt(
+                          node -> held.getOrDefault(node, 0) < share ? 0 : 1)
+                      .thenComparingLong(node -> mix(seed ^ node.hashCode()))
+                      .thenComparing(Comparator.naturalOrder()))
+              .limit(each)
+              .toList();
+      chosen.forEach(node -> held.merge(node, 1, Integer::sum));
+      seats.add(chosen);
+    }
+    return seats;
+  }
+
+  /** Spreads a number over all bits. */
+  static long mix(long value) {
+    long z = (value + 0x9E3779B97F4A7C15L) * 0xBF58476D1CE4E5B9L;
+    z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
+    return z ^ (z >>> 31);
+  }
+}

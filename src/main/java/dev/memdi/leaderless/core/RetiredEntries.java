@@ -1,0 +1,35 @@
+package dev.memdi.leaderless.core;
+
+import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
+
+/**
+ * The writes of processes that have ended, as one replica has them, under one name. In a clock, the
+ * name stands for all of them.
+ *
+ * @param name a hash of the writes; nobody draws such a writer
+ */
+public record RetiredEntries(long name, DotSet writes) {
+  static RetiredEntries of(DotSet writes) {
+    long[] hash = {1};
+    writes.forEachRun((writer, first, last) ->
+        hash[0] =
+            RendezvousHashing.mix(
+                RendezvousHashing.mix(RendezvousHashing.mix(hash[0] ^ writer) ^ first) ^ last));
+    return new RetiredEntries(hash[0], writes);
+  }
+
+  private DotSet asOne() {
+    return DotSet.of(new Dot(name, 1));
+  }
+
+  /** The clock with the name instead of these writes, or as it is if it does not have them all. */
+  public DotSet leaveOutOf(DotSet clock) {
+    return clock.hasAll(writes) ? clock.without(writes).and(asOne()) : clock;
+  }
+
+  /** The clock as it was. */
+  public DotSet putBackInto(DotSet clock) {
+    return clock.hasAll(asOne()) ? clock.without(asOne()).and(writes) : clock;
+  }
+}

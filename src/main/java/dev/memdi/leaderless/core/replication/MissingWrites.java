@@ -1,0 +1,136 @@
+package dev.memdi.leaderless.core.replication;
+
+import dev.memdi.leaderless.core.MissedKeys;
+import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.version.DotSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What other replicas have lacked for some time, and this one should send them. */
+final class MissingWrites {
+  /** How often nobody may send a replica what it lacks before others take over. */
+  private static final int MOST_STALLED = 6;
+
+  /** What is known of a replica that may lack something, and is being sent it piece by piece. */
+  private static final class Receiver {
+    private final long writer;
+    private DotSet lacked = DotSet.NONE; // at the last look
+    private DotSet late = DotSet.NONE; // what it had lacked for longer then
+    private int stalled; // looks since it got any of that
+    private Optional<MissedKeys> keys = Optional.empty();
+    private DotSet last = DotSet.NONE;
+    private ResendBackoff backoff = new ResendBackoff();
+
+    private Receiver(long writer) {
+      this.writer = writer;
+    }
+
+    /** Returns what it has lacked for some time. */
+    private DotSet look(DotSet lacks) {
+      stalled = late.isEmpty() || !lacks.hasAll(late) ? 0 : stalled + 1;
+      late = lacks.in(lacked);
+      lacked = lacks;
+      if (lacks.isEmpty()) {
+        backoff = new ResendBackoff();
+      }
+      return late;
+    }
+
+    private boolean isAwaited() {
+      return keys.isPresent() && !backoff.isDue();
+    }
+
+    private Put next(MissedKeys missed, int limit) {
+      Put put = missed.next(limit);
+      keys = Optional.of(missed);
+      last = put.brings();
+      return put;
+    }
+  }
+
+  private final PartitionState state;
+  private final Map<String, Receiver> receivers = new HashMap<>();
+
+  MissingWrites(PartitionState state) {
+    this.state = state;
+  }
+
+  private Receiver receiver(String node, ReplicaStatus other) {
+    Receiver known = receivers.get(node);
+    if (known == null || known.writer != other.writer()) {
+      known = new Receiver(other.writer());
+      receivers.put(node, known);
+    }
+    return known;
+  }
+
+  /**
+   * See {@link OtherReplicas#remedy}.
+   *
+   * @param heard what the other replicas have told
+   */
+  Optional<Repair> remedy(
+      String node,
+      Map<String, ReplicaStatus> heard,
+      Set<String> reachable,
+      boolean isLevel,
+      int limit) {
+    ReplicaStatus other = heard.get(node);
+    if (other == null) {
+      return Optional.empty();
+    }
+    Receiver to = receiver(node, other);
+    DotSet late = to.look(state.clock().without(other.clock()));
+    if (to.isAwaited()) {
+      return Optional.empty();
+    }
+    to.keys = Optional.empty();
+    DotSet due = to.stalled < MOST_STALLED ? mine(late, node, heard, reachable) : late;
+    if (!due.isEmpty()) {
+      return Optional.of(remedy(state.keysOf(due).map(missed -> to.next(missed, limit))));
+    }
+    boolean differs = other.clock().equals(state.clock()) && !isLevel;
+    return differs
+        ? Optional.of(remedy(state.lackedBy(other.clock(), other.openHash(), limit)))
+        : Optional.empty();
+  }
+
+  private static Repair remedy(Optional<Put> put) {
+    return put.<Repair>map(Repair.Send::new).orElseGet(Repair.Compare::new);
+  }
+
+  /** What to send next to a replica that has taken in what it was sent last, if it lacks more. */
+  Optional<Put> next(String node, ReplicaStatus other, int limit) {
+    Receiver to = receiver(node, other);
+    if (to.keys.isEmpty() || !other.clock().hasAll(to.last)) {
+      return Optional.empty();
+    }
+    to.backoff.answered();
+    to.keys = to.keys.filter(missed -> !missed.isOver());
+    return to.keys.map(missed -> to.next(missed, limit));
+  }
+
+  /** The writes that this replica has to send: of those that have a write, the first one does. */
+  private DotSet mine(
+      DotSet lacks, String to, Map<String, ReplicaStatus> heard, Set<String> reachable) {
+    DotSet[] mine = {DotSet.NONE};
+    lacks.forEachRun((writer, first, last) -> {
+      DotSet run = DotSet.ofRun(writer, first, last);
+      boolean another =
+          heard.entrySet().stream()
+              .filter(other -> !other.getKey().equals(to) && reachable.contains(other.getKey()))
+              .anyMatch(other -> precedes(other.getValue(), run));
+      if (!another) {
+        mine[0] = mine[0].and(run);
+      }
+    });
+    return mine[0];
+  }
+
+  private boolean precedes(ReplicaStatus other, DotSet writes) {
+    return other.writer() < state.writer() && other.clock().hasAll(writes);
+  }
+}

@@ -1,0 +1,384 @@
+package dev.memdi.leaderless.core.replication;
+
+import dev.memdi.leaderless.core.NodeLives;
+import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.version.DotSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What a replica has heard of the others, and what it should send them. Each write is sent once at
+ * first. Who still lacks it after that gets it again, from one of those that have it.
+ */
+public final class OtherReplicas {
+  private final PartitionState state;
+  private final MissingWrites missing;
+  private final ReplicaCount counted;
+  private final StableWrites stable = new StableWrites();
+  private final Map<String, ReplicaStatus> others = new TreeMap<>();
+  private final Map<String, DotSet> left = new TreeMap<>(); // what nodes had that may come back
+  private final Set<Long> met = new TreeSet<>(); // the writers that any replica has reported
+  private NodeLives lives = NodeLives.UNKNOWN;
+  private List<String> nodes = List.of();
+  private Set<String> reachable = new TreeSet<>();
+  private int copies = Integer.MAX_VALUE;
+  private int mostCopies = Integer.MAX_VALUE; // that anybody knows of
+  private List<Long> writers = List.of(); // of the others
+  private boolean complete;
+  private boolean metIncomplete;
+  private boolean areAll; // no further node is away with data
+  private AssignedReplicas seated = AssignedReplicas.EVERYWHERE;
+  private final StoredWrites stored;
+  private Optional<ReadQuorum> readQuorum = Optional.empty(); // until something changes
+
+  /**
+   * @param complete whether this replica has come back with all that others count on
+   */
+  public OtherReplicas(PartitionState state, boolean complete, StoredWrites stored) {
+    this(state, complete, 0, stored);
+  }
+
+  /**
+   * @param before how many replicas it counted before it restarted; 0 if that is unknown
+   */
+  public OtherReplicas(PartitionState state, boolean complete, int before, StoredWrites stored) {
+    this.state = state;
+    this.counted = new ReplicaCount(state, state.rules().replicasBeforeRestart(before));
+    this.missing = new MissingWrites(state);
+    this.complete = complete;
+    this.stored = stored;
+    met.add(state.writer());
+  }
+
+  /** The cluster has other seats for the partition. To be called before {@link #changed}. */
+  public void moved(AssignedReplicas now) {
+    seated = now;
+    complete = now.isComplete();
+  }
+
+  /** The nodes have changed, and none is away with data. */
+  public void changed(List<String> nodes, Set<String> reachable, int copies) {
+    changed(nodes, reachable, copies, true);
+  }
+
+  /**
+   * @param nodes the names of the other nodes
+   * @param reachable those of them that answer
+   * @param copies how many replicas there should be, with this one
+   * @param areAll whether it is certain that no further node is away with data
+   */
+  public void changed(List<String> nodes, Set<String> reachable, int copies, boolean areAll) {
+    this.nodes = List.copyOf(nodes);
+    this.reachable = new TreeSet<>(reachable);
+    this.areAll = areAll;
+    counted.changed(copies, areAll);
+    this.copies = seated.areAgreed() ? copies : counted.get();
+    noteWhoLeft();
+    others.keySet().retainAll(nodes);
+    count();
+    review();
+  }
+
+  /** A node that stops in order leaves the cluster, and may come back with what it had. */
+  private void noteWhoLeft() {
+    left.keySet().removeAll(nodes);
+    others.forEach((node, heard) -> {
+      if (!nodes.contains(node) && !seated.areAgreed()) {
+        left.put(node, heard.clock());
+      }
+    });
+  }
+
+  /** These processes are in the cluster now. To be called before {@link #changed}. */
+  public void changed(NodeLives now) {
+    lives = now;
+  }
+
+  /**
+   * Whether this replica has every write that a quorum had when it started. It has begun without
+   * any, and gets them from the others. Until then, others should answer reads.
+   */
+  public boolean isComplete() {
+    return complete;
+  }
+
+  /** The same, as of now: what has just come may be the last that was missing. */
+  public boolean reviewed() {
+    review();
+    return complete;
+  }
+
+  /**
+   * Whether other replicas have kept every write of a quorum that this one has lost. A replica that
+   * has lost its data too is heard of before it counts as complete again.
+   */
+  public boolean othersKeptAll() {
+    return !metIncomplete && (complete || !hasSeat()) && firstComplete().isPresent();
+  }
+
+  /** The first node that can be reached and has a complete replica. */
+  public Optional<String> firstComplete() {
+    return complete().stream().findFirst();
+  }
+
+  /**
+   * One of any {@code copies - quorum + 1} complete replicas has each write that a quorum has. They
+   * also know of this one by then, so later quorums count it. All replicas are enough as well: then
+   * nobody has more. A node that has met no other one can't tell.
+   */
+  private void review() {
+    if (seated.areAgreed()) {
+      others.forEach((node, other) -> seated.heard(node, other, state));
+      complete = seated.isComplete();
+      return;
+    }
+    if (counted.review(nodes, complete)) {
+      copies = counted.get();
+      count();
+    }
+    if (complete) {
+      return;
+    }
+    int merged = 0;
+    int mergedComplete = 0;
+    for (String node : nodes) {
+      ReplicaStatus other = others.get(node);
+      if (other != null
+          && !other.isFromBefore(state.writer())
+          && state.clock().hasAll(other.clock())) {
+        merged++;
+        mergedComplete += other.complete() && other.copies() >= copies ? 1 : 0;
+      }
+    }
+    boolean all = merged == nodes.size() && (merged > 0 || copies == 1);
+    complete = all || mergedComplete >= mostCopies - majority(mostCopies) + 1;
+  }
+
+  private static int majority(int replicas) {
+    return replicas / 2 + 1;
+  }
+
+  /** How many replicas there are. When nodes join, some of them know it earlier than others. */
+  public int copies() {
+    return seated.areAgreed() ? copies : mostCopies;
+  }
+
+  /** The number for the log, so that it holds after a restart. */
+  public int counted() {
+    return seated.areAgreed() ? 0 : counted.get();
+  }
+
+  private void count() {
+    mostCopies =
+        others.entrySet().stream()
+            .filter(other -> reachable.contains(other.getKey()))
+            .mapToInt(other -> other.getValue().copies())
+            .reduce(copies, Math::max);
+    writers = others.values().stream().map(ReplicaStatus::writer).toList();
+    readQuorum = Optional.empty();
+  }
+
+  /** More than half of all replicas: any two quorums have one in common. */
+  public int quorum() {
+    return majority(copies());
+  }
+
+  /** What a quorum read has to know. */
+  public ReadQuorum readQuorum() {
+    if (readQuorum.isEmpty() || readQuorum.get().complete() != complete) {
+      readQuorum = Optional.of(new ReadQuorum(complete, seated.epoch(), copies(), complete()));
+    }
+    return readQuorum.get();
+  }
+
+  /** What this replica says of itself. */
+  public ReplicaStatus own() {
+    return new ReplicaStatus(
+        state.writer(),
+        stored.taken(state.clock()),
+        state.openHash(),
+        complete,
+        copies,
+        seated.epoch(),
+        seated.isSettled(stored),
+        stored.onDisk(),
+        stored.isAwaited(),
+        writers);
+  }
+
+  /** The complete replicas that can be reached, without this one. */
+  public List<String> complete() {
+    return nodes.stream()
+        .filter(node -> reachable.contains(node) && seated.has(node))
+        .filter(node -> others.containsKey(node) && others.get(node).complete())
+        .toList();
+  }
+
+  /** A replica has told of itself. */
+  public void heard(String node, ReplicaStatus heard) {
+    metIncomplete |= !heard.complete() && (seated.has(node) || seated.epoch() == 0);
+    if (!isLate(node, heard)) {
+      counted.heard(node, heard);
+      if (!heard.isOfSameReplica(others.put(node, heard))) {
+        met.add(heard.writer());
+        met.addAll(heard.others());
+        count();
+      }
+    }
+    forgetWhatAllHave();
+    review();
+  }
+
+  /** Whether the replica of that writer has existed together with this one, or with its peers. */
+  public boolean hasMet(long writer) {
+    return met.contains(writer);
+  }
+
+  private boolean isLate(String node, ReplicaStatus heard) {
+    ReplicaStatus known = others.get(node);
+    if (known == null || known.writer() != heard.writer()) {
+      return lives.isOver(
+          node, heard.writer(), Optional.ofNullable(known).map(ReplicaStatus::writer));
+    }
+    return heard.epoch() < known.epoch() || !heard.clock().hasAll(known.clock()); // they only grow
+  }
+
+  /** To be called after writes: a single replica is all that there are. */
+  public void wrote() {
+    if (copies == 1 && nodes.isEmpty() && seated.isHere()) {
+      state.heldByAll(alsoByAbsent(state.clock()), DotSet.NONE, state.clock());
+    }
+  }
+
+  /** To be called after this replica has heard of others, or has more on disk. */
+  public void forgetWhatAllHave() {
+    if (nodes.isEmpty()) {
+      return; // it has not heard yet which nodes there are
+    }
+    DotSet common = common();
+    DotSet needless = common;
+    for (DotSet clock : left.values()) {
+      needless = needless.in(clock);
+    }
+    state.heldByAll(alsoByAbsent(common), known(), needless);
+  }
+
+  /**
+   * A node that is away with its disk may have added to a share of a counter. Its share still holds
+   * what others have taken away since, so they must remember that until it is back or removed.
+   */
+  private DotSet alsoByAbsent(DotSet heldByPresent) {
+    return areAll ? heldByPresent : DotSet.NONE;
+  }
+
+  /** The writes that every replica has. */
+  private DotSet common() {
+    DotSet common = stored.taken(state.clock());
+    for (String node : nodes) {
+      ReplicaStatus other = others.get(node);
+      common = other == null ? DotSet.NONE : common.in(other.clock());
+    }
+    return common;
+  }
+
+  /** The writes that any other replica has. */
+  private DotSet known() {
+    DotSet known = DotSet.NONE;
+    for (String node : nodes) {
+      ReplicaStatus other = others.get(node);
+      known = other == null ? known : known.and(other.clock());
+    }
+    return known;
+  }
+
+  /** See {@link StableWrites}. */
+  public DotSet stable() {
+    if (areAll) {
+      stable.advance(common(), known(), state.clock());
+    }
+    return stable.get();
+  }
+
+  /**
+   * How many replicas have all of these writes. Who still lacks earlier ones does not count: nodes
+   * that have just joined are no quorum of their own.
+   *
+   * @param disk whether only those count that have them on disk
+   */
+  public int holders(DotSet writes, boolean disk) {
+    DotSet taken = disk ? stored.onDisk() : stored.taken(state.clock());
+    int holders = seated.counts(complete) && taken.hasAll(writes) ? 1 : 0;
+    for (String node : nodes) {
+      ReplicaStatus other = others.get(node);
+      if (other != null
+          && other.complete()
+          && counts(node, other)
+          && (disk ? other.onDisk() : other.clock()).hasAll(writes)) {
+        holders++;
+      }
+    }
+    return holders;
+  }
+
+  /** Whether an answer of that replica counts in quorums. */
+  public boolean counts(String node, ReplicaStatus heard) {
+    return seated.counts(node, heard);
+  }
+
+  /** How many of these replicas, and this one, are in a quorum. */
+  public int countWithThis(Set<String> answered) {
+    return (int) answered.stream().filter(seated::has).count() + (seated.counts(true) ? 1 : 0);
+  }
+
+  /** Whether every seat has what this replica has, which may forget it then. */
+  public boolean seatsHaveAll() {
+    return seated.haveAll(state.clock(), stored);
+  }
+
+  /** Whether this replica counts in quorums once it is complete. */
+  public boolean hasSeat() {
+    return seated.isHere();
+  }
+
+  /** See {@link AssignmentMoves}. */
+  public boolean areSeatsSettled() {
+    return !seated.areAgreed() || seated.areSettled(stored);
+  }
+
+  /** Whether another replica has said that it has all, and the same. */
+  public boolean isLevel(String node) {
+    ReplicaStatus other = others.get(node);
+    return other != null
+        && other.clock().equals(state.clock())
+        && other.openHash() == state.openHash()
+        && !stored.mayComeFrom(other, state.clock());
+  }
+
+  /** Whether every replica that can be reached is level with this one. */
+  public boolean areLevel() {
+    return nodes.stream().filter(reachable::contains).allMatch(this::isLevel);
+  }
+
+  /**
+   * To be called from time to time. What a replica has just been sent is given the time until the
+   * next call to arrive.
+   */
+  public Optional<Repair> remedy(String node, int limit) {
+    return reachable.contains(node)
+        ? missing.remedy(node, others, reachable, isLevel(node), limit)
+        : Optional.empty();
+  }
+
+  /**
+   * To be called when a replica has told of itself. What it has missed comes in pieces, and each
+   * follows when it has the one before.
+   */
+  public Optional<Put> next(String node, int limit) {
+    return Optional.ofNullable(others.get(node)).flatMap(to -> missing.next(node, to, limit));
+  }
+}

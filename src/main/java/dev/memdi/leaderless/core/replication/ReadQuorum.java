@@ -1,0 +1,25 @@
+package dev.memdi.leaderless.core.replication;
+
+import java.util.List;
+
+/**
+ * What a replica knows of the quorums in which it counts.
+ *
+ * @param complete see {@link OtherReplicas#isComplete}
+ * @param epoch that of the seats that it knows
+ * @param copies how many replicas there are
+ * @param others the complete ones that can be reached, without this one
+ */
+public record ReadQuorum(boolean complete, long epoch, int copies, List<String> others) {
+  /** Of a replica that counts in none. */
+  public static final ReadQuorum NONE = new ReadQuorum(false, 0, 0, List.of());
+
+  public ReadQuorum {
+    others = List.copyOf(others);
+  }
+
+  /** How many replicas a quorum has. */
+  public int size() {
+    return copies / 2 + 1;
+  }
+}

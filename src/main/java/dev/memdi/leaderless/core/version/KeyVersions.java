@@ -1,0 +1,38 @@
+package dev.memdi.leaderless.core.version;
+
+import java.util.List;
+
+/**
+ * All that a replica knows of a key.
+ *
+ * @param versions in no order that means anything
+ * @param open the <i>open context</i>: writes of this key that the versions take into account,
+ *     although the replica's clock does not have them yet
+ */
+public record KeyVersions(List<Version> versions, DotSet open) {
+  /** The state of a key that does not exist. */
+  public static final KeyVersions ABSENT = new KeyVersions(List.of(), DotSet.NONE);
+
+  public KeyVersions {
+    versions = List.copyOf(versions);
+  }
+
+  public boolean isAbsent() {
+    return versions.isEmpty() && open.isEmpty();
+  }
+
+  /** Whether these are the values that {@code other} has, in any order. */
+  public boolean hasSameVersions(KeyVersions other) {
+    return versions.size() == other.versions.size()
+        && versions.stream().allMatch(other.versions::contains);
+  }
+
+  /** The approximate size in a message. */
+  public long bytes() {
+    long bytes = open.bytes();
+    for (Version version : versions) {
+      bytes += 32L + version.value().length();
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,164 @@
+package dev.memdi.leaderless.core.version;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Key;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The keys of a partition's table. Each element of a collection has a place of its own, after all
+ * keys of clients, and next to the other elements of its collection.
+ *
+ * <pre>
+ *   key of a client   as it is; FF at its start becomes FF 00
+ *   element           FF FF | length of the key, varint | key | type of the collection | name
+ *   secret            FF FF | 81 00 00 00 | its name, 8 bytes
+ *   all elements      FF FF | length of the key, varint | key
+ *   their deletion    FF FF | length of the key, varint | key | FF | the write that has deleted them
+ * </pre>
+ *
+ * <p>The last two are in no table. They name what messages and open context are about. A secret
+ * looks like an element, but no client can name its key: the length has a needless second byte.
+ */
+public final class TableKeys {
+  private static final byte ESCAPE = (byte) 0xFF;
+
+  /** Where the elements begin. */
+  public static final Bytes ELEMENTS = Bytes.wrap(new byte[] {ESCAPE, ESCAPE});
+
+  private static final int AFTER_TYPES = 0xFF;
+
+  private static final Bytes ESCAPED = Bytes.wrap(new byte[] {ESCAPE, 0});
+
+  private static final Bytes SECRETS =
+      ELEMENTS.concat(Bytes.wrap(new byte[] {(byte) 0x81, 0, 0, 0}));
+
+  private TableKeys() {}
+
+  /** The place of a secret with which the partition encrypts the decisions in its referee. */
+  public static Key secret(long name) {
+    byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(name).array();
+    return new Key(SECRETS.concat(Bytes.wrap(bytes)));
+  }
+
+  public static boolean isSecret(Key place) {
+    return place.bytes().startsWith(SECRETS);
+  }
+
+  /** The place of a client's key. */
+  public static Key of(Key key) {
+    return isEscaped(key.bytes()) ? new Key(of(key.bytes())) : key;
+  }
+
+  /** The same for what keys begin with. */
+  public static Bytes of(Bytes prefix) {
+    return isEscaped(prefix) ? ESCAPED.concat(rest(prefix, 1)) : prefix;
+  }
+
+  private static boolean isEscaped(Bytes prefix) {
+    return !prefix.isEmpty() && prefix.at(0) == ESCAPE;
+  }
+
+  public static boolean isElement(Key place) {
+    return place.bytes().startsWith(ELEMENTS);
+  }
+
+  /** The place of an element. */
+  public static Key element(Key key, CollectionType type, Bytes name) {
+    return new Key(elements(key, type.code()).concat(name));
+  }
+
+  /**
+   * What all elements of a part of a collection begin with.
+   *
+   * @param part the code of a {@link CollectionType}
+   */
+  public static Bytes elements(Key key, int part) {
+    return elements(key).concat(Bytes.wrap(new byte[] {(byte) part}));
+  }
+
+  /** What all elements of a key begin with. */
+  public static Bytes elements(Key key) {
+    byte[] start = new byte[ELEMENTS.length() + 5];
+    int at = ELEMENTS.length();
+    Arrays.fill(start, 0, at, ESCAPE);
+    int left = key.bytes().length();
+    for (; left >= 0x80; left >>>= 7) {
+      start[at++] = (byte) (left | 0x80);
+    }
+    start[at++] = (byte) left;
+    return Bytes.wrap(Arrays.copyOf(start, at)).concat(key.bytes());
+  }
+
+  /** Stands for all elements of the key to which an element belongs, and comes before them. */
+  public static Key collection(Key element) {
+    byte[] place = element.bytes().array();
+    int end = ownerEnd(place);
+    return end == place.length ? element : new Key(Bytes.wrap(Arrays.copyOf(place, end)));
+  }
+
+  public static boolean isCollection(Key place) {
+    return isElement(place) && ownerEnd(place.bytes().array()) == place.bytes().length();
+  }
+
+  /** A place after all elements of a collection. */
+  public static Key endOf(Key collection) {
+    return new Key(collection.bytes().concat(Bytes.wrap(new byte[] {(byte) AFTER_TYPES})));
+  }
+
+  /** Stands for a write that has deleted elements of a key, and comes after them. */
+  public static Key deletion(Key key, Dot dot) {
+    ByteBuffer write = ByteBuffer.allocate(2 * Long.BYTES).putLong(dot.writer());
+    write.putLong(dot.count());
+    return new Key(elements(key, AFTER_TYPES).concat(Bytes.wrap(write.array())));
+  }
+
+  public static boolean isDeletion(Key place) {
+    if (!isElement(place)) {
+      return false;
+    }
+    byte[] bytes = place.bytes().array();
+    int end = ownerEnd(bytes);
+    return end < bytes.length && bytes[end] == (byte) AFTER_TYPES;
+  }
+
+  /** The length of the client's key, or of the element's name. */
+  public static int length(Key place) {
+    int length = place.bytes().length();
+    return isElement(place) ? length - ownerEnd(place.bytes().array()) - 1 : length;
+  }
+
+  /** The key of the client to which a place belongs. */
+  public static Key owner(Key place) {
+    byte[] bytes = place.bytes().array();
+    if (isElement(place)) {
+      return new Key(Bytes.wrap(Arrays.copyOfRange(bytes, ownerAt(bytes), ownerEnd(bytes))));
+    }
+    return place.bytes().startsWith(ESCAPED)
+        ? new Key(Bytes.wrap(new byte[] {ESCAPE}).concat(rest(place.bytes(), 2)))
+        : place;
+  }
+
+  /** Where the client's key begins in the place of an element. */
+  private static int ownerAt(byte[] place) {
+    int at = ELEMENTS.length();
+    while (place[at] < 0) {
+      at++;
+    }
+    return at + 1;
+  }
+
+  private static int ownerEnd(byte[] place) {
+    int begin = ownerAt(place);
+    int length = 0;
+    for (int at = begin - 1; at >= ELEMENTS.length(); at--) {
+      length = (length << 7) | (place[at] & 0x7F);
+    }
+    return begin + length;
+  }
+
+  private static Bytes rest(Bytes bytes, int from) {
+    return Bytes.wrap(Arrays.copyOfRange(bytes.array(), from, bytes.length()));
+  }
+}

@@ -1,0 +1,18 @@
+package dev.memdi.leaderless.core.version;
+
+/**
+ * When a counter expires. Of all its shares, the one whose deadline was set last decides.
+ *
+ * @param deadline in milliseconds of the wall clock, or {@link Version#NO_DEADLINE}
+ * @param setAt the stamp of the write that set it, or 0 if none did
+ */
+public record Timing(long deadline, long setAt) {
+  public static final Timing NONE = new Timing(Version.NO_DEADLINE, 0);
+
+  Timing or(Timing other) {
+    if (setAt == other.setAt) {
+      return deadline <= other.deadline ? this : other;
+    }
+    return setAt > other.setAt ? this : other;
+  }
+}

@@ -1,0 +1,180 @@
+package dev.memdi.leaderless.data;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.Key;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
+import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.Replaced;
+import dev.memdi.leaderless.core.version.KeyTable;
+import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Timing;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.core.version.VisibleCollection;
+import dev.memdi.leaderless.core.version.VisibleVersions;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Changes collections on one replica of a partition. Each element is written by itself, so changes
+ * of different elements at several nodes add up. Adding wins over removing at the same time.
+ */
+final class CollectionOperations {
+  private final PartitionState state;
+  private final KeyTable table;
+  private final KeyReader reader;
+  private final LocalWrites writes;
+
+  CollectionOperations(PartitionState state, KeyTable table, KeyReader reader, LocalWrites writes) {
+    this.state = state;
+    this.table = table;
+    this.reader = reader;
+    this.writes = writes;
+  }
+
+  /** Executes what needs no {@code Sequencer}. What has expired of the key must be gone. */
+  Result edit(Step.Alter alter) {
+    Timing timing = VisibleCollection.timing(table.get(TableKeys.of(alter.key())));
+    if (!timing.equals(Timing.NONE) || !reader.mayHold(alter.key(), alter.type())) {
+      Optional<Version> shown = reader.shown(alter.key());
+      if (shown.isPresent() && !KeyReader.holds(shown.get(), alter.type())) {
+        return new Result.Failed(KeyReader.wrongType(alter.key(), shown.get()));
+      }
+      timing = shown.isEmpty() ? Timing.NONE : timing;
+    }
+    return switch (alter.edit()) {
+      case ElementEdit.Put(List<Element> elements, _) -> put(alter, timing, elements);
+      case ElementEdit.Remove(List<Bytes> names) -> remove(alter, names);
+      case ElementEdit.Increase(Bytes name, long delta) -> increase(alter, timing, name, delta);
+      case ElementEdit.Retime(Optional<Duration> ttl) -> {
+        boolean exists = reader.shown(alter.key()).isPresent();
+        if (exists) {
+          long deadline = ttl.map(writes::deadline).orElse(Version.NO_DEADLINE);
+          writes.retime(TableKeys.of(alter.key()), deadline);
+        }
+        yield new Result.Counted(exists ? 1 : 0);
+      }
+      case ElementEdit.Take _, ElementEdit.IncreaseDecimal _ ->
+          throw new IllegalArgumentException("a referee decides on " + alter.edit().getClass());
+    };
+  }
+
+  /** Also writes members that exist, so that they survive a removal at the same time. */
+  private Result put(Step.Alter alter, Timing timing, List<Element> elements) {
+    long added = 0;
+    if (!elements.isEmpty()) {
+      for (Element element : elements) {
+        Key place = TableKeys.element(alter.key(), alter.type(), element.name());
+        added += value(place).isEmpty() ? 1 : 0;
+        writes.set(place, Replaced.of(state.seen(place)), Version.NO_DEADLINE, element.value());
+      }
+      writes.change(TableKeys.of(alter.key()), alter.type(), timing);
+    }
+    return new Result.Counted(added);
+  }
+
+  private Optional<Version> value(Key place) {
+    return VisibleVersions.of(table.get(place), 0, false).stream().findFirst();
+  }
+
+  private Result remove(Step.Alter alter, List<Bytes> names) {
+    long removed = 0;
+    for (Bytes name : names) {
+      Key place = TableKeys.element(alter.key(), alter.type(), name);
+      if (value(place).isPresent()) {
+        writes.delete(place, Replaced.of(state.seen(place)));
+        removed++;
+      }
+    }
+    Key key = TableKeys.of(alter.key());
+    if (removed == 0) {
+      writes.foundDone(); // another removal may be under way
+    } else if (reader.shown(alter.key()).isEmpty()) {
+      deleteElements(alter.key(), _ -> true); // those of another type, which were hidden
+      writes.delete(key, Replaced.of(state.seen(key)));
+    }
+    return new Result.Counted(removed);
+  }
+
+  /** Adds to what this node has, like an increment of a key. */
+  private Result increase(Step.Alter alter, Timing timing, Bytes name, long delta) {
+    Key place = TableKeys.element(alter.key(), alter.type(), name);
+    Optional<Version> before = value(place);
+    Optional<Long> number = before.isEmpty() ? Optional.of(0L) : before.get().number();
+    if (number.isEmpty()) {
+      return new Result.Failed(new Refusal.NotAnInteger(alter.key()));
+    }
+    long sum = number.get() + delta;
+    if (((number.get() ^ sum) & (delta ^ sum)) < 0) {
+      return new Result.Failed(new Refusal.Overflow(alter.key()));
+    }
+    writes.add(place, delta);
+    long stamp = writes.change(TableKeys.of(alter.key()), alter.type(), timing);
+    return new Result.Updated(Bytes.utf8(Long.toString(sum)), new Revision(stamp));
+  }
+
+  /**
+   * Deletes versions of elements of any type. Many elements are deleted by one write. Those that
+   * keep something get a write each, and so do counters, of which each write tells how much it has
+   * taken away.
+   */
+  void deleteElements(Key key, Predicate<Version> which) {
+    int[] whole = {0};
+    Set<Key> others = new LinkedHashSet<>();
+    scan(
+        key,
+        (place, versions) -> {
+          if (versions.stream().allMatch(version -> !version.isShare() && which.test(version))) {
+            whole[0]++;
+          } else {
+            others.add(place);
+          }
+        });
+    boolean atOnce = state.deletesAtOnce(whole[0]);
+    deleteEach(key, place -> !atOnce || others.contains(place), which);
+    if (atOnce && !writes.deleteElements(key, others)) {
+      deleteEach(key, _ -> true, which);
+    }
+  }
+
+  private void deleteEach(Key key, Predicate<Key> places, Predicate<Version> which) {
+    Map<Key, List<Version>> elements = new LinkedHashMap<>();
+    scan(
+        key,
+        (place, versions) -> {
+          if (places.test(place)) {
+            elements.put(place, versions);
+          }
+        });
+    elements.forEach((place, versions) ->
+        writes.deleteVersions(
+            place, versions, version -> !version.isSpent() && which.test(version)));
+  }
+
+  private void scan(Key key, BiConsumer<Key, List<Version>> visitor) {
+    Bytes start = TableKeys.elements(key);
+    table
+        .contents()
+        .scan(
+            start,
+            true,
+            (place, versions) -> {
+              boolean isElement = place.bytes().startsWith(start);
+              if (isElement) {
+                visitor.accept(place, versions);
+              }
+              return isElement;
+            });
+  }
+}

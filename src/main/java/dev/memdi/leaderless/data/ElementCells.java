@@ -1,0 +1,162 @@
+package dev.memdi.leaderless.data;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.Header;
+import dev.memdi.leaderless.core.version.KeyTable;
+import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.core.version.VisibleVersions;
+import dev.memdi.table.BPlusTree;
+import dev.memdi.table.ElementReader;
+import dev.memdi.table.Elements;
+import dev.memdi.table.OrderedCells;
+import dev.memdi.table.StoredValue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The elements of one collection in a partition's table, in the form that an {@link ElementReader}
+ * knows from shards.
+ */
+public final class ElementCells implements OrderedCells {
+  /** The only collection that a reader finds here. */
+  private static final long NUMBER = 0;
+
+  private static final int NAME_AT = Elements.key(NUMBER, Elements.MAIN, Bytes.EMPTY).length;
+
+  private final KeyTable.View table;
+  private final Bytes start;
+  private final Bytes end;
+
+  private ElementCells(KeyTable.View table, Key key, CollectionType type) {
+    this.table = table;
+    this.start = TableKeys.elements(key, type.code());
+    this.end = TableKeys.elements(key, type.code() + 1);
+  }
+
+  /** Reads a collection as it is now. */
+  public static ElementReader reader(KeyTable table, Key key, CollectionType type) {
+    ElementCells cells = new ElementCells(table.contents(), key, type);
+    return new ElementReader(table.hasSpentElements() ? cells.copy() : cells, NUMBER);
+  }
+
+  /** Reads a collection of which no element is just a {@linkplain Version#isSpent spent} share. */
+  static ElementReader reader(KeyTable.View table, Key key, CollectionType type) {
+    return new ElementReader(new ElementCells(table, key, type).copy(), NUMBER);
+  }
+
+  /** Any version of any element of a key. */
+  public static Optional<Version> any(KeyTable.View table, Key key) {
+    return Stream.of(CollectionType.values())
+        .flatMap(type -> any(table, key, type).stream())
+        .findFirst();
+  }
+
+  /** The same as a header, for a key that has none. */
+  static Optional<Version> any(KeyTable.View table, Key key, CollectionType type) {
+    List<Version> found = new ArrayList<>();
+    Bytes start = TableKeys.elements(key, type.code());
+    table.scan(
+        start,
+        true,
+        (place, versions) -> {
+          boolean isElement = place.bytes().startsWith(start);
+          if (isElement) {
+            found.addAll(VisibleVersions.of(versions, 0, false));
+          }
+          return isElement && found.isEmpty();
+        });
+    return found.stream()
+        .findFirst()
+        .map(shown ->
+            new Version(shown.dot(), shown.stamp(), Version.NO_DEADLINE, new Header(type, 0)));
+  }
+
+  /** The places of the elements of some type, up to {@code limit}. */
+  public static List<Key> places(KeyTable.View table, Key key, CollectionType type, int limit) {
+    List<Key> places = new ArrayList<>();
+    Bytes start = TableKeys.elements(key, type.code());
+    table.scan(
+        start,
+        true,
+        (place, versions) -> {
+          boolean isElement = place.bytes().startsWith(start);
+          if (isElement && !versions.stream().allMatch(Version::isSpent)) {
+            places.add(place);
+          }
+          return isElement && places.size() < limit;
+        });
+    return places;
+  }
+
+  /** Those that are there, so that ranks count no others. */
+  private BPlusTree copy() {
+    BPlusTree copy = new BPlusTree();
+    scan(
+        Elements.key(NUMBER, Elements.MAIN, Bytes.EMPTY),
+        true,
+        stored -> {
+          copy.put(stored);
+          return true;
+        });
+    return copy;
+  }
+
+  private Bytes place(byte[] key) {
+    return key[NAME_AT - 1] == Elements.MAIN
+        ? start.concat(Bytes.wrap(Arrays.copyOfRange(key, NAME_AT, key.length)))
+        : end;
+  }
+
+  private Optional<StoredValue> element(Key place, List<Version> versions) {
+    return VisibleVersions.of(versions, 0, false).stream()
+        .findFirst()
+        .map(shown -> {
+          byte[] bytes = place.bytes().array();
+          Bytes name = Bytes.wrap(Arrays.copyOfRange(bytes, start.length(), bytes.length));
+          return StoredValue.of(
+              Bytes.wrap(Elements.key(NUMBER, Elements.MAIN, name)),
+              shown.value(),
+              0,
+              StoredValue.NO_DEADLINE);
+        });
+  }
+
+  @Override
+  public @Nullable StoredValue get(byte[] key) {
+    Key place = new Key(place(key));
+    return element(place, table.get(place)).orElse(null);
+  }
+
+  @Override
+  public long rank(byte[] key) {
+    return table.rank(place(key));
+  }
+
+  @Override
+  public long weightOf(long rank) {
+    return table.weightOf(rank);
+  }
+
+  @Override
+  public void scan(byte[] from, boolean inclusive, BPlusTree.Visitor visitor) {
+    table.scan(place(from), inclusive, visitor(visitor));
+  }
+
+  @Override
+  public void scan(long rank, BPlusTree.Visitor visitor) {
+    table.scan(rank, visitor(visitor));
+  }
+
+  private KeyTable.Visitor visitor(BPlusTree.Visitor visitor) {
+    return (place, versions) ->
+        place.bytes().startsWith(start)
+            && element(place, versions).map(visitor::visit).orElse(true);
+  }
+}

@@ -1,0 +1,315 @@
+package dev.memdi.leaderless.data;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Clock;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Context;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Siblings;
+import dev.memdi.api.Step;
+import dev.memdi.leaderless.PartitionListener;
+import dev.memdi.leaderless.PartitionParts;
+import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.Replaced;
+import dev.memdi.leaderless.core.RetiredWriters;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.KeyTable;
+import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.log.PartitionDisk;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Executes operations on one replica of a partition. */
+public final class KeyOperations {
+  /** All values of a key have to fit into one message. */
+  private static final long MOST_BYTES = 32 << 20;
+
+  private final PartitionState state;
+  private final KeyTable table;
+  private final KeyReader reader;
+  private final Clock clock;
+  private final BooleanSupplier isFull;
+  private final LocalWrites writes;
+  private final CollectionOperations collections;
+  private final KeyExpiry expiry;
+  private final Siblings siblings;
+  private final ClientContexts contexts;
+  private final ContextRefusals contextRefusals;
+
+  /**
+   * @param isFull whether the node has no memory for more data
+   * @param stable see {@link KeyExpiry}
+   */
+  KeyOperations(
+      PartitionState state,
+      KeyTable table,
+      KeyReader reader,
+      Clock clock,
+      BooleanSupplier isFull,
+      Siblings siblings,
+      ClientContexts contexts,
+      PartitionListener listener,
+      Supplier<DotSet> stable) {
+    this.state = state;
+    this.table = table;
+    this.reader = reader;
+    this.clock = clock;
+    this.isFull = isFull;
+    this.siblings = siblings;
+    this.contexts = contexts;
+    this.contextRefusals = new ContextRefusals(siblings, contexts);
+    this.writes = new LocalWrites(state, table, clock, listener);
+    this.collections = new CollectionOperations(state, table, reader, writes);
+    this.expiry = new KeyExpiry(state, table, writes, clock, collections, siblings.shown(), stable);
+  }
+
+  /** Those of a partition. A page of a scan ends at {@code pageBytes}. */
+  public static KeyOperations of(
+      PartitionParts parts, PartitionDisk disk, RetiredWriters past, long pageBytes) {
+    PartitionState state = disk.state();
+    Siblings siblings = parts.plan().siblings();
+    ClientContexts contexts = new ClientContexts(parts.plan().keyspace(), state, past);
+    return new KeyOperations(
+        state,
+        parts.table(),
+        KeyReader.of(parts, pageBytes, contexts::of),
+        parts.clock(),
+        parts.isFull(),
+        siblings,
+        contexts,
+        parts.listener(),
+        disk.others()::stable);
+  }
+
+  /** Why this can't be done here; empty if it can. */
+  public Optional<Refusal> refuse(Operation operation) {
+    boolean adds =
+        operation instanceof Operation.Set
+            || operation instanceof Operation.SetMany
+            || operation instanceof Operation.Increment;
+    return adds && isFull.getAsBoolean()
+        ? Optional.of(Refusal.Busy.FULL)
+        : contextRefusals.refuse(operation);
+  }
+
+  public LocalWrites writes() {
+    return writes;
+  }
+
+  public KeyExpiry expiry() {
+    return expiry;
+  }
+
+  /** All keys as of now, in pages of that size. */
+  public PartitionCopy copy(long pageBytes) {
+    return new PartitionCopy(table.view(), clock.epochMillis(), pageBytes, siblings.shown());
+  }
+
+  /** The writes since the last call, by key. */
+  public Map<Key, DotSet> takeWritten() {
+    return writes.takeUnsent();
+  }
+
+  /**
+   * What has come of an operation.
+   *
+   * @param writes who has these has all that the operation has done, or found done
+   */
+  public record Executed(Result result, DotSet writes) {}
+
+  public Executed execute(Operation operation) {
+    writes.beginOperation();
+    Result result = result(operation);
+    table.endChanges();
+    return new Executed(result, writes.ofOperation());
+  }
+
+  private Result result(Operation operation) {
+    return switch (operation) {
+      case Operation.Read read -> reader.read(read);
+      case Operation.Set set -> set(set, replaced(set.key(), set.condition()));
+      case Operation.Delete(Key key, Condition.Seen seen) -> delete(key, replaced(key, seen));
+      case Operation.Delete delete -> delete(delete.key());
+      case Operation.SetMany many -> each(many.sets());
+      case Operation.Increment(Key key, long delta) -> increment(key, delta);
+      case Operation.Steps steps -> each(steps);
+      case Operation.Write other ->
+          throw new IllegalArgumentException("refused before: " + other.getClass());
+    };
+  }
+
+  private Result each(List<? extends Operation> operations) {
+    return new Result.Many(operations.stream().map(this::result).toList());
+  }
+
+  private Result each(Operation.Steps all) {
+    List<Result> results = new ArrayList<>();
+    for (Step step : all.steps()) {
+      results.add(Step.failNext(all.steps(), results).orElseGet(() -> step(step)));
+      table.endChanges();
+    }
+    return new Result.Many(results);
+  }
+
+  /** Steps that have only arrived together. Each is done for itself, or fails for itself. */
+  private Result step(Step step) {
+    return switch (step) {
+      case Step.Look(Key key) -> result(new Operation.Get(key));
+      case Step.Peek(Key key) -> result(new Operation.Contains(key));
+      case Step.Make(Operation.Change change) ->
+          refuse(change).<Result>map(Result.Failed::new).orElseGet(() -> result(change));
+      case Step.Together together ->
+          refuse(together)
+              .<Result>map(Result.Failed::new)
+              .orElseGet(() -> each(together.batch().changes()));
+      case Step.Inspect(Operation.Elements read) -> result(read);
+      case Step.Alter alter -> edit(alter);
+      case Step.OnStrings(Step inner) -> {
+        Optional<Result> wrong =
+            inner.keys().stream().flatMap(key -> notString(key).stream()).findFirst();
+        yield wrong.orElseGet(() -> step(inner));
+      }
+      case Step.Retime(Key key, Optional<Duration> ttl, Step.When when)
+          when when == Step.When.ALWAYS || (when == Step.When.SOME && ttl.isEmpty()) ->
+          retime(key, ttl, when);
+      default -> new Result.Failed(Refusal.Invalid.needsLeader("this command"));
+    };
+  }
+
+  private Result edit(Step.Alter alter) {
+    if (isFull.getAsBoolean()
+        && !(alter.edit() instanceof ElementEdit.Remove
+            || alter.edit() instanceof ElementEdit.Retime)) {
+      return new Result.Failed(Refusal.Busy.FULL);
+    }
+    expiry.expire(TableKeys.of(alter.key()));
+    table.explain(alter);
+    return collections.edit(alter);
+  }
+
+  private Optional<Result> notString(Key key) {
+    return reader
+        .shown(key)
+        .filter(Version::isHeader)
+        .map(shown -> new Result.Failed(KeyReader.wrongType(key, shown)));
+  }
+
+  /** A command of several changes. Without conditions, each is done for itself. */
+  private Optional<Refusal> refuse(Step.Together together) {
+    return together.batch().checks().isEmpty()
+        ? together.batch().changes().stream().flatMap(each -> refuse(each).stream()).findFirst()
+        : Optional.of(Refusal.Invalid.needsLeader("a write with a condition"));
+  }
+
+  /** Changes the deadline alone, so that a value that was set at the same time stays. */
+  private Result retime(Key key, Optional<Duration> ttl, Step.When when) {
+    if (reader.read(new Operation.Get(key)) instanceof Result.Failed(Refusal.Invalid why)
+        && why.isAboutSiblings()) {
+      return new Result.Failed(why);
+    }
+    Optional<Version> before = reader.shown(key);
+    boolean persists = when == Step.When.SOME;
+    if (before.isEmpty() || (persists && before.get().deadline() == Version.NO_DEADLINE)) {
+      Revision revision = new Revision(before.map(Version::stamp).orElse(0L));
+      return new Result.Failed(new Refusal.ConditionFailed(key, revision));
+    }
+    if (ttl.isPresent() && !ttl.get().isPositive()) {
+      return delete(key);
+    }
+    long deadline = ttl.map(writes::deadline).orElse(Version.NO_DEADLINE);
+    return new Result.Written(new Revision(writes.retime(TableKeys.of(key), deadline)), false);
+  }
+
+  /** What a write replaces. Of a counter, it takes away all that its node has. */
+  private Replaced replaced(Key key, Condition condition) {
+    Key place = TableKeys.of(key);
+    boolean isCounter = table.get(place).stream().anyMatch(Version::isShare);
+    DotSet all = state.seen(place);
+    if (condition instanceof Condition.Seen(Context context)) {
+      Replaced seen = contexts.read(key, context).orElseThrow();
+      return isCounter || !seen.shares().isEmpty() || !siblings.shown() ? seen.and(all) : seen;
+    }
+    return Replaced.of(siblings.blind() == Siblings.Blind.BESIDE && !isCounter ? DotSet.NONE : all);
+  }
+
+  private Result set(Operation.Set set, Replaced replaced) {
+    Key place = TableKeys.of(set.key());
+    if (siblings.shown()) {
+      List<Version> beside = new ArrayList<>(table.get(place));
+      beside.removeIf(version -> version.isShare() || replaced.writes().has(version.dot()));
+      long bytes = beside.stream().mapToLong(version -> version.value().length()).sum();
+      if (beside.size() >= Siblings.MOST || bytes + set.value().length() > MOST_BYTES) {
+        return new Result.Failed(Refusal.Invalid.siblings(set.key(), beside.size()));
+      }
+    }
+    Optional<Version> before = reader.shown(set.key());
+    long deadline =
+        switch (set.expiry()) {
+          case Expiry.Never never -> Version.NO_DEADLINE;
+          case Expiry.Keep keep -> before.map(Version::deadline).orElse(Version.NO_DEADLINE);
+          case Expiry.After(Duration ttl) -> writes.deadline(ttl);
+        };
+    deleteElements(set.key(), replaced.writes());
+    long stamp = writes.set(place, replaced, deadline, set.value());
+    return new Result.Written(new Revision(stamp), before.isEmpty());
+  }
+
+  /** Adds to what this node has. Increments at other nodes add up with it. */
+  private Result increment(Key key, long delta) {
+    expiry.expire(TableKeys.of(key));
+    List<Version> visible = reader.visible(key);
+    if (reader.get(key, visible) instanceof Result.Failed several) {
+      return several;
+    }
+    Optional<Version> before = visible.stream().findFirst();
+    Optional<Long> number = before.isEmpty() ? Optional.of(0L) : before.get().number();
+    if (number.isEmpty()) {
+      return new Result.Failed(new Refusal.NotAnInteger(key));
+    }
+    long sum = number.get() + delta;
+    if (((number.get() ^ sum) & (delta ^ sum)) < 0) {
+      return new Result.Failed(new Refusal.Overflow(key));
+    }
+    long stamp = writes.add(TableKeys.of(key), delta);
+    return new Result.Updated(Bytes.utf8(Long.toString(sum)), new Revision(stamp));
+  }
+
+  private Result.Deleted delete(Key key) {
+    Key place = TableKeys.of(key);
+    if (table.get(place).stream().allMatch(Version::isSpent) && reader.shown(key).isEmpty()) {
+      writes.foundDone(); // another deletion may be under way
+      return new Result.Deleted(new Revision(writes.nextStamp(place)), false);
+    }
+    return delete(key, Replaced.of(state.seen(place)));
+  }
+
+  /** Deletes what a client has seen, even if it is not here yet. */
+  private Result.Deleted delete(Key key, Replaced replaced) {
+    boolean existed = reader.shown(key).isPresent();
+    deleteElements(key, replaced.writes());
+    return new Result.Deleted(new Revision(writes.delete(TableKeys.of(key), replaced)), existed);
+  }
+
+  /** Deletes the elements that a write of the key replaces. */
+  private void deleteElements(Key key, DotSet replaced) {
+    Key place = TableKeys.of(key);
+    List<Version> before = table.get(place);
+    if (before.isEmpty()
+        || before.stream().anyMatch(each -> each.isHeader() && replaced.has(each.dot()))) {
+      boolean all = replaced.hasAll(state.seen(place));
+      collections.deleteElements(key, element -> all || replaced.has(element.dot()));
+    }
+  }
+}

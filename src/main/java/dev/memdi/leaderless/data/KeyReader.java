@@ -1,0 +1,276 @@
+package dev.memdi.leaderless.data;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Clock;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Context;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.SizeEstimate;
+import dev.memdi.leaderless.PartitionParts;
+import dev.memdi.leaderless.core.version.KeyTable;
+import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.core.version.VisibleCollection;
+import dev.memdi.leaderless.core.version.VisibleVersions;
+import dev.memdi.table.ElementReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Reads one replica. Of versions that were written at once, the one with the greatest stamp shows,
+ * or the keyspace wants to hear of all.
+ */
+public final class KeyReader {
+  private final KeyTable table;
+  private final Clock clock;
+  private final long pageBytes;
+  private final long answerBytes;
+  private final boolean showsSiblings;
+  private final Function<Key, Context> contexts;
+
+  /**
+   * @param pageBytes the size at which a page of a scan ends
+   * @param answerBytes the largest answer that has a whole collection
+   * @param contexts what this replica has seen of a key
+   */
+  KeyReader(
+      KeyTable table,
+      Clock clock,
+      long pageBytes,
+      long answerBytes,
+      boolean showsSiblings,
+      Function<Key, Context> contexts) {
+    this.table = table;
+    this.clock = clock;
+    this.pageBytes = pageBytes;
+    this.answerBytes = answerBytes;
+    this.showsSiblings = showsSiblings;
+    this.contexts = contexts;
+  }
+
+  static KeyReader of(PartitionParts parts, long pageBytes, Function<Key, Context> contexts) {
+    return new KeyReader(
+        parts.table(),
+        parts.clock(),
+        Math.min(pageBytes, parts.answerBytes()),
+        parts.answerBytes(),
+        parts.plan().siblings().shown(),
+        contexts);
+  }
+
+  Result read(Operation.Read read) {
+    return switch (read) {
+      case Operation.Get(Key key) -> get(key);
+      case Operation.GetVersions(Key key) -> versions(key);
+      case Operation.Contains(Key key) ->
+          shown(key)
+              .<Result>map(
+                  version -> new Result.Found(type(version), revision(key, version), ttl(version)))
+              .orElseGet(Result.Missing::new);
+      case Operation.GetMany many -> getMany(many.keys());
+      case Operation.ReadEach(List<Operation.Read> reads) ->
+          new Result.Many(reads.stream().map(this::read).toList());
+      case Operation.Scan scan -> scan(scan, true);
+      case Operation.Names(Bytes prefix, Optional<Key> after, int limit) ->
+          scan(new Operation.Scan(prefix, after, limit), false);
+      case Operation.Elements elements -> elements(elements);
+      case Operation.UnchangedSince _ ->
+          new Result.Failed(Refusal.Invalid.needsLeader("this read"));
+      case Operation.Count count -> new Result.Counted(count(count.prefix()));
+    };
+  }
+
+  private Revision revision(Key key, Version shown) {
+    return new Revision(
+        shown.isHeader()
+            ? VisibleCollection.revision(table.get(TableKeys.of(key)), shown)
+            : shown.stamp());
+  }
+
+  /** See {@link Operation.Contains}. */
+  private static Bytes type(Version version) {
+    return version.header().map(header -> Bytes.utf8(header.type().text())).orElse(Bytes.EMPTY);
+  }
+
+  private Result versions(Key key) {
+    List<Version> visible = visible(key);
+    return !visible.isEmpty() && visible.getFirst().isHeader()
+        ? new Result.Failed(wrongType(key, visible.getFirst()))
+        : new Result.Versions(visible.stream().map(this::found).toList(), contexts.apply(key));
+  }
+
+  static Refusal wrongType(Key key, Version holds) {
+    return holds
+        .header()
+        .map(header -> Refusal.Invalid.wrongType(key, header.type()))
+        .orElseGet(() -> Refusal.Invalid.notCollection(key));
+  }
+
+  private Result elements(Operation.Elements read) {
+    Optional<Version> shown = shown(read.key());
+    if (shown.isEmpty()) {
+      return ElementReader.ofNothing(read.query());
+    }
+    return holds(shown.get(), read.type())
+        ? ElementCells.reader(table, read.key(), read.type())
+            .read(read.query(), pageBytes, answerBytes)
+        : new Result.Failed(wrongType(read.key(), shown.get()));
+  }
+
+  static boolean holds(Version shown, CollectionType type) {
+    return shown.header().filter(header -> header.type() == type).isPresent();
+  }
+
+  /**
+   * Whether a key is marked as a collection of this type. It may be gone, since that takes a look
+   * at its elements.
+   */
+  boolean mayHold(Key key, CollectionType type) {
+    List<Version> versions = table.get(TableKeys.of(key));
+    List<Version> marked = VisibleVersions.of(versions, clock.epochMillis(), showsSiblings);
+    return !marked.isEmpty() && holds(marked.getFirst(), type);
+  }
+
+  /** A key with siblings fails the read of all keys; one that holds a collection does not. */
+  private Result getMany(List<Key> keys) {
+    List<Result> found = keys.stream().map(this::get).toList();
+    return found.stream()
+        .filter(each -> each instanceof Result.Failed(Refusal.Invalid why) && why.isAboutSiblings())
+        .findFirst()
+        .orElseGet(() -> new Result.Many(found));
+  }
+
+  /** The versions that a read tells of, the last one first. */
+  List<Version> visible(Key key) {
+    KeyTable.View contents = table.contents();
+    List<Version> versions = contents.get(TableKeys.of(key));
+    return visible(contents, key, versions, clock.epochMillis(), showsSiblings);
+  }
+
+  /**
+   * Without any element, a collection is gone. Elements may be there without a header: a node has
+   * deleted the header before it heard of them.
+   */
+  public static List<Version> visible(
+      KeyTable.View table, Key key, List<Version> versions, long now, boolean showsSiblings) {
+    List<Version> visible = VisibleVersions.of(versions, now, showsSiblings);
+    if (visible.isEmpty()) {
+      return versions.stream().allMatch(Version::isSpent)
+          ? ElementCells.any(table, key).stream().toList()
+          : visible;
+    }
+    return visible
+            .getFirst()
+            .header()
+            .map(header -> ElementCells.any(table, key, header.type()).isPresent())
+            .orElse(true)
+        ? visible
+        : List.of();
+  }
+
+  /** The last version. */
+  Optional<Version> shown(Key key) {
+    return visible(key).stream().findFirst();
+  }
+
+  private Result get(Key key) {
+    return get(key, visible(key));
+  }
+
+  /** What a read returns of these versions. */
+  Result get(Key key, List<Version> visible) {
+    return switch (visible.size()) {
+      case 0 -> new Result.Missing();
+      case 1 ->
+          visible.getFirst().isHeader()
+              ? new Result.Failed(wrongType(key, visible.getFirst()))
+              : found(visible.getFirst());
+      default -> new Result.Failed(Refusal.Invalid.siblings(key, visible.size()));
+    };
+  }
+
+  private Result.Found found(Version version) {
+    return new Result.Found(version.value(), new Revision(version.stamp()), ttl(version));
+  }
+
+  private Optional<Duration> ttl(Version version) {
+    return ttl(version, clock.epochMillis());
+  }
+
+  public static Optional<Duration> ttl(Version version, long now) {
+    return version.deadline() == Version.NO_DEADLINE
+        ? Optional.empty()
+        : Optional.of(Duration.ofMillis(version.deadline() - now));
+  }
+
+  /** Scans values, or the types of all keys. */
+  private Result.Page scan(Operation.Scan scan, boolean values) {
+    List<Result.Entry> entries = new ArrayList<>();
+    long[] bytes = {0};
+    boolean[] more = {false};
+    visit(
+        scan.prefix(),
+        scan.after(),
+        (key, version) -> {
+          if (values && version.isHeader()) {
+            return true;
+          }
+          more[0] = entries.size() == scan.limit() || (!entries.isEmpty() && bytes[0] > pageBytes);
+          if (!more[0]) {
+            Result.Entry entry =
+                new Result.Entry(
+                    key,
+                    values ? version.value() : type(version),
+                    new Revision(version.stamp()),
+                    ttl(version));
+            entries.add(entry);
+            bytes[0] += SizeEstimate.of(entry);
+          }
+          return !more[0];
+        });
+    return new Result.Page(entries, more[0]);
+  }
+
+  private long count(Bytes prefix) {
+    long[] count = {0};
+    visit(
+        prefix,
+        Optional.empty(),
+        (key, version) -> {
+          count[0]++;
+          return true;
+        });
+    return count[0];
+  }
+
+  private interface Visitor {
+    boolean visit(Key key, Version version);
+  }
+
+  private void visit(Bytes prefix, Optional<Key> after, Visitor visitor) {
+    long now = clock.epochMillis();
+    Optional<Key> inside = after.filter(key -> key.bytes().compareTo(prefix) >= 0);
+    Bytes places = TableKeys.of(prefix);
+    KeyTable.View contents = table.contents();
+    contents.scan(
+        inside.map(TableKeys::of).map(Key::bytes).orElse(places),
+        inside.isEmpty(),
+        (place, versions) -> {
+          if (!place.bytes().startsWith(places) || TableKeys.isElement(place)) {
+            return false;
+          }
+          Key key = TableKeys.owner(place);
+          return visible(contents, key, versions, now, showsSiblings).stream()
+              .findFirst()
+              .map(shown -> visitor.visit(key, shown))
+              .orElse(true);
+        });
+  }
+}

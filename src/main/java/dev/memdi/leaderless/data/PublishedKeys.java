@@ -1,0 +1,66 @@
+package dev.memdi.leaderless.data;
+
+import dev.memdi.leaderless.core.replication.ReadQuorum;
+import dev.memdi.leaderless.core.version.KeyTable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A view of a partition's table that any thread can read. The table publishes one after a change,
+ * if anybody has looked since the change before. A write is answered after that, so clients see
+ * their own writes.
+ */
+public final class PublishedKeys {
+  /**
+   * What a complete replica has at one moment.
+   *
+   * @param quorum as of the same moment
+   */
+  public record Replica(KeyTable.View table, ReadQuorum quorum) {}
+
+  private volatile @Nullable Replica replica;
+  private volatile boolean wanted;
+  private volatile ReadQuorum quorum = ReadQuorum.NONE;
+
+  /** The partition knows this of its replicas. Nobody may read it until it is complete. */
+  public void know(ReadQuorum now) {
+    if (quorum.equals(now)) { // written only if it changes, since readers on all cores share it
+      return;
+    }
+    quorum = now;
+    Replica last = replica;
+    replica = last == null || !now.complete() ? null : new Replica(last.table(), now);
+  }
+
+  /** The table has changed, and nobody was told yet. */
+  void changed(Supplier<KeyTable.View> table) {
+    if (wanted && quorum.complete()) {
+      show(table);
+    } else if (replica != null) {
+      replica = null;
+    }
+  }
+
+  /** The partition was asked itself, perhaps because there is no view. */
+  void asked(Supplier<KeyTable.View> table) {
+    if (wanted && replica == null && quorum.complete()) {
+      show(table);
+    }
+  }
+
+  private void show(Supplier<KeyTable.View> table) {
+    wanted = false;
+    replica = new Replica(table.get(), quorum);
+  }
+
+  /** What this replica has at the moment; null if the partition has to be asked. */
+  public @Nullable Replica look() {
+    if (!quorum.complete()) {
+      return null;
+    }
+    if (!wanted) {
+      wanted = true;
+    }
+    return replica;
+  }
+}

@@ -1,0 +1,46 @@
+package dev.memdi.leaderless.data;
+
+import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.Version;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The versions of keys that were used last. A write looks at its key several times until the other
+ * replicas have it, and each look would search the table and decode what is there.
+ */
+final class VersionCache {
+  private static final int PLACES = 64;
+
+  /** Larger values would take memory that nobody counts. */
+  private static final int LARGEST = 1 << 10;
+
+  private record Entry(Key key, List<Version> versions) {}
+
+  private final @Nullable Entry[] entries = new Entry[PLACES];
+
+  private static int placeOf(Key key) {
+    int hash = key.hashCode();
+    return (hash ^ hash >>> 16) & PLACES - 1;
+  }
+
+  /** Null if the table has to be asked. */
+  @Nullable List<Version> get(Key key) {
+    Entry entry = entries[placeOf(key)];
+    return entry != null && entry.key().equals(key) ? entry.versions() : null;
+  }
+
+  /** This is what the table has of the key now. */
+  void put(Key key, List<Version> versions) {
+    int bytes = 0;
+    for (Version version : versions) {
+      bytes += version.value().length();
+    }
+    entries[placeOf(key)] = bytes <= LARGEST ? new Entry(key, List.copyOf(versions)) : null;
+  }
+
+  void clear() {
+    Arrays.fill(entries, null);
+  }
+}

@@ -1,0 +1,178 @@
+package dev.memdi.leaderless.data;
+
+import dev.memdi.api.Cause;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Clock;
+import dev.memdi.api.Key;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
+import dev.memdi.leaderless.core.version.KeyTable;
+import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.core.version.VisibleVersions;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** A table that notes what readers see change, whichever node has written it. */
+public final class WatchedTable implements KeyTable {
+  /** A time at which only tombstones have expired. */
+  static final long ALWAYS = 0;
+
+  private final KeyTable table;
+  private final PartitionHistory history;
+  private final Clock clock;
+  private final boolean showsSiblings;
+  private final CollectionEvents collections;
+
+  public WatchedTable(
+      KeyTable table, PartitionHistory history, Clock clock, boolean showsSiblings) {
+    this.table = table;
+    this.history = history;
+    this.clock = clock;
+    this.showsSiblings = showsSiblings;
+    this.collections = new CollectionEvents(table, showsSiblings);
+  }
+
+  @Override
+  public void put(Key key, List<Version> versions) {
+    if (!history.isKept()) {
+      table.put(key, versions);
+      if (history.isKept()) { // since a moment ago
+        history.miss();
+      }
+      return;
+    }
+    if (TableKeys.isElement(key)) {
+      if (!TableKeys.isSecret(key)) {
+        collections.changes(key, versions);
+      }
+      table.put(key, versions);
+      return;
+    }
+    List<Version> before = table.get(key);
+    if (hasHeader(before) || hasHeader(versions)) {
+      collections.changes(TableKeys.owner(key));
+    }
+    table.put(key, versions);
+    change(key, before, versions).ifPresent(history::add);
+  }
+
+  @Override
+  public void removeElements(Key collection, BiPredicate<Key, Supplier<List<Version>>> which) {
+    if (history.isKept()) {
+      Set<Cause> causes = collections.changes(TableKeys.owner(collection));
+      table.removeElements(
+          collection,
+          (place, versions) -> {
+            boolean goes = which.test(place, versions);
+            if (goes && causes.isEmpty()) {
+              causes.addAll(List.of(Cause.HDEL, Cause.SREM)); // the type decides later
+            }
+            return goes;
+          });
+    } else {
+      table.removeElements(collection, which);
+    }
+  }
+
+  private static boolean hasHeader(List<Version> versions) {
+    return versions.stream().anyMatch(Version::isHeader);
+  }
+
+  @Override
+  public void explain(Step.Alter command) {
+    if (history.isKept()) {
+      collections.explain(command);
+    }
+  }
+
+  @Override
+  public void endChanges() {
+    if (!collections.isEmpty()) {
+      collections.take(clock.epochMillis()).forEach(history::add);
+    }
+  }
+
+  private Optional<Changes.Event> change(Key key, List<Version> before, List<Version> after) {
+    long now = clock.epochMillis();
+    List<Version> had = values(before, ALWAYS);
+    List<Version> has = values(after, now);
+    if (had.equals(has)) {
+      return Optional.empty();
+    }
+    if (has.isEmpty()) {
+      Version last = had.getFirst();
+      Cause cause = last.deadline() <= now ? Cause.EXPIRED : Cause.DELETE;
+      return Optional.of(event(key, last, Optional.empty(), cause));
+    }
+    Version last = has.getFirst();
+    return Optional.of(event(key, last, Optional.of(last), cause(had, last, after)));
+  }
+
+  /** A collection counts as no value. */
+  private List<Version> values(List<Version> versions, long now) {
+    List<Version> shown = VisibleVersions.of(versions, now, showsSiblings);
+    return !shown.isEmpty() && shown.getFirst().isHeader() ? List.of() : shown;
+  }
+
+  private static Cause cause(List<Version> had, Version last, List<Version> after) {
+    boolean isRetimed =
+        !had.isEmpty()
+            && had.getFirst().stamp() == last.stamp()
+            && had.getFirst().value().equals(last.value());
+    if (isRetimed) {
+      return last.deadline() == Version.NO_DEADLINE ? Cause.PERSIST : Cause.EXPIRE;
+    }
+    boolean isIncrement =
+        after.stream().anyMatch(version -> version.isShare() && version.dot().equals(last.dot()));
+    return isIncrement ? Cause.INCREMENT : Cause.SET;
+  }
+
+  private static Changes.Event event(
+      Key key, Version last, Optional<Version> present, Cause cause) {
+    return new Changes.Event(
+        TableKeys.owner(key),
+        new Revision(last.stamp()),
+        present.map(Version::value),
+        List.of(cause));
+  }
+
+  @Override
+  public List<Version> get(Key key) {
+    return table.get(key);
+  }
+
+  @Override
+  public long nextDeadline() {
+    return table.nextDeadline();
+  }
+
+  @Override
+  public List<Key> due(long now, Predicate<Key> which, int limit) {
+    return table.due(now, which, limit);
+  }
+
+  @Override
+  public boolean hasSpentElements() {
+    return table.hasSpentElements();
+  }
+
+  @Override
+  public void clear() {
+    table.clear();
+  }
+
+  @Override
+  public View contents() {
+    return table.contents();
+  }
+
+  @Override
+  public View view() {
+    return table.view();
+  }
+}

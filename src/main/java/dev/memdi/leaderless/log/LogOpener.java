@@ -1,0 +1,265 @@
+package dev.memdi.leaderless.log;
+
+import dev.memdi.cluster.admission.AdmissionStatus;
+import dev.memdi.durable.DamagedLog;
+import dev.memdi.durable.DurableLog;
+import dev.memdi.leaderless.PartitionLogMessage;
+import dev.memdi.leaderless.core.StoredChange;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Opens the log of a partition, and opens it again after a failure: a full disk may have room by
+ * then. A damaged log is put in quarantine, and an empty one takes its place. The other nodes send
+ * the data. If they may have lacked some, the quarantined log stays until an operator deletes it.
+ */
+public final class LogOpener extends AbstractBehavior<Object> {
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private record TryAgain() {}
+
+  /** An operator may delete a quarantined log at any time. */
+  private record LookAtQuarantine() {}
+
+  /** The other replicas had all that a quorum has acknowledged, and this one has it again. */
+  record UpToDate() {}
+
+  private final PartitionStorage storage;
+  private final ActorRef<PartitionLogMessage> partition;
+  private final TimerScheduler<Object> timers;
+  private Optional<ActorRef<DurableLog.Command<PartitionEvent>>> log = Optional.empty();
+  private Optional<DurableLog.Recovered<StoredPartition>> found = Optional.empty();
+  private boolean removing;
+  private boolean removed; // the damaged log, in this life
+  private boolean mayDispose; // an earlier quarantined log was kept on purpose
+
+  private LogOpener(
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers,
+      PartitionStorage storage,
+      ActorRef<PartitionLogMessage> partition) {
+    super(context);
+    this.storage = storage;
+    this.partition = partition;
+    this.timers = timers;
+    AdmissionStatus gate = AdmissionStatus.of(context.getSystem());
+    if (gate.isOpen()) {
+      open();
+    } else {
+      ActorRef<Object> self = context.getSelf();
+      gate.whenOpen(() -> self.tell(new TryAgain()));
+    }
+  }
+
+  public static Behavior<Object> create(
+      PartitionStorage storage, ActorRef<PartitionLogMessage> partition) {
+    return Behaviors.withTimers(
+        timers -> Behaviors.setup(context -> new LogOpener(context, timers, storage, partition)));
+  }
+
+  @Override
+  public Receive<Object> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(TryAgain.class, again -> open())
+        .onMessage(LookAtQuarantine.class, look -> reportQuarantine())
+        .onMessage(DurableLog.Recovered.class, this::recovered)
+        .onMessage(DurableLog.Unreadable.class, unreadable -> unreadable(unreadable.cause()))
+        .onMessage(DurableLog.Done.class, marked -> marked())
+        .onMessage(DurableLog.GivenUp.class, this::givenUp)
+        .onMessage(
+            DamagedLog.BegunAnew.class,
+            begun -> begun.failure().isPresent() ? failed(begun.failure().get()) : opened())
+        .onMessage(UpToDate.class, now -> upToDate())
+        .onMessage(DamagedLog.Disposed.class, this::disposed)
+        .onSignal(Terminated.class, this::terminated)
+        .build();
+  }
+
+  private Behavior<Object> open() {
+    try {
+      if (!removed && isBeingGivenUp()) {
+        return giveUp();
+      }
+    } catch (IOException e) {
+      return failed(e);
+    }
+    ActorRef<DurableLog.Command<PartitionEvent>> started =
+        getContext()
+            .spawnAnonymous(
+                DurableLog.create(
+                    storage.name(),
+                    storage.plugins(),
+                    StoredPartition.FOLD,
+                    getContext().getSelf().narrow(),
+                    getContext().getSelf().narrow()));
+    getContext().watch(started);
+    log = Optional.of(started);
+    return this;
+  }
+
+  private boolean isBeingGivenUp() throws IOException {
+    return DamagedLog.isBeingGivenUp(getContext().getSystem(), storage.name(), storage.plugins());
+  }
+
+  /**
+   * Notes first whether the log will have all that others count on. The note is forced to disk, and
+   * with it what an earlier process may have left in the file system's memory.
+   */
+  @SuppressWarnings("unchecked") // a class literal has no type arguments
+  private Behavior<Object> recovered(DurableLog.Recovered<?> recovered) {
+    found = Optional.of((DurableLog.Recovered<StoredPartition>) recovered);
+    StoredPartition stored = found.get().state();
+    StoredChange first = stored.hasBegun() ? says(stored) : new StoredChange.Begun();
+    log.orElseThrow()
+        .tell(
+            new DurableLog.Append<>(
+                List.of(new PartitionEvent.Forced(first)), 0, getContext().getSelf().narrow()));
+    return this;
+  }
+
+  private StoredChange.Complete says(StoredPartition stored) {
+    return storage.isSync() ? stored.complete() : StoredChange.Complete.NOT;
+  }
+
+  private Behavior<Object> marked() {
+    try {
+      if (isBeingGivenUp()) {
+        getContext()
+            .spawnAnonymous(
+                DamagedLog.begunAnew(
+                    storage.name(), storage.plugins(), getContext().getSelf().narrow()));
+        return this;
+      }
+    } catch (IOException e) {
+      return failed(e);
+    }
+    return opened();
+  }
+
+  private Behavior<Object> opened() {
+    storage.health().works();
+    DurableLog.Recovered<StoredPartition> read = found.orElseThrow();
+    partition.tell(
+        new PartitionLogMessage.Opened(log.orElseThrow(), read, says(read.state()), removed));
+    removed = false;
+    found = Optional.empty();
+    return reportQuarantine();
+  }
+
+  private Behavior<Object> reportQuarantine() {
+    Optional<String> place = quarantine();
+    storage.health().quarantined(place);
+    if (place.isPresent()) {
+      timers.startSingleTimer(LookAtQuarantine.class, new LookAtQuarantine(), PAUSE);
+    }
+    return this;
+  }
+
+  private Behavior<Object> unreadable(Throwable cause) {
+    if (removing) {
+      return this; // reported twice
+    }
+    getContext()
+        .getLog()
+        .error("{}: the log can't be read: {}", storage.name(), DurableLog.reason(cause));
+    if (DurableLog.isDamage(cause)) {
+      mayDispose = quarantine().isEmpty();
+      return giveUp();
+    }
+    log.ifPresent(getContext()::stop); // another attempt follows
+    return this;
+  }
+
+  private Behavior<Object> giveUp() {
+    removing = true;
+    log.ifPresent(damaged -> {
+      getContext().unwatch(damaged);
+      getContext().stop(damaged);
+    });
+    log = Optional.empty();
+    getContext()
+        .spawnAnonymous(
+            DurableLog.giveUpBesideEarlier(
+                storage.name(), storage.plugins(), getContext().getSelf().narrow()));
+    return this;
+  }
+
+  private Behavior<Object> givenUp(DurableLog.GivenUp told) {
+    removing = false;
+    if (told.failure().isPresent()) {
+      return failed(told.failure().get());
+    }
+    removed = true;
+    getContext()
+        .getLog()
+        .warn(
+            "{}: the damaged log is quarantined in {}, or beside it with a number. It stays there"
+                + " unless intact replicas have all its data",
+            storage.name(),
+            quarantine().orElse("no place"));
+    return open();
+  }
+
+  private Optional<String> quarantine() {
+    return DamagedLog.place(getContext().getSystem(), storage.name(), storage.plugins());
+  }
+
+  private Behavior<Object> upToDate() {
+    if (mayDispose && quarantine().isPresent()) {
+      getContext()
+          .spawnAnonymous(
+              DamagedLog.dispose(
+                  storage.name(), storage.plugins(), getContext().getSelf().narrow()));
+    }
+    return this;
+  }
+
+  private Behavior<Object> disposed(DamagedLog.Disposed told) {
+    told.failure()
+        .ifPresent(cause ->
+            getContext()
+                .getLog()
+                .warn(
+                    "{}: can't delete the quarantined log: {}",
+                    storage.name(),
+                    DurableLog.reason(cause)));
+    return this;
+  }
+
+  private Behavior<Object> terminated(Terminated ended) {
+    partition.tell(new PartitionLogMessage.Lost());
+    return failed(
+        ended instanceof ChildFailed child
+            ? child.getCause()
+            : new IllegalStateException("the log has stopped"));
+  }
+
+  private Behavior<Object> failed(Throwable cause) {
+    storage.health().failed(DurableLog.reason(cause));
+    getContext()
+        .getLog()
+        .error(
+            "{}: the log can't be used: {}; trying again in {} s",
+            storage.name(),
+            DurableLog.reason(cause),
+            PAUSE.toSeconds());
+    log.ifPresent(broken -> {
+      getContext().unwatch(broken);
+      getContext().stop(broken);
+    });
+    log = Optional.empty();
+    timers.startSingleTimer(TryAgain.class, new TryAgain(), PAUSE);
+    return this;
+  }
+}

@@ -1,0 +1,256 @@
+package dev.memdi.leaderless.log;
+
+import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.journal.Chunked;
+import dev.memdi.durable.journal.RetainedSegments;
+import dev.memdi.leaderless.PartitionLogMessage;
+import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.StoredChange;
+import dev.memdi.leaderless.core.UnsavedChanges;
+import dev.memdi.leaderless.core.version.DotSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Writes what a partition learns to its log, one batch at a time. What it learns meanwhile is the
+ * next batch, so many writes share an fsync.
+ */
+public final class PartitionLog {
+  /**
+   * @param clock that of the partition after these changes
+   * @param forced whether they are on disk when the log confirms them
+   */
+  private record Batch(long ticket, List<StoredChange> changes, DotSet clock, boolean forced) {}
+
+  /**
+   * A snapshot that is written beside the log.
+   *
+   * @param replaces the size of the changes before it
+   */
+  private record Saving(Batch with, long replaces) {}
+
+  private final PartitionStorage storage;
+  private final PartitionState state;
+  private final UnsavedChanges unsaved;
+  private final RetainedSegments retained;
+  private final ActorRef<DurableLog.Reply> replyTo;
+  private final List<StoredChange> unwritten = new ArrayList<>(); // of a batch that has failed
+  private Optional<ActorRef<DurableLog.Command<PartitionEvent>>> log = Optional.empty();
+  private Optional<Batch> writing = Optional.empty();
+  private Optional<Saving> saving = Optional.empty();
+  private DotSet onDisk;
+  private long ticket;
+  private long bytes; // since the last snapshot
+  private StoredChange.Complete complete = StoredChange.Complete.NOT; // as the log says
+  private boolean mayLack; // the log has lost something: it needs a snapshot
+  private boolean maySave = true;
+  private boolean hasSnapshot;
+  private boolean ending;
+
+  /**
+   * @param opened the log, of which {@code state} has everything
+   */
+  public PartitionLog(
+      PartitionStorage storage,
+      PartitionState state,
+      RetainedSegments retained,
+      ActorRef<DurableLog.Reply> replyTo,
+      PartitionLogMessage.Opened opened) {
+    this(storage, state, retained, replyTo);
+    begin(opened);
+  }
+
+  private PartitionLog(
+      PartitionStorage storage,
+      PartitionState state,
+      RetainedSegments retained,
+      ActorRef<DurableLog.Reply> replyTo) {
+    this.storage = storage;
+    this.state = state;
+    this.unsaved = new UnsavedChanges(state);
+    this.retained = retained;
+    this.replyTo = replyTo;
+    this.onDisk = state.clock();
+  }
+
+  /**
+   * The same log for a partition that has forgotten everything. Its next event begins anew, whether
+   * those before it are deleted then or not. So a crash leaves all that there was, or nothing.
+   *
+   * @param empty what the partition has
+   */
+  PartitionLog anew(PartitionState empty) {
+    PartitionLog next = new PartitionLog(storage, empty, retained, replyTo);
+    next.log = log;
+    next.ticket = ticket;
+    next.complete = complete;
+    next.mayLack = true; // the snapshot replaces all that the log still has
+    next.unwritten.add(new StoredChange.Begun());
+    return next;
+  }
+
+  /** Whether the log can be written, and nothing is under way. */
+  boolean isIdle() {
+    return log.isPresent() && writing.isEmpty() && saving.isEmpty();
+  }
+
+  private void begin(PartitionLogMessage.Opened opened) {
+    log = Optional.of(opened.log());
+    complete = opened.complete();
+    bytes = opened.found().state().bytes();
+    hasSnapshot = opened.found().chunks().isPresent();
+  }
+
+  /** Returns whether more or less is on disk than before. */
+  boolean on(PartitionLogMessage about) {
+    DotSet before = onDisk;
+    switch (about) {
+      case PartitionLogMessage.Opened opened -> openedAgain(opened);
+      case PartitionLogMessage.Lost lost -> lost();
+      case PartitionLogMessage.Replied replied -> replied(replied.reply());
+      case PartitionLogMessage.GoOn review -> maySave = true;
+      case PartitionLogMessage.Settle settle -> {}
+    }
+    return !onDisk.equals(before);
+  }
+
+  /** The log has failed, and was opened again. The partition has all that it had. */
+  private void openedAgain(PartitionLogMessage.Opened opened) {
+    opened.found().chunks().ifPresent(Chunked.Chunks::release);
+    begin(opened);
+    maySave = true;
+    if (opened.isAnew()) {
+      onDisk = DotSet.NONE;
+      mayLack = true;
+    }
+    mayLack |= !storage.isSync(); // confirmed changes that were not forced
+  }
+
+  private void lost() {
+    storage.health().writeEnded();
+    log = Optional.empty();
+    writing.ifPresent(batch -> unwritten.addAll(batch.changes()));
+    writing = Optional.empty();
+    saving = Optional.empty();
+  }
+
+  /** What the next batch will have. */
+  UnsavedChanges unsaved() {
+    return unsaved;
+  }
+
+  /** All writes that a loss of power leaves. */
+  DotSet onDisk() {
+    return onDisk;
+  }
+
+  /** Whether the partition knows something that may not be on disk. */
+  boolean isBehind() {
+    return !unsaved.isEmpty() || !onDisk.equals(state.clock());
+  }
+
+  /**
+   * Writes what has gathered, unless the log is busy.
+   *
+   * @param known whether the partition has all that others count on
+   * @param force whether somebody waits until it is on disk
+   */
+  void write(StoredChange.Complete known, boolean force) {
+    if (log.isEmpty() || writing.isPresent()) {
+      return;
+    }
+    boolean forced = force || storage.isSync();
+    List<StoredChange> changes = new ArrayList<>(unwritten);
+    unwritten.clear();
+    changes.addAll(unsaved.take());
+    boolean isOld = retained.bytes() > storage.logBytes().getAsLong();
+    boolean isDue = mayLack || isOld || bytes > storage.logBytes().getAsLong();
+    boolean saves = isDue && maySave && saving.isEmpty();
+    StoredChange.Complete says = says(known);
+    if (!says.equals(complete)
+        || (changes.isEmpty() && (saves || (forced && !onDisk.equals(state.clock()))))) {
+      complete = says;
+      changes.add(says); // forces what is before it, too
+    }
+    if (!changes.isEmpty()) {
+      write(new Batch(++ticket, changes, state.clock(), forced), saves);
+    }
+  }
+
+  /** With {@code async}, the log may lack something until the node stops in order. */
+  private StoredChange.Complete says(StoredChange.Complete known) {
+    return !mayLack && (ending || storage.isSync()) ? known : known.not();
+  }
+
+  private void write(Batch batch, boolean saves) {
+    writing = Optional.of(batch);
+    List<PartitionEvent> events = new ArrayList<>();
+    long size = 0;
+    for (StoredChange change : batch.changes()) {
+      events.add(
+          batch.forced() ? new PartitionEvent.Forced(change) : new PartitionEvent.MayWait(change));
+      size += change.bytes();
+    }
+    if (!saves) {
+      bytes += size;
+      send(new DurableLog.Append<>(events, batch.ticket(), replyTo));
+      return;
+    }
+    retained.settled();
+    if (bytes + size == 0 && !mayLack) { // the log is not large, but old
+      if (!hasSnapshot) {
+        events.addFirst(new PartitionEvent.Forced(new StoredChange.Begun()));
+      }
+      send(new DurableLog.Rewrite<>(events, batch.ticket(), replyTo));
+      return;
+    }
+    saving = Optional.of(new Saving(batch, bytes + size));
+    bytes = 0;
+    PartitionEvent head = new PartitionEvent.Forced(complete);
+    Chunked snapshot = new Chunked(head, new PartitionPages(state));
+    send(new DurableLog.Keep<>(events, snapshot, batch.ticket(), replyTo));
+  }
+
+  private void send(DurableLog.Command<PartitionEvent> command) {
+    storage.health().writeBegun();
+    log.orElseThrow().tell(command);
+  }
+
+  private void replied(DurableLog.Reply reply) {
+    long answered = reply.ticket();
+    Optional<Batch> written = writing.filter(batch -> batch.ticket() == answered);
+    Optional<Saving> saved = saving.filter(each -> each.with().ticket() == answered);
+    switch (reply) {
+      case DurableLog.Done _ when written.isPresent() -> {
+        storage.health().writeEnded();
+        writing = Optional.empty();
+        if (written.get().forced() && !mayLack) {
+          onDisk = written.get().clock();
+        }
+      }
+      case DurableLog.Kept _ when saved.isPresent() -> {
+        saving = Optional.empty();
+        hasSnapshot = true;
+        if (mayLack) {
+          mayLack = false;
+          onDisk = saved.get().with().clock();
+        }
+      }
+      case DurableLog.NotKept _ when saved.isPresent() -> {
+        saving = Optional.empty();
+        bytes += saved.get().replaces();
+        maySave = false;
+      }
+      default -> {} // from a log that has failed
+    }
+  }
+
+  /** Writes all that is left. Returns whether there is nothing more to wait for. */
+  boolean settle(StoredChange.Complete known) {
+    ending = true;
+    write(known, true);
+    return log.isEmpty() || (writing.isEmpty() && !isBehind());
+  }
+}

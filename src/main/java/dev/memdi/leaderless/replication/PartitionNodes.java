@@ -1,0 +1,263 @@
+package dev.memdi.leaderless.replication;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.leaderless.PartitionMessage;
+import dev.memdi.leaderless.PartitionParts;
+import dev.memdi.leaderless.PartitionPlan;
+import dev.memdi.leaderless.core.NodeLives;
+import dev.memdi.leaderless.core.RetiredWriters;
+import dev.memdi.leaderless.core.replication.OtherReplicas;
+import dev.memdi.leaderless.core.replication.PartitionAssignment;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The other nodes of the cluster, as a partition sees them, and the way to them. Each of them has a
+ * replica, also one that does not answer, unless the cluster has agreed on some.
+ */
+public final class PartitionNodes {
+  private static final long SILENT_NANOS = 3_000_000_000L;
+  private static final long SLOW_NANOS = 20_000_000L;
+  private static final long PROBE_NANOS = 3_000_000_000L;
+
+  /** Messages have room for so much more than the largest answer to a client. */
+  private static final long BESIDE_ANSWER = 1 << 20;
+
+  private final String self;
+  private final PartitionPlan plan;
+  private final PartitionTransport post;
+  private final MessageSlices slices;
+  private final RetiredWriters past;
+  private final BriefMessages brief;
+  private final Map<String, String> addresses = new TreeMap<>();
+  private final Set<String> wellKnown = new TreeSet<>(); // nobody finds them unreachable
+  private final AbsentNodes absent;
+  private final Map<String, Long> heardAt = new TreeMap<>();
+  private Set<String> reachable = new TreeSet<>();
+  private long probedAt = Long.MIN_VALUE;
+  private PartitionAssignment seats = PartitionAssignment.UNKNOWN;
+  private List<String> others = List.of();
+  private NodeLives lives = new NodeLives(Map.of());
+
+  PartitionNodes(
+      String self,
+      PartitionPlan plan,
+      PartitionTransport post,
+      MessageSlices slices,
+      RetiredWriters past,
+      AbsentNodes absent) {
+    this.absent = absent;
+    this.slices = slices;
+    this.past = past;
+    this.brief = new BriefMessages(self, past);
+    this.self = self;
+    this.plan = plan;
+    this.post = post;
+  }
+
+  public static PartitionNodes of(PartitionParts parts, boolean isOnDisk) {
+    String self = parts.self().name();
+    long largest = parts.rules().sentWhole(parts.answerBytes() + BESIDE_ANSWER);
+    MessageSlices slices = new MessageSlices(self, parts.self().incarnation(), largest);
+    RetiredWriters past = new RetiredWriters(parts.rules());
+    AbsentNodes absent = new AbsentNodes(isOnDisk, parts.rules());
+    return new PartitionNodes(self, parts.plan(), parts.post(), slices, past, absent);
+  }
+
+  public void changed(ClusterView view) {
+    absent.changed(view);
+    addresses.clear();
+    Map<String, List<Long>> processes = new TreeMap<>();
+    wellKnown.clear();
+    for (ClusterView.Node node : view.nodes()) {
+      String name = node.id().name();
+      processes.computeIfAbsent(name, _ -> new ArrayList<>()).add(node.id().incarnation());
+      if (!name.equals(self)) {
+        addresses.put(name, node.address()); // also while it leaves: it waits for answers
+        if (view.reaches(node.id())) {
+          wellKnown.add(name);
+        }
+      }
+    }
+    lives = new NodeLives(processes);
+    past.changed(lives);
+    heardAt.keySet().retainAll(addresses.keySet());
+    findReplicas();
+  }
+
+  public AbsentNodes absent() {
+    return absent;
+  }
+
+  void moved(PartitionAssignment now) {
+    seats = now;
+    findReplicas();
+  }
+
+  private void findReplicas() {
+    Set<String> replicas = new TreeSet<>(plan.hasSeats() ? seats.nodes() : addresses.keySet());
+    replicas.addAll(seats.former());
+    replicas.remove(self);
+    others = List.copyOf(replicas);
+  }
+
+  /** Tells which replicas there are. */
+  public void tell(OtherReplicas replicas) {
+    replicas.changed(lives);
+    boolean mayHoldWrites = plan.hasSeats() && !reachable.containsAll(all()); // without a seat
+    replicas.changed(others, reachable, copies(), absent.haveNoData() && !mayHoldWrites);
+  }
+
+  /** All nodes that are in the cluster now, whether they have a replica or not. */
+  public Set<String> all() {
+    return addresses.keySet();
+  }
+
+  /**
+   * A message of that node has come, whatever others say of it. Returns whether it could not be
+   * reached before.
+   */
+  public boolean heard(String node, long now) {
+    if (!addresses.containsKey(node)) {
+      return false;
+    }
+    heardAt.put(node, now);
+    return !reachable.contains(node) && review(now);
+  }
+
+  /** Finds out again who can be reached. Returns whether that has changed. */
+  public boolean review(long now) {
+    Set<String> before = reachable;
+    reachable = new TreeSet<>(wellKnown);
+    heardAt.forEach((node, at) -> {
+      if (now - at < SILENT_NANOS) {
+        reachable.add(node);
+      }
+    });
+    slices.retain(reachable);
+    return !reachable.equals(before);
+  }
+
+  /** The other nodes with a replica. */
+  public List<String> others() {
+    return others;
+  }
+
+  /** How many replicas can be reached that count in quorums. */
+  public int countReachable() {
+    return plan.hasSeats()
+        ? (int)
+            seats.nodes().stream()
+                .filter(node -> node.equals(self) || reachable.contains(node))
+                .count()
+        : reachable.size() + 1;
+  }
+
+  /**
+   * The nodes that answer. The cluster calls a node unreachable if any other one can't reach it,
+   * but this node may.
+   */
+  public Set<String> reachable() {
+    return reachable;
+  }
+
+  /**
+   * Whether nobody finds a replica unreachable, and no large message is under way: then nothing has
+   * to be found out, or sent again.
+   */
+  public boolean areAtRest() {
+    return wellKnown.containsAll(others) && slices.receivers().isEmpty();
+  }
+
+  /**
+   * The node to ask, of some that have answered. One that others can't reach may have died a moment
+   * ago.
+   */
+  public Optional<String> best(List<String> nodes) {
+    return nodes.stream()
+        .filter(wellKnown::contains)
+        .findFirst()
+        .or(() -> nodes.stream().findFirst());
+  }
+
+  /** Puts those last that are slow at the moment. Each partition begins with another one. */
+  List<String> prompt(List<String> replicas, int partition) {
+    long latest = heardAt.values().stream().reduce(Long.MIN_VALUE, Math::max);
+    List<String> prompt = new ArrayList<>(replicas);
+    Collections.rotate(prompt, partition);
+    prompt.sort(
+        Comparator.comparing(node -> latest - heardAt.getOrDefault(node, latest) > SLOW_NANOS));
+    return prompt;
+  }
+
+  /** How many replicas there are, or will be when the cluster is whole. */
+  public int copies() {
+    return plan.hasSeats()
+        ? Math.max(seats.nodes().size(), 1)
+        : Math.max(others.size() + 1 + absent.withData(), plan.expect());
+  }
+
+  /** Whether there would be fewer replicas if an operator removed the absent nodes. */
+  public boolean countsAbsent() {
+    return !plan.hasSeats() && copies() > Math.max(others.size() + 1, plan.expect());
+  }
+
+  /** Sends nothing to a node that can't be reached: what it misses is sent when it is back. */
+  public void send(String node, PartitionMessage message) {
+    String address = addresses.get(node);
+    if (address != null && reachable.contains(node)) {
+      slices.toSend(node, brief.toSend(node, message)).ifPresent(next -> post.send(address, next));
+    }
+  }
+
+  /** A message as it was sent. A {@link PartitionMessage.Brief} one can't be understood here. */
+  public PartitionMessage open(PartitionMessage message) {
+    return brief.open(message);
+  }
+
+  /** What messages and contexts leave out. */
+  public RetiredWriters past() {
+    return past;
+  }
+
+  /**
+   * Goes on with large messages, and returns the nodes that are being sent one. To be called from
+   * time to time, for slices that were lost.
+   */
+  Set<String> goOn() {
+    Set<String> receivers = slices.receivers();
+    receivers.forEach(node -> slices.again(node).ifPresent(slice -> send(node, slice)));
+    return receivers;
+  }
+
+  /** A node has taken a slice, and gets the next one. */
+  public void taken(PartitionMessage.SliceTaken taken) {
+    slices.answered(taken).ifPresent(slice -> send(taken.from(), slice));
+  }
+
+  /** Takes a slice. Returns its message if that is whole now. */
+  public Optional<PartitionMessage> take(PartitionMessage.Slice slice) {
+    Optional<PartitionMessage> whole = slices.take(slice);
+    send(slice.from(), slices.answer(slice));
+    return whole;
+  }
+
+  /** Asks the others now and then, since this node may reach them after all. */
+  public void probe(long now, PartitionMessage question) {
+    if (probedAt == Long.MIN_VALUE || now - probedAt >= PROBE_NANOS) {
+      probedAt = now;
+      addresses.forEach((node, address) -> {
+        if (!reachable.contains(node)) {
+          post.send(address, question);
+        }
+      });
+    }
+  }
+}

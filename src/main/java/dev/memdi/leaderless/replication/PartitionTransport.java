@@ -1,0 +1,8 @@
+package dev.memdi.leaderless.replication;
+
+import dev.memdi.leaderless.PartitionMessage;
+
+/** Sends messages to the same partition on other nodes. They may be lost. */
+public interface PartitionTransport {
+  void send(String address, PartitionMessage message);
+}

@@ -1,0 +1,338 @@
+package dev.memdi.leaderless.replication;
+
+import dev.memdi.api.Clock;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.leaderless.PartitionMessage;
+import dev.memdi.leaderless.PartitionParts;
+import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.replication.OtherReplicas;
+import dev.memdi.leaderless.core.replication.ReplicaStatus;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.KeyTable;
+import dev.memdi.leaderless.core.version.KeyVersions;
+import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.data.ElementCells;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Gets what other replicas have of some keys, for requests that one replica can't answer. This one
+ * takes it in. Who lacked something gets it from here: that is read repair.
+ */
+public final class QuorumReads {
+  /** When a read asks all other replicas. At first it asks only as many as it needs. */
+  public static final Duration LATE = Duration.ofMillis(20);
+
+  /** A message may have been lost, or a replica was not complete yet. */
+  private static final long ASKS_AGAIN_NANOS = 500_000_000;
+
+  /** How long a replica that was late is asked only if it has to be. */
+  private static final long AVOIDED_NANOS = 1_000_000_000;
+
+  /** How many keys a write reads at once, of those that it is to delete. */
+  private static final int TARGETS_AT_ONCE = 1_000;
+
+  private static final class Reading {
+    private final Consistency wanted;
+    private final List<Key> keys;
+    private final long deadline;
+    private final Consumer<Optional<Refusal>> whenRead;
+    private final Map<String, Put> answers = new TreeMap<>();
+    private boolean differ;
+    private List<String> asked = List.of();
+    private long askedAt;
+
+    private Reading(
+        Consistency wanted, List<Key> keys, long deadline, Consumer<Optional<Refusal>> whenRead) {
+      this.wanted = wanted;
+      this.keys = keys;
+      this.deadline = deadline;
+      this.whenRead = whenRead;
+    }
+  }
+
+  private final String self;
+  private final PartitionNodes nodes;
+  private final OtherReplicas others;
+  private final PartitionState state;
+  private final KeyTable table;
+  private final LeaderlessRules rules;
+  private final Clock clock;
+  private final int partition;
+  private final Map<Long, Reading> readings = new TreeMap<>();
+  private final AwaitedWrites awaited;
+  private final Map<String, Long> lateAt = new TreeMap<>();
+  private final Map<String, ReplicaStatus> heard = new TreeMap<>();
+  private Map<String, Put> answered = Map.of();
+  private long last;
+
+  public QuorumReads(
+      PartitionParts parts, PartitionNodes nodes, OtherReplicas others, PartitionState state) {
+    this.self = parts.self().name();
+    this.last = parts.self().incarnation(); // answers to the node's earlier lives may still come
+    this.nodes = nodes;
+    this.others = others;
+    this.state = state;
+    this.awaited = new AwaitedWrites(state);
+    this.table = parts.table();
+    this.rules = parts.rules();
+    this.clock = parts.clock();
+    this.partition = parts.plan().partition();
+  }
+
+  public boolean isEmpty() {
+    return readings.isEmpty() && awaited.isEmpty();
+  }
+
+  /** How many replicas have to answer, this one included. */
+  public int needed(Consistency read) {
+    return switch (read) {
+      case LINEARIZABLE, LOCAL, ONE -> 1;
+      case QUORUM -> others.quorum();
+      case ALL -> others.copies();
+    };
+  }
+
+  /**
+   * Asks the other replicas for these keys.
+   *
+   * @param whenRead called when this replica has what enough others had, or with what went wrong
+   */
+  public void begin(
+      Consistency wanted,
+      List<Key> keys,
+      long now,
+      long deadline,
+      Consumer<Optional<Refusal>> whenRead) {
+    if (needed(wanted) == 1) {
+      whenRead.accept(Optional.empty());
+      return;
+    }
+    Reading reading = new Reading(wanted, keys, deadline, whenRead);
+    readings.put(++last, reading);
+    List<String> first = prompt(now);
+    int needed = needed(wanted) - 1;
+    ask(last, reading, first.size() < needed ? nodes.others() : first.subList(0, needed), now);
+  }
+
+  /**
+   * Gets what a quorum has of the keys that a write is to delete. Without that, the write would
+   * leave values that were acknowledged before.
+   */
+  public void getTargets(Request write, long deadline, Consumer<Optional<Refusal>> whenRead) {
+    getTargets(WriteTargets.of(write), TARGETS_AT_ONCE, deadline, whenRead);
+  }
+
+  private void getTargets(
+      List<Key> targets, int atOnce, long deadline, Consumer<Optional<Refusal>> whenRead) {
+    if (targets.isEmpty()) {
+      whenRead.accept(Optional.empty());
+      return;
+    }
+    List<Key> first = targets.subList(0, Math.min(atOnce, targets.size()));
+    Runnable goOn =
+        () -> getTargets(targets.subList(first.size(), targets.size()), atOnce, deadline, whenRead);
+    begin(
+        Consistency.QUORUM,
+        first,
+        clock.nanos(),
+        deadline,
+        failure -> {
+          boolean isTooLarge = failure.filter(Refusal.Invalid.class::isInstance).isPresent();
+          if (isTooLarge && first.size() > 1) {
+            getTargets(targets, first.size() / 2, deadline, whenRead);
+          } else if (failure.isPresent() && !isTooLarge) {
+            whenRead.accept(failure);
+          } else { // siblings that no message can hold must stay deletable
+            getElements(first, deadline, goOn, whenRead);
+          }
+        });
+  }
+
+  /** The rest of a hash or a set is on its way. */
+  private void getElements(
+      List<Key> places, long deadline, Runnable whenHere, Consumer<Optional<Refusal>> whenLate) {
+    boolean isCollection =
+        places.stream().anyMatch(place -> table.get(place).stream().anyMatch(Version::isHeader));
+    DotSet rest = isCollection ? clocks() : DotSet.NONE;
+    awaited.await(
+        rest,
+        now -> now - deadline >= 0,
+        () -> {
+          if (state.clock().hasAll(rest)) {
+            whenHere.run();
+          } else {
+            whenLate.accept(
+                Optional.of(new Refusal.Unavailable("the node does not have all elements yet")));
+          }
+        });
+  }
+
+  /** The replicas that should answer soon. Each partition begins with another one. */
+  private List<String> prompt(long now) {
+    List<String> prompt = new ArrayList<>(others.complete());
+    prompt.removeIf(node -> now - lateAt.getOrDefault(node, now - AVOIDED_NANOS) < AVOIDED_NANOS);
+    Collections.rotate(prompt, partition);
+    return prompt;
+  }
+
+  private void ask(long number, Reading reading, List<String> from, long now) {
+    reading.asked = from;
+    reading.askedAt = now;
+    for (String node : from) {
+      if (!reading.answers.containsKey(node)) {
+        nodes.send(node, new PartitionMessage.ReadRequest(self, number, reading.keys));
+      }
+    }
+  }
+
+  /** Another replica asks what this one has. */
+  public void answer(PartitionMessage.ReadRequest look) {
+    Put states = state.statesOf(withElements(look.keys()));
+    if (states.items().isEmpty()) { // they are too large
+      states = state.statesOf(look.keys());
+    }
+    nodes.send(
+        look.from(), new PartitionMessage.ReadResponse(self, others.own(), look.number(), states));
+  }
+
+  /** Nobody sees a hash or a set without elements, so there is one of each in the answer. */
+  private List<Key> withElements(List<Key> places) {
+    List<Key> all = new ArrayList<>(places);
+    for (Key place : places) {
+      for (Version version : table.get(place)) {
+        version
+            .header()
+            .map(header ->
+                ElementCells.places(table.contents(), TableKeys.owner(place), header.type(), 1))
+            .ifPresent(all::addAll);
+      }
+    }
+    return all;
+  }
+
+  /** Whether the replica tells more of itself than with its answer before. */
+  public boolean isNews(PartitionMessage.ReadResponse seen) {
+    return !seen.heard().equals(heard.put(seen.from(), seen.heard()));
+  }
+
+  /**
+   * A replica has answered, and this one has taken in what it said.
+   *
+   * @param differs whether this one had something else
+   */
+  public void seen(PartitionMessage.ReadResponse seen, boolean differs) {
+    Reading reading = readings.get(seen.number());
+    if (reading == null
+        || !rules.countsInReadQuorum(seen.heard().complete())
+        || !others.counts(seen.from(), seen.heard())) {
+      return;
+    }
+    if (seen.put().items().size() < reading.keys.size()) {
+      readings.remove(seen.number());
+      reading.whenRead.accept(
+          Optional.of(
+              new Refusal.Invalid("the values are too large for one quorum read: read fewer")));
+      return;
+    }
+    reading.answers.put(seen.from(), seen.put());
+    reading.differ |= differs;
+    if (others.countWithThis(reading.answers.keySet()) >= needed(reading.wanted)) {
+      readings.remove(seen.number());
+      if (reading.differ) {
+        reading.answers.forEach(this::repair);
+      }
+      boolean isBehind = reading.keys.stream().anyMatch(this::isPartlyDeleted);
+      DotSet rest = isBehind ? rules.awaited(clocks(reading.answers)) : DotSet.NONE;
+      awaited.await(rest, now -> now - reading.deadline >= 0, () -> end(reading, rest));
+    }
+  }
+
+  /** Whether a key is deleted, but not yet all of its elements: then it would still show. */
+  private boolean isPartlyDeleted(Key place) {
+    return !TableKeys.isElement(place)
+        && table.get(place).stream().allMatch(Version::isSpent)
+        && ElementCells.any(table.contents(), TableKeys.owner(place)).isPresent();
+  }
+
+  private void end(Reading reading, DotSet rest) {
+    answered = reading.answers;
+    reading.whenRead.accept(
+        state.clock().hasAll(rest)
+            ? Optional.empty()
+            : Optional.of(new Refusal.Unavailable("the node has not heard of all deletions yet")));
+    answered = Map.of();
+  }
+
+  /** What the replicas had taken in that have answered the read which has just ended. */
+  public DotSet clocks() {
+    return clocks(answered);
+  }
+
+  private static DotSet clocks(Map<String, Put> answers) {
+    DotSet clocks = DotSet.NONE;
+    for (Put answer : answers.values()) {
+      clocks = clocks.and(answer.clock());
+    }
+    return clocks;
+  }
+
+  private void repair(String node, Put answer) {
+    List<Key> differ = new ArrayList<>();
+    for (Put.Item item : answer.items()) {
+      KeyVersions mine = state.get(item.key());
+      if (!mine.hasSameVersions(item.state())) {
+        differ.add(item.key());
+      }
+    }
+    if (!differ.isEmpty()) {
+      nodes.send(node, new PartitionMessage.States(self, others.own(), state.statesOf(differ)));
+    }
+  }
+
+  private long patience(Reading reading) {
+    return reading.asked.size() < nodes.others().size() ? LATE.toNanos() : ASKS_AGAIN_NANOS;
+  }
+
+  /** Asks again, and fails what has waited for too long. */
+  public void review(long now) {
+    awaited.review(now);
+    List<Reading> late = new ArrayList<>();
+    Iterator<Map.Entry<Long, Reading>> each = readings.entrySet().iterator();
+    while (each.hasNext()) {
+      Map.Entry<Long, Reading> next = each.next();
+      Reading reading = next.getValue();
+      if (now - reading.deadline >= 0) {
+        each.remove();
+        late.add(reading);
+      } else if (now - reading.askedAt >= patience(reading)) {
+        reading.asked.stream()
+            .filter(node -> !reading.answers.containsKey(node))
+            .forEach(node -> lateAt.put(node, now));
+        ask(next.getKey(), reading, nodes.others(), now);
+      }
+    }
+    for (Reading reading : late) {
+      String why =
+          "%d of %d replicas have answered in time, and the read needs %d: read=one needs one"
+              .formatted(
+                  others.countWithThis(reading.answers.keySet()),
+                  others.copies(),
+                  needed(reading.wanted));
+      reading.whenRead.accept(Optional.of(new Refusal.Unavailable(why)));
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package dev.memdi.leaderless.replication;
+
+import dev.memdi.api.Clock;
+import dev.memdi.api.Key;
+import dev.memdi.leaderless.PartitionMessage;
+import dev.memdi.leaderless.PartitionParts;
+import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.replication.OtherReplicas;
+import dev.memdi.leaderless.core.version.DotSet;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Sends this node's writes to the other replicas: the first one at once to all. Those that follow
+ * soon go to as many as clients wait for, and a moment later to the rest. These get many writes in
+ * one message then, and only the last state of a key that is written often.
+ */
+public final class WriteFanOut {
+  /** How long no other node may have a write for which nobody waits. */
+  private static final Duration SOON = Duration.ofMillis(1);
+
+  /** How long some replicas may lack what others have. */
+  private static final Duration LATER = Duration.ofMillis(5);
+
+  /** How long a replica is sent its writes with the rest if it has answered after that. */
+  private static final long AVOIDED_NANOS = 10_000_000_000L;
+
+  private final String self;
+  private final PartitionNodes nodes;
+  private final OtherReplicas others;
+  private final PartitionState state;
+  private final int partition;
+  private final Clock clock;
+  private final Map<String, Map<Key, DotSet>> unsent = new TreeMap<>(); // by node
+  private final Set<String> asked = new TreeSet<>(); // without an answer
+  private final Map<String, Long> lateAt = new TreeMap<>();
+  private DotSet question = DotSet.NONE; // what they were sent
+  private long askedAt;
+  private long sentRestAt;
+  private boolean isAlone; // with some of the unsent writes
+
+  public WriteFanOut(
+      PartitionParts parts, PartitionNodes nodes, OtherReplicas others, PartitionState state) {
+    this.self = parts.self().name();
+    this.partition = parts.plan().partition();
+    this.nodes = nodes;
+    this.others = others;
+    this.state = state;
+    this.clock = parts.clock();
+    this.sentRestAt = clock.nanos() - SOON.toNanos();
+  }
+
+  /**
+   * Sends writes.
+   *
+   * @param awaited how many other replicas have to have them before clients are answered
+   * @return the nodes that have heard of everything
+   */
+  public List<String> send(Map<Key, DotSet> written, int awaited) {
+    boolean isQuiet = !isBehind() && clock.nanos() - sentRestAt >= SOON.toNanos();
+    isAlone = awaited == 0 && (isAlone || !written.isEmpty());
+    if (!written.isEmpty()) {
+      for (String node : nodes.others()) {
+        Map<Key, DotSet> waiting = unsent.computeIfAbsent(node, _ -> new LinkedHashMap<>());
+        written.forEach((key, dots) -> waiting.merge(key, dots, DotSet::and));
+      }
+    }
+    if (isQuiet && isBehind()) {
+      return sendRest();
+    }
+    if (awaited == 0 || !isBehind()) {
+      return List.of();
+    }
+    List<String> first = prompt();
+    if (awaited >= first.size()) {
+      return sendRest();
+    }
+    List<String> now = first.subList(0, awaited);
+    if (asked.isEmpty() && !written.isEmpty()) {
+      asked.addAll(now);
+      question = written.values().iterator().next();
+      askedAt = clock.nanos();
+    }
+    return now.stream().filter(this::send).toList();
+  }
+
+  /** The replicas that should answer soon come first. */
+  private List<String> prompt() {
+    long now = clock.nanos();
+    lateAt.values().removeIf(at -> now - at >= AVOIDED_NANOS);
+    List<String> prompt = nodes.prompt(others.readQuorum().others(), partition);
+    if (!lateAt.isEmpty()) {
+      prompt.sort(Comparator.comparing(lateAt::containsKey));
+    }
+    return prompt;
+  }
+
+  /** A replica has told what it has taken in. */
+  public void heard(String node, DotSet taken) {
+    if (asked.contains(node) && taken.hasAll(question)) {
+      asked.remove(node);
+    }
+  }
+
+  /** Sends the rest. Clients may still wait for those that were sent their writes before. */
+  public List<String> sendRest() {
+    long now = clock.nanos();
+    sentRestAt = now;
+    isAlone = false;
+    if (now - askedAt >= LATER.toNanos()) {
+      asked.forEach(node -> lateAt.put(node, now));
+      asked.clear();
+    }
+    return new ArrayList<>(unsent.keySet()).stream().filter(this::send).toList();
+  }
+
+  /** Sends these writes and the rest, since the node stops. Returns them. */
+  public Map<Key, DotSet> sendAll(Map<Key, DotSet> written) {
+    send(written, Integer.MAX_VALUE);
+    return written;
+  }
+
+  /** Whether some replicas have not been sent everything yet. */
+  public boolean isBehind() {
+    return !unsent.isEmpty();
+  }
+
+  /** When to send the rest. */
+  public Duration restAfter() {
+    return isAlone ? SOON : LATER;
+  }
+
+  private boolean send(String node) {
+    Map<Key, DotSet> writes = unsent.remove(node);
+    if (writes == null) {
+      return false;
+    }
+    for (Put put : state.statesOf(writes)) {
+      nodes.send(node, new PartitionMessage.States(self, others.own(), put));
+    }
+    return true;
+  }
+}

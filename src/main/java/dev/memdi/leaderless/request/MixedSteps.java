@@ -1,0 +1,88 @@
+package dev.memdi.leaderless.request;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Clock;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.leaderless.conditional.SupportedOperations;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Steps that have only arrived together, of which some need a {@code Sequencer}. Executes one part
+ * after the other: a single step that needs it, or all up to the next one of these. If a part is
+ * refused, the others are executed all the same.
+ */
+final class MixedSteps {
+  private final Request request;
+  private final Clock clock;
+  private final long deadline;
+  private final BiConsumer<Request, Consumer<Outcome>> execution;
+  private final Consumer<Outcome> whenDone;
+  private final List<Step> steps;
+  private final List<Result> results = new ArrayList<>();
+  private Assurance assurance = new Assurance.Acknowledged(Ack.ONE);
+
+  MixedSteps(
+      Request request,
+      Clock clock,
+      BiConsumer<Request, Consumer<Outcome>> execution,
+      Consumer<Outcome> whenDone) {
+    this.request = request;
+    this.clock = clock;
+    this.deadline = clock.nanos() + request.timeout().toNanos();
+    this.execution = execution;
+    this.whenDone = whenDone;
+    this.steps = ((Operation.Steps) request.operation()).steps();
+  }
+
+  static boolean areIn(Request request) {
+    return request.operation() instanceof Operation.Steps all
+        && !all.isTransaction()
+        && all.steps().size() > 1
+        && all.steps().stream().anyMatch(SupportedOperations::needsReferee);
+  }
+
+  /** Executes the next part, or answers if there is none. */
+  void next() {
+    int from = results.size();
+    if (from == steps.size()) {
+      whenDone.accept(new Outcome.Done(new Result.Many(results), assurance));
+      return;
+    }
+    int to = from + 1;
+    while (!SupportedOperations.needsReferee(steps.get(from))
+        && to < steps.size()
+        && !SupportedOperations.needsReferee(steps.get(to))) {
+      to++;
+    }
+    int count = to - from;
+    Duration left = Duration.ofNanos(Math.max(1, deadline - clock.nanos()));
+    execution.accept(
+        request.of(new Operation.Steps(List.of(), steps.subList(from, to))).within(left),
+        outcome -> {
+          switch (outcome) {
+            case Outcome.Done(Result.Many(List<Result> some), Assurance reached) -> {
+              results.addAll(some);
+              assurance = reached;
+              next();
+            }
+            case Outcome.Refused(Refusal refusal) -> {
+              for (int i = 0; i < count; i++) {
+                results.add(new Result.Failed(refusal));
+              }
+              next();
+            }
+            default -> whenDone.accept(outcome);
+          }
+        });
+  }
+}

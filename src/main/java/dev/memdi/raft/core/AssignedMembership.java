@@ -1,0 +1,145 @@
+package dev.memdi.raft.core;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.MembershipPlan.Action;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.MembershipChange;
+import dev.memdi.raft.core.log.Peer;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+
+/**
+ * Plans the changes of members that lead to a replica on each node with a seat and on no other. The
+ * next one, if any, is the first of these:
+ *
+ * <ol>
+ *   <li>remove an incarnation that a newer one of the same node has replaced, or a learner without
+ *       a seat;
+ *   <li>remove a dead voter without a seat, once a learner has caught up;
+ *   <li>promote that learner;
+ *   <li>add a learner for the first empty seat, unless one is being copied to;
+ *   <li>once every seat is a voter that answers, remove the other voters. A leader without a seat
+ *       transfers its leadership first;
+ *   <li>remove bars that are no longer needed.
+ * </ol>
+ *
+ * So a dead voter goes before the promotion, when that needs the answers of fewer others, and a
+ * living one after it.
+ */
+record AssignedMembership(
+    RaftCore core, Role.Leader leader, long now, ClusterView view, SortedSet<String> seats) {
+  Optional<Action> next() {
+    return MembershipPlan.removeGone(core, leader, now, view)
+        .or(() -> members(false).filter(member -> !hasSeat(member)).findFirst().map(this::remove))
+        .or(this::removeDead)
+        .or(this::promote)
+        .or(this::fillSeat)
+        .or(this::removeLiving)
+        .or(() ->
+            MembershipPlan.unbar(core.log().configuration(), view, Collections.emptySortedSet()));
+  }
+
+  private Optional<Action> removeDead() {
+    return members(false).anyMatch(this::isReady) || isComplete()
+        ? surplus().filter(this::isDead).findFirst().map(this::remove)
+        : Optional.empty();
+  }
+
+  /**
+   * One more voter than an odd number raises the majority. So all of them have to answer, or
+   * another learner has to follow at once.
+   */
+  private Optional<Action> promote() {
+    List<Member> ready = members(false).filter(this::isReady).toList();
+    boolean mayGrow =
+        ready.size() > 1 || members(true).count() % 2 == 0 || members(true).allMatch(this::answers);
+    return ready.stream()
+        .filter(learner -> mayGrow)
+        .findFirst()
+        .flatMap(learner -> MembershipPlan.change(new MembershipChange.Promote(learner.id())));
+  }
+
+  private Optional<Action> fillSeat() {
+    if (members(false).anyMatch(learner -> !isReady(learner) && !isSilent(learner))) {
+      return Optional.empty();
+    }
+    Configuration configuration = core.log().configuration();
+    return view.nodes().stream()
+        .filter(node -> seats.contains(node.id().name()) && view.reaches(node.id()))
+        .filter(node -> !configuration.barred().contains(node.id()))
+        .filter(node ->
+            configuration.members().stream()
+                .noneMatch(member -> member.id().name().equals(node.id().name())))
+        .findFirst()
+        .flatMap(node ->
+            MembershipPlan.change(
+                new MembershipChange.AddLearner(new Peer(node.id(), node.address()))));
+  }
+
+  private Optional<Action> removeLiving() {
+    Optional<Member> next =
+        core.rules().mayRemoveLiving(isComplete()) ? surplus().findFirst() : Optional.empty();
+    if (next.filter(voter -> voter.id().equals(core.self())).isEmpty()) {
+      return next.map(this::remove);
+    }
+    List<ClusterView.Node> seated =
+        view.nodes().stream().filter(node -> seats.contains(node.id().name())).toList();
+    return MembershipPlan.successor(core, leader, now, new ClusterView(seated))
+        .map(Action.HandOver::new);
+  }
+
+  /** Its identity is barred, because the node may hold the replica for some time. */
+  private Action remove(Member member) {
+    return new Action.ChangeMembers(new MembershipChange.Remove(member.id(), true));
+  }
+
+  private Stream<Member> members(boolean voters) {
+    return core.log().configuration().members().stream()
+        .filter(member -> core.rules().isVoter(member, hasSeat(member)) == voters);
+  }
+
+  /** Voters without a seat that the others can do without. */
+  private Stream<Member> surplus() {
+    return members(true)
+        .filter(voter -> !hasSeat(voter))
+        .filter(voter -> MembershipPlan.canGoOnWithout(voter.id(), core, leader, now));
+  }
+
+  private boolean isComplete() {
+    return seats.stream()
+        .allMatch(seat -> members(true).anyMatch(v -> v.id().name().equals(seat) && answers(v)));
+  }
+
+  private boolean hasSeat(Member member) {
+    return seats.contains(member.id().name());
+  }
+
+  private boolean isReady(Member learner) {
+    return MembershipPlan.isReady(core, leader, now, view, learner);
+  }
+
+  private boolean isSilent(Member member) {
+    return MembershipPlan.isSilent(core, leader, member.id(), now);
+  }
+
+  /**
+   * A busy machine may be silent for a second, and the shard needs that copy until it has another.
+   */
+  private boolean isDead(Member member) {
+    return view.reaches(member.id())
+        ? MembershipPlan.isSilentFor(core.parameters().deadNanos(), leader, member.id(), now)
+        : isSilent(member);
+  }
+
+  private boolean answers(Member member) {
+    NodeId id = member.id();
+    Progress progress = leader.peers().get(id);
+    return id.equals(core.self())
+        || (progress != null && MembershipPlan.answers(core, progress, now));
+  }
+}

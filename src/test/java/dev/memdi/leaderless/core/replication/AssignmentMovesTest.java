@@ -1,0 +1,216 @@
+package dev.memdi.leaderless.core.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.testing.PlantedBug;
+import dev.memdi.testing.TestProfile;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Quorums meet while the seats of a partition move. */
+class AssignmentMovesTest {
+  private static final int STEPS = 1_000;
+  private static final int RUNS = Integer.getInteger("seats.runs", TestProfile.count(10, 100));
+
+  @ParameterizedTest
+  @EnumSource(names = {"MEMORY", "SYNC"})
+  void quorumReadSeesWhatAnyQuorumHasAcknowledged(Durability durability) {
+    int answers = 0;
+    int moves = 0;
+    for (long seed = 0; seed < RUNS; seed++) {
+      SeatedCluster cluster = new SeatedCluster(seed, LeaderlessRules.SOUND, durability);
+      try {
+        cluster.run(STEPS);
+      } catch (AssertionError e) {
+        throw new AssertionError("seed " + seed, e);
+      }
+      answers += cluster.answers();
+      moves += cluster.moves();
+    }
+    assertThat(answers).isGreaterThan(RUNS);
+    assertThat(moves).isGreaterThan(RUNS);
+  }
+
+  private static void assertCaught(PlantedBug bug, LeaderlessRules broken) {
+    bug.assertCaught(500, seed -> new SeatedCluster(seed, broken).run(STEPS));
+  }
+
+  /** A node that has not heard of new seats asks one that kept its seat, and has missed a write. */
+  private static void readByEarlierSeats(LeaderlessRules rules) {
+    SeatedCluster cluster = new SeatedCluster(1, rules).seats("n1", "n2", "n3");
+    cluster.exchange(20);
+    cluster.isLate("n1");
+    cluster.seats("n2", "n4", "n5").exchange(40);
+    cluster.cutOff("n4", "n5");
+    cluster.write("n4");
+    cluster.exchange(2);
+    assertThat(cluster.acknowledged().size()).isEqualTo(1);
+    cluster.read("n1");
+    cluster.exchange(2);
+  }
+
+  @Test
+  void nodeThatKnowsLaterSeatsDoesNotCountForEarlierOnes() {
+    readByEarlierSeats(LeaderlessRules.SOUND);
+    LeaderlessRules broken =
+        new LeaderlessRules() {
+          @Override
+          public boolean countsForSeats(long theirEpoch, long epoch) {
+            return true;
+          }
+        };
+    assertThatThrownBy(() -> readByEarlierSeats(broken)).hasMessageContaining("QuorumsMeet");
+  }
+
+  /** Two nodes have a write. They lose their seats to others that have not got it yet. */
+  private static void moveAwayFromWrite(LeaderlessRules rules) {
+    SeatedCluster cluster = new SeatedCluster(1, rules).seats("n1", "n2", "n3");
+    cluster.exchange(20);
+    cluster.cutOff("n1", "n2");
+    cluster.write("n1");
+    cluster.exchange(2);
+    assertThat(cluster.acknowledged().size()).isEqualTo(1);
+    cluster.seats("n3", "n4", "n5").exchange(20);
+    cluster.read("n3");
+    cluster.exchange(2);
+  }
+
+  @Test
+  void seatsMoveWhenAMajorityHasWhatWasAcknowledged() {
+    moveAwayFromWrite(LeaderlessRules.SOUND);
+    LeaderlessRules broken =
+        new LeaderlessRules() {
+          @Override
+          public boolean maySeatsMove(boolean settled) {
+            return true;
+          }
+        };
+    assertThatThrownBy(() -> moveAwayFromWrite(broken)).hasMessageContaining("QuorumsMeet");
+  }
+
+  @Test
+  void holderThatCountsInAQuorumIsNoticed() {
+    assertCaught(
+        new PlantedBug("counts a holder without a seat", "QuorumsMeet", 6),
+        new LeaderlessRules() {
+          @Override
+          public boolean countsInQuorum(boolean hasSeat) {
+            return true;
+          }
+        });
+  }
+
+  @Test
+  void nodeThatForgetsTooEarlyIsNoticed() {
+    assertCaught(
+        new PlantedBug("forgets before the seats have all", "AcceptedIsHeld", 1),
+        new LeaderlessRules() {
+          @Override
+          public boolean mayForget(boolean seatsHaveAll) {
+            return true;
+          }
+        });
+  }
+
+  @Test
+  void writerThatCountsFromOneAgainIsNoticed() {
+    assertCaught(
+        new PlantedBug("counts from one again", "DotsAreUnique", 1),
+        new LeaderlessRules() {
+          @Override
+          public long nextWriter(long writer) {
+            return writer;
+          }
+        });
+  }
+
+  @Test
+  void nodeThatDoesNotKnowTheSeatsIsNotAlone() {
+    PartitionState state = new PartitionState(1, 350, new TreeKeyTable(), LeaderlessRules.SOUND);
+    OtherReplicas others = new OtherReplicas(state, false, new StoredWrites(Durability.MEMORY));
+    TargetAssignment none = new TargetAssignment(List.of(), Set.of());
+    others.moved(
+        new AssignedReplicas("n1", PartitionAssignment.UNKNOWN, none, LeaderlessRules.SOUND, 0));
+    others.changed(List.of(), Set.of(), 1);
+    state.set(Key.utf8("k"), 1, Version.NO_DEADLINE, Bytes.EMPTY);
+    others.wrote();
+    assertThat(state.recentWrites()).as("writes that others may lack").isOne();
+  }
+
+  /** Seats move to nodes that have a write, but not on disk. Then all lose power. */
+  private static void moveToFullDisks(LeaderlessRules rules) {
+    SeatedCluster cluster =
+        new SeatedCluster(1, rules, Durability.SYNC).seats("n1", "n2", "n3").exchange(20);
+    cluster.cutOff("n1", "n2");
+    cluster.write("n1");
+    cluster.exchange(3);
+    assertThat(cluster.acknowledged().size()).isEqualTo(1);
+    cluster.disksAreFull("n3", "n4", "n5");
+    cluster.cutOff();
+    cluster.seats("n3", "n4", "n5").exchange(20);
+    cluster.losePower(List.of("n1", "n2", "n3", "n4", "n5"));
+    cluster.cutOff("n1", "n2");
+    cluster.exchange(10);
+    cluster.read("n3");
+    cluster.exchange(2);
+  }
+
+  @Test
+  void seatsMoveWhenAMajorityHasItOnDisk() {
+    moveToFullDisks(LeaderlessRules.SOUND);
+    LeaderlessRules broken =
+        new LeaderlessRules() {
+          @Override
+          public boolean countsAsSettled(boolean onDisk) {
+            return true;
+          }
+        };
+    assertThatThrownBy(() -> moveToFullDisks(broken)).hasMessageContaining("QuorumsMeet");
+  }
+
+  /**
+   * A node is away while it loses its seat and gets one again, and has missed a write. Then one of
+   * the two nodes that have the write forgets it.
+   */
+  private static void comeBackToAnotherSeat(LeaderlessRules rules) {
+    SeatedCluster cluster =
+        new SeatedCluster(1, rules, Durability.SYNC).seats("n1", "n2", "n3").exchange(20);
+    cluster.isLate("n1");
+    cluster.seats("n2", "n3", "n4").exchange(20);
+    cluster.cutOff("n3", "n4");
+    cluster.write("n3");
+    cluster.exchange(3);
+    assertThat(cluster.acknowledged().size()).isEqualTo(1);
+    cluster.seats("n1", "n3", "n4").exchange(3);
+    cluster.losePower(List.of("n1"));
+    cluster.isLate("");
+    cluster.forget("n3");
+    cluster.cutOff("n4");
+    cluster.exchange(10);
+    cluster.read("n3");
+    cluster.exchange(2);
+  }
+
+  @Test
+  void nodeWithAnotherSeatHasToHearWhatItHasMissed() {
+    comeBackToAnotherSeat(LeaderlessRules.SOUND);
+    LeaderlessRules broken =
+        new LeaderlessRules() {
+          @Override
+          public boolean staysComplete(boolean sameSeat) {
+            return true;
+          }
+        };
+    assertThatThrownBy(() -> comeBackToAnotherSeat(broken)).hasMessageContaining("QuorumsMeet");
+  }
+}

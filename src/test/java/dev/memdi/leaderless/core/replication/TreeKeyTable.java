@@ -1,0 +1,124 @@
+package dev.memdi.leaderless.core.replication;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.KeyTable;
+import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.core.version.VisibleVersions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** A table as simple as can be. */
+public final class TreeKeyTable implements KeyTable {
+  private final TreeMap<Key, List<Version>> keys = new TreeMap<>();
+
+  @Override
+  public List<Version> get(Key key) {
+    return keys.getOrDefault(key, List.of());
+  }
+
+  @Override
+  public void put(Key key, List<Version> versions) {
+    if (versions.isEmpty()) {
+      keys.remove(key);
+    } else {
+      keys.put(key, List.copyOf(versions));
+    }
+  }
+
+  @Override
+  public void removeElements(Key collection, BiPredicate<Key, Supplier<List<Version>>> which) {
+    keys.subMap(collection, TableKeys.endOf(collection))
+        .entrySet()
+        .removeIf(each -> which.test(each.getKey(), each::getValue));
+  }
+
+  @Override
+  public long nextDeadline() {
+    return keys.values().stream()
+        .mapToLong(TreeKeyTable::deadline)
+        .min()
+        .orElse(Version.NO_DEADLINE);
+  }
+
+  private static long deadline(List<Version> versions) {
+    return VisibleVersions.deadline(versions);
+  }
+
+  @Override
+  public List<Key> due(long now, Predicate<Key> which, int limit) {
+    return keys.entrySet().stream()
+        .filter(each -> deadline(each.getValue()) <= now && which.test(each.getKey()))
+        .sorted(
+            Comparator.<Map.Entry<Key, List<Version>>>comparingLong(
+                    each -> deadline(each.getValue()))
+                .thenComparing(Map.Entry::getKey))
+        .limit(limit)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  @Override
+  public boolean hasSpentElements() {
+    return keys.entrySet().stream()
+        .anyMatch(each ->
+            TableKeys.isElement(each.getKey())
+                && each.getValue().stream().allMatch(Version::isSpent));
+  }
+
+  @Override
+  public void clear() {
+    keys.clear();
+  }
+
+  @Override
+  public View contents() {
+    return new Contents(keys);
+  }
+
+  @Override
+  public View view() {
+    return new Contents(new TreeMap<>(keys));
+  }
+
+  private record Contents(TreeMap<Key, List<Version>> keys) implements View {
+    @Override
+    public List<Version> get(Key key) {
+      return keys.getOrDefault(key, List.of());
+    }
+
+    @Override
+    public long rank(Bytes from) {
+      return keys.headMap(new Key(from)).size();
+    }
+
+    @Override
+    public long weightOf(long rank) {
+      return keys.entrySet().stream()
+          .limit(rank)
+          .mapToLong(each -> 32L + each.getKey().bytes().length() + 64L * each.getValue().size())
+          .sum();
+    }
+
+    @Override
+    public void scan(long rank, Visitor visitor) {
+      scan(keys.entrySet().stream().skip(rank), visitor);
+    }
+
+    @Override
+    public void scan(Bytes from, boolean inclusive, Visitor visitor) {
+      scan(keys.tailMap(new Key(from), inclusive).entrySet().stream(), visitor);
+    }
+
+    private static void scan(Stream<Map.Entry<Key, List<Version>>> entries, Visitor visitor) {
+      var _ = entries.allMatch(each -> visitor.visit(each.getKey(), each.getValue()));
+    }
+  }
+}

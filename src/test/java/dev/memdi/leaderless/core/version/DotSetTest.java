@@ -1,0 +1,111 @@
+package dev.memdi.leaderless.core.version;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class DotSetTest {
+  private static final int MOST = 12;
+
+  private record Both(DotSet dots, Set<Dot> plain) {}
+
+  private static Both random(SplittableRandom random) {
+    DotSet dots = DotSet.NONE;
+    Set<Dot> plain = new HashSet<>();
+    for (int i = random.nextInt(8); i > 0; i--) {
+      long writer = random.nextInt(3) - 1;
+      long first = 1 + random.nextInt(MOST);
+      long last = Math.min(MOST, first + random.nextInt(4));
+      dots = dots.and(DotSet.ofRun(writer, first, last));
+      for (long count = first; count <= last; count++) {
+        plain.add(new Dot(writer, count));
+      }
+    }
+    return new Both(dots, plain);
+  }
+
+  @Test
+  void setsBehaveLikePlainOnes() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 0; i < 20_000; i++) {
+      Both a = random(random);
+      Both b = random(random);
+      assertSame(a.dots(), a.plain());
+      Set<Dot> union = new HashSet<>(a.plain());
+      union.addAll(b.plain());
+      assertSame(a.dots().and(b.dots()), union);
+      Set<Dot> rest = new HashSet<>(a.plain());
+      rest.removeAll(b.plain());
+      assertSame(a.dots().without(b.dots()), rest);
+      Set<Dot> common = new HashSet<>(a.plain());
+      common.retainAll(b.plain());
+      assertSame(a.dots().in(b.dots()), common);
+      assertThat(a.dots().hasAll(b.dots())).isEqualTo(a.plain().containsAll(b.plain()));
+      assertThat(a.dots().equals(b.dots())).isEqualTo(a.plain().equals(b.plain()));
+    }
+  }
+
+  /** Sets are walked in steps that grow where the other one has no writers. */
+  @Test
+  void setsOfManyWritersBehaveLikePlainOnes() {
+    SplittableRandom random = new SplittableRandom(2);
+    for (int i = 0; i < 5_000; i++) {
+      Both a = ofWriters(random, 1 << random.nextInt(7));
+      Both b = ofWriters(random, 1 << random.nextInt(7));
+      Set<Dot> union = new HashSet<>(a.plain());
+      union.addAll(b.plain());
+      assertThat(dots(a.dots().and(b.dots()))).isEqualTo(union);
+      Set<Dot> rest = new HashSet<>(a.plain());
+      rest.removeAll(b.plain());
+      assertThat(dots(a.dots().without(b.dots()))).isEqualTo(rest);
+      assertThat(a.dots().hasAll(b.dots())).isEqualTo(a.plain().containsAll(b.plain()));
+    }
+  }
+
+  private static Both ofWriters(SplittableRandom random, int most) {
+    DotSet dots = DotSet.NONE;
+    Set<Dot> plain = new HashSet<>();
+    for (int i = random.nextInt(most + 1); i > 0; i--) {
+      Dot dot = new Dot(random.nextInt(100), 1 + random.nextInt(2));
+      dots = dots.and(dot);
+      plain.add(dot);
+    }
+    return new Both(dots, plain);
+  }
+
+  private static Set<Dot> dots(DotSet set) {
+    Set<Dot> dots = new HashSet<>();
+    set.forEachRun((writer, first, last) -> {
+      for (long count = first; count <= last; count++) {
+        dots.add(new Dot(writer, count));
+      }
+    });
+    return dots;
+  }
+
+  private static void assertSame(DotSet dots, Set<Dot> plain) {
+    assertThat(dots.size()).isEqualTo(plain.size());
+    assertThat(dots.isEmpty()).isEqualTo(plain.isEmpty());
+    for (long writer = -1; writer <= 1; writer++) {
+      for (long count = 1; count <= MOST + 4; count++) {
+        Dot dot = new Dot(writer, count);
+        assertThat(dots.has(dot)).isEqualTo(plain.contains(dot));
+      }
+    }
+    DotSet[] again = {DotSet.NONE};
+    dots.forEachRun(
+        (writer, first, last) -> again[0] = again[0].and(DotSet.ofRun(writer, first, last)));
+    assertThat(again[0]).isEqualTo(dots).hasSameHashCodeAs(dots);
+  }
+
+  @Test
+  void runsAreShown() {
+    DotSet dots = DotSet.ofRun(0xb, 1, 812).and(DotSet.ofRun(0xc, 1, 2)).and(new Dot(0xc, 4));
+    assertThat(dots).hasToString("b:1-812 c:1-2,4");
+    assertThatThrownBy(() -> DotSet.ofRun(1, 0, 3)).isInstanceOf(IllegalArgumentException.class);
+  }
+}

@@ -1,0 +1,131 @@
+package dev.memdi.leaderless.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Key;
+import dev.memdi.leaderless.PartitionMessage;
+import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.replication.OtherReplicas;
+import dev.memdi.leaderless.core.replication.Repair;
+import dev.memdi.leaderless.core.replication.ReplicaStatus;
+import dev.memdi.leaderless.core.replication.StoredWrites;
+import dev.memdi.leaderless.core.version.Timing;
+import dev.memdi.leaderless.core.version.Version;
+import dev.memdi.leaderless.wire.PartitionSerializer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A node that was away gets what it has missed, and little else. */
+class MissedWritesTest {
+  private static final int KEYS = 150_000;
+  private static final int CHANGED = 100_000;
+  private static final Bytes VALUE = Bytes.wrap(new byte[500]);
+
+  private final PartitionState here = state(1);
+  private final OtherReplicas others = replicas(here, "away");
+  private final PartitionState away = state(2);
+  private final OtherReplicas ofAway = replicas(away, "here");
+  private long bytes;
+
+  private static PartitionState state(long writer) {
+    return new PartitionState(
+        writer, 16 << 20, new VersionTable((_, _, _) -> {}), LeaderlessRules.SOUND);
+  }
+
+  private static OtherReplicas replicas(PartitionState state, String other) {
+    OtherReplicas others = new OtherReplicas(state, true, new StoredWrites(Durability.MEMORY));
+    others.changed(List.of(other), Set.of(other), 2);
+    return others;
+  }
+
+  private void write(int keys) {
+    for (int i = 0; i < keys; i++) {
+      here.set(Key.utf8("key " + i), i, Version.NO_DEADLINE, VALUE);
+    }
+  }
+
+  private void send(Put put) {
+    bytes +=
+        PartitionSerializer.toBytes(new PartitionMessage.States("here", others.own(), put)).length;
+    away.merge(put);
+    assertThat(away.openHash()).as("open context would take more time with each key").isZero();
+    others.heard("away", ofAway.own());
+  }
+
+  /** Returns how often the nodes had to look after each other, which they do each 500 ms. */
+  private int mend() {
+    others.heard("away", ofAway.own());
+    int looks = 0;
+    for (; !others.isLevel("away") && looks < 20; looks++) {
+      Optional<Repair> remedy = others.remedy("away", 500);
+      if (remedy.isPresent()) {
+        assertThat(remedy.get()).isInstanceOf(Repair.Send.class);
+        send(((Repair.Send) remedy.get()).put());
+        for (Optional<Put> next = others.next("away", 500);
+            next.isPresent();
+            next = others.next("away", 500)) {
+          send(next.get());
+        }
+      }
+    }
+    return looks;
+  }
+
+  @Test
+  void nodeThatWasAwayGetsOnlyTheKeysThatHaveChanged() {
+    write(KEYS);
+    mend();
+    assertThat(here.recentWrites()).isZero();
+    write(CHANGED);
+    bytes = 0;
+    assertThat(mend()).isLessThan(5);
+    assertThat(away.clock()).isEqualTo(here.clock());
+    assertThat(bytes).isLessThan(CHANGED * (VALUE.length() + "key 12345".length()) * 12L / 10);
+    assertThat(here.recentWrites()).isZero();
+  }
+
+  /** As in a rolling restart: it leaves the cluster, and comes back with what it had. */
+  @Test
+  void nodeThatHasLeftAndReturnsGetsOnlyTheKeysThatHaveChanged() {
+    others.changed(List.of("away", "third"), Set.of("away", "third"), 3);
+    write(2_000);
+    mend();
+    hearOfThird();
+    assertThat(here.recentWrites()).isZero();
+    others.changed(List.of("third"), Set.of("third"), 2);
+    write(1_000);
+    hearOfThird();
+    others.changed(List.of("away", "third"), Set.of("away", "third"), 3);
+    bytes = 0;
+    mend();
+    assertThat(away.clock()).isEqualTo(here.clock());
+    assertThat(bytes).isLessThan(1_200L * (VALUE.length() + "key 123".length()));
+    hearOfThird();
+    assertThat(here.recentWrites()).isZero();
+  }
+
+  /** Else they would take memory for ever if the node does not come back. */
+  @Test
+  void deletedCountersAreForgottenAlsoIfANodeHasLeft() {
+    others.changed(List.of("away", "third"), Set.of("away", "third"), 3);
+    others.heard("away", ofAway.own());
+    hearOfThird();
+    others.changed(List.of("third"), Set.of("third"), 2);
+    Key counter = Key.utf8("counter");
+    here.add(counter, 1, new Timing(Version.NO_DEADLINE, 0), 5);
+    here.delete(counter, here.context(counter));
+    assertThat(here.get(counter).versions()).isNotEmpty();
+    hearOfThird();
+    assertThat(here.get(counter).versions()).isEmpty();
+  }
+
+  private void hearOfThird() {
+    others.heard("third", new ReplicaStatus(3, here.clock(), 0, true, 3));
+  }
+}
