@@ -91,8 +91,8 @@ public final class CatalogAdministration implements Administration {
     return new CommandRouter(parts.router(), parts.copy(), Deadline.after(timeout, clock));
   }
 
-  private KeyspaceCommands keyspaces() {
-    return new KeyspaceCommands(
+  private KeyspaceChanges keyspaces() {
+    return new KeyspaceChanges(
         administration, this::catalogState, begin(), parts.cluster(), parts.createsLeaderless());
   }
 
@@ -233,7 +233,7 @@ public final class CatalogAdministration implements Administration {
 
   @Override
   public CompletionStage<Verdict> changeSetting(String key, Optional<String> value) {
-    return new SettingCommands(parts.live(), begin()).change(key, value);
+    return new SettingChanges(parts.live(), begin()).change(key, value);
   }
 
   @Override

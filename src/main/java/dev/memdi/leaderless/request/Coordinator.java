@@ -148,7 +148,7 @@ public final class Coordinator {
     if (!others.isComplete()) {
       return nodes.best(others.complete());
     }
-    if (!LinearizableReads.needsReferee(request)) {
+    if (!SequencedReads.needsReferee(request)) {
       return Optional.empty();
     }
     // any node can, but if all use the same one, they seldom have to begin again
@@ -171,9 +171,9 @@ public final class Coordinator {
     List<Key> keys = SupportedOperations.keysRead(request.operation());
     if (SupportedOperations.needsReferee(request.operation())) {
       conditional.add(request, deadline, whenDone);
-    } else if (LinearizableReads.isOne(request)) {
+    } else if (SequencedReads.isOne(request)) {
       conditional.add(
-          LinearizableReads.confirmation(request),
+          SequencedReads.confirmation(request),
           deadline,
           outcome -> {
             if (outcome instanceof Outcome.Done) {

@@ -47,13 +47,13 @@ public final class RequestChecks {
     }
     if (request.operation() instanceof Operation.Read
         && request.consistency() == Consistency.LINEARIZABLE
-        && !LinearizableReads.isOne(request)) {
+        && !SequencedReads.isOne(request)) {
       return Optional.of(Refusal.Invalid.needsLeader("a linearizable list or count"));
     }
     int reachable = nodes.countReachable();
     boolean writes = request.operation() instanceof Operation.Write;
     int needed = writes ? neededElsewhere(request.ack()) : 1;
-    if (LinearizableReads.needsReferee(request)) {
+    if (SequencedReads.needsReferee(request)) {
       needed = Math.max(needed, others.quorum());
     } else if (!SupportedOperations.keysRead(request.operation()).isEmpty()) {
       needed = Math.max(needed, reads.needed(request.consistency()));
@@ -71,7 +71,7 @@ public final class RequestChecks {
   }
 
   private static String advice(Request request) {
-    return LinearizableReads.needsReferee(request)
+    return SequencedReads.needsReferee(request)
         ? ", since it depends on what its keys hold"
         : request.operation() instanceof Operation.Write
             ? ": ack=one needs one"

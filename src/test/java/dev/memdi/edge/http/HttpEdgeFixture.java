@@ -35,6 +35,7 @@ import org.junit.jupiter.api.TestInstance;
 /** A real server on a port of its own, in front of a keyspace in memory, and a real client. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
+@SuppressWarnings("this-escape") // subclasses give the settings of the client and the server
 public abstract class HttpEdgeFixture {
   public static final LiveSettings SETTINGS =
       LiveSettings.of(

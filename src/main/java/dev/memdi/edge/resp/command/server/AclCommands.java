@@ -184,7 +184,8 @@ public final class AclCommands {
       throw new CommandException(
           "ERR wrong number of arguments for '" + command.name() + "' command");
     }
-    return Plan.now(DryRun.refusal(call, user, command, words).map(Reply::bulk).orElse(Reply.OK));
+    return Plan.now(
+        AclDryRun.refusal(call, user, command, words).map(Reply::bulk).orElse(Reply.OK));
   }
 
   private static String shown(Call call, int at) {

@@ -49,7 +49,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Orders to create and drop keyspaces in a cluster of four nodes, of which a has most replicas. */
-class KeyspaceCommandsTest {
+class KeyspaceChangesTest {
   private final OneShardRouter router = new OneShardRouter();
   private final FourNodes cluster = new FourNodes();
 
@@ -57,11 +57,11 @@ class KeyspaceCommandsTest {
   private Duration timeout = Duration.ofMinutes(1);
   private boolean newest = true; // whether all nodes have this release
 
-  private KeyspaceCommands orders(String durability) {
+  private KeyspaceChanges orders(String durability) {
     return orders(durability, "{name=default}");
   }
 
-  private KeyspaceCommands orders(String durability, String keyspaces) {
+  private KeyspaceChanges orders(String durability, String keyspaces) {
     ClusterSettings settings =
         Settings.from(
                 ConfigFactory.parseString(
@@ -74,7 +74,7 @@ class KeyspaceCommandsTest {
                     """
                         .formatted(durability, keyspaces)))
             .cluster();
-    return new KeyspaceCommands(
+    return new KeyspaceChanges(
         cluster,
         () -> copies.get(),
         OrderRouters.of(router, OrderRouters.ahead(catalog().entries()), timeout),
@@ -82,7 +82,7 @@ class KeyspaceCommandsTest {
         () -> newest);
   }
 
-  private KeyspaceCommands orders() {
+  private KeyspaceChanges orders() {
     return orders("sync");
   }
 

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Plans a command as another user would, and does not execute it. */
-public final class DryRun {
-  private DryRun() {}
+public final class AclDryRun {
+  private AclDryRun() {}
 
   /** Why the user may not execute a command; empty if it may. Other errors are of no interest. */
   public static Optional<String> refusal(

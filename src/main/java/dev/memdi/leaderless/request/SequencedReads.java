@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * Linearizable reads, which see every conditional write that was answered before. A {@code
  * Sequencer} confirms that the replica has them all.
  */
-final class LinearizableReads {
-  private LinearizableReads() {}
+final class SequencedReads {
+  private SequencedReads() {}
 
   static boolean isOne(Request request) {
     return request.consistency() == Consistency.LINEARIZABLE
@@ -63,7 +63,7 @@ final class LinearizableReads {
     return switch (operation) {
       case Operation.Elements read -> Stream.of(new Step.Inspect(read));
       case Operation.ReadEach(List<Operation.Read> reads) ->
-          reads.stream().flatMap(LinearizableReads::elements);
+          reads.stream().flatMap(SequencedReads::elements);
       default -> Stream.empty();
     };
   }

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * Carries out the orders of operators to create and drop keyspaces. It reads the catalog's shard
  * itself, and decides again if somebody else has changed the keyspaces in between.
  */
-final class KeyspaceCommands {
+final class KeyspaceChanges {
   /** The start of the keys of all entries about keyspaces. */
   private static final String ENTRIES = "keyspace";
 
@@ -39,7 +39,7 @@ final class KeyspaceCommands {
    * @param copies asks the reachable nodes for their copies of the catalog
    * @param createsLeaderless whether all nodes can have keyspaces without leaders that are created
    */
-  KeyspaceCommands(
+  KeyspaceChanges(
       Administration administration,
       Supplier<CompletionStage<CatalogState>> copies,
       CommandRouter router,
@@ -55,7 +55,7 @@ final class KeyspaceCommands {
   /** See {@link Administration#createKeyspace}. */
   CompletionStage<Verdict> create(Keyspace wanted) {
     return whyNot(wanted)
-        .map(KeyspaceCommands::impossible)
+        .map(KeyspaceChanges::impossible)
         .orElseGet(() ->
             create(
                 wanted.name(), (plan, cluster) -> plan.create(wanted, cluster, settings.expect())));
@@ -138,7 +138,7 @@ final class KeyspaceCommands {
     return router
         .read(ENTRIES)
         .thenCompose(catalog -> planner.apply(new KeyspacePlan(catalog, settings.keyspaces())))
-        .exceptionally(KeyspaceCommands::notRead)
+        .exceptionally(KeyspaceChanges::notRead)
         .thenCompose(step -> write(step, () -> decide(planner, attempts - 1), attempts));
   }
 
