@@ -98,9 +98,6 @@ class DocumentationTest {
     Set<String> classes = classes();
     Set<String> ghosts = new TreeSet<>();
     for (Path page : pages()) {
-      if (page.endsWith("log.md")) {
-        continue; // what was measured with earlier code
-      }
       for (MatchResult named : all(NAMED, String.join("\n", prose(page)))) {
         if (!classes.contains(named.group(1))) {
           ghosts.add(page + ": " + named.group(1));
