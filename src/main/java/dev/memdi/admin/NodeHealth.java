@@ -6,6 +6,7 @@ import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.config.ClusterSettings;
+import dev.memdi.routing.ClusterDiagnosis;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Probe;
 import java.time.Duration;
@@ -166,7 +167,8 @@ public final class NodeHealth {
     findings.put(self, own);
     ClusterDiagnosis.Evidence evidence =
         new ClusterDiagnosis.Evidence(
-            Optional.of(report),
+            report::hasReported,
+            report::holds,
             findings,
             board::keyspaceOf,
             board.keyspaces(),

@@ -5,7 +5,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Expiry;
-import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -43,8 +42,6 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
   private record Due() implements Command {}
 
   private record Named(Outcome outcome) implements Command {}
-
-  public static final Key CLUSTER = Key.utf8("cluster");
 
   /** Between two writes of the file. */
   static final Duration PAUSE = Duration.ofSeconds(1);
@@ -108,7 +105,7 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
         soon();
       }
       case Due _ -> {
-        if (latest.entries().containsKey(CLUSTER)) {
+        if (latest.entries().containsKey(ClusterCatalog.CLUSTER)) {
           write();
         } else if (!isNaming) {
           name();
@@ -133,7 +130,8 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
             "id", self.name() + "/" + Long.toHexString(self.incarnation())); // unique
     router.submit(
         new Request(
-            new Operation.Set(CLUSTER, entry.toBytes(), Expiry.NEVER, Condition.ABSENT),
+            new Operation.Set(
+                ClusterCatalog.CLUSTER, entry.toBytes(), Expiry.NEVER, Condition.ABSENT),
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             TIMEOUT),

@@ -105,7 +105,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
    */
   private void ask() {
     if (!hasAnswered) {
-      submit(new Operation.Get(CatalogFileWriter.CLUSTER), ClusterRead::new);
+      submit(new Operation.Get(ClusterCatalog.CLUSTER), ClusterRead::new);
     } else {
       router.changes(0, Bytes.EMPTY, catalog.epoch(), changes -> self.tell(new Arrived(changes)));
     }
@@ -122,7 +122,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
     ClusterCatalog copy = kept.orElse(ClusterCatalog.NONE);
     kept = Optional.empty();
     hasAnswered = true;
-    ClusterCatalog.Stored cluster = copy.entries().get(CatalogFileWriter.CLUSTER);
+    ClusterCatalog.Stored cluster = copy.entries().get(ClusterCatalog.CLUSTER);
     if (cluster != null
         && present instanceof Result.Found found
         && found.revision().equals(cluster.revision())

@@ -1,6 +1,5 @@
 package dev.memdi.routing;
 
-import dev.memdi.admin.ClusterDiagnosis;
 import dev.memdi.api.Status;
 import java.util.List;
 

@@ -10,7 +10,6 @@ import dev.memdi.api.Quota;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Seats;
-import dev.memdi.catalog.CatalogFileWriter;
 import dev.memdi.cluster.discovery.FormerCluster;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,6 +32,9 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
 
   public static final String NODE = "node/";
   public static final String OPERATION = "operation/";
+
+  /** The key of the entry that identifies this catalog and its generation. */
+  public static final Key CLUSTER = Key.utf8("cluster");
 
   /** The field of the entry {@code cluster} that a rebuilt catalog has. */
   public static final String GENERATION = "generation";
@@ -59,7 +61,7 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
 
   /** How often it was rebuilt is not known, but a rebuilt catalog has a higher number. */
   public int generation() {
-    return (int) entry(CatalogFileWriter.CLUSTER).number(GENERATION);
+    return (int) entry(CLUSTER).number(GENERATION);
   }
 
   /** Returns the catalog after these changes. Changes that it includes already are passed over. */

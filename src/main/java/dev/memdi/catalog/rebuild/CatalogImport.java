@@ -5,7 +5,6 @@ import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
-import dev.memdi.catalog.CatalogFileWriter;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
@@ -33,7 +32,7 @@ public final class CatalogImport {
     int bytes = 0;
     for (Map.Entry<Key, ClusterCatalog.Stored> stored : copy.entries().entrySet()) {
       Key key = stored.getKey();
-      if (key.equals(CatalogFileWriter.CLUSTER) || key.equals(ClusterCatalog.KEYSPACES)) {
+      if (key.equals(ClusterCatalog.CLUSTER) || key.equals(ClusterCatalog.KEYSPACES)) {
         continue;
       }
       CatalogEntry entry = stored.getValue().entry();
@@ -55,12 +54,12 @@ public final class CatalogImport {
             ClusterCatalog.KEYSPACES, copy.keyspaces().ofRebuiltCatalog(id).toCounter().toBytes()));
     writes.add(new Operation.Batch(List.of(), page));
     CatalogEntry cluster =
-        copy.entry(CatalogFileWriter.CLUSTER)
+        copy.entry(ClusterCatalog.CLUSTER)
             .with("id", id)
             .with(ClusterCatalog.GENERATION, Integer.toString(generation));
     writes.add(
         new Operation.Set(
-            CatalogFileWriter.CLUSTER, cluster.toBytes(), Expiry.NEVER, Condition.ABSENT));
+            ClusterCatalog.CLUSTER, cluster.toBytes(), Expiry.NEVER, Condition.ABSENT));
     return writes;
   }
 }

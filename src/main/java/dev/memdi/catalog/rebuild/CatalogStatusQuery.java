@@ -10,7 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
-import dev.memdi.catalog.CatalogFileWriter;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -121,7 +121,7 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
         .router()
         .submit(
             new Request(
-                new Operation.Get(CatalogFileWriter.CLUSTER),
+                new Operation.Get(ClusterCatalog.CLUSTER),
                 Ack.QUORUM,
                 Consistency.LINEARIZABLE,
                 CATALOG_ANSWERS_IN),

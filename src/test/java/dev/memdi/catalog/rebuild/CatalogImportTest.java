@@ -12,7 +12,6 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Revision;
-import dev.memdi.catalog.CatalogFileWriter;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
@@ -51,7 +50,7 @@ class CatalogImportTest {
           Key.utf8("setting/" + i), new ClusterCatalog.Stored(value, new Revision(1_000 + i)));
     }
     entries.put(
-        CatalogFileWriter.CLUSTER,
+        ClusterCatalog.CLUSTER,
         new ClusterCatalog.Stored(
             CatalogEntry.EMPTY.with("id", "a/1").with("later", "kept"), new Revision(1)));
     return new ClusterCatalog(5_000, entries);
@@ -69,7 +68,7 @@ class CatalogImportTest {
     ClusterCatalog rebuilt = written(writes);
     assertThat(rebuilt.generation()).isEqualTo(GENERATION);
     assertThat(rebuilt.startingWith("setting/")).hasSize(200);
-    assertThat(rebuilt.entry(CatalogFileWriter.CLUSTER).fields())
+    assertThat(rebuilt.entry(ClusterCatalog.CLUSTER).fields())
         .containsEntry("id", "a/2")
         .containsEntry("later", "kept");
   }
@@ -130,7 +129,7 @@ class CatalogImportTest {
     ClusterCatalog rebuilt =
         written(CatalogImport.writes(ClusterCatalog.NONE, GENERATION, "a/2", 1));
     assertThat(rebuilt.entries())
-        .containsOnlyKeys(CatalogFileWriter.CLUSTER, ClusterCatalog.KEYSPACES);
+        .containsOnlyKeys(ClusterCatalog.CLUSTER, ClusterCatalog.KEYSPACES);
     assertThat(rebuilt.keyspaces().mayLack(Keyspaces.FIRST_CREATED)).isTrue();
   }
 }

@@ -1,4 +1,4 @@
-package dev.memdi.admin;
+package dev.memdi.routing;
 
 import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;

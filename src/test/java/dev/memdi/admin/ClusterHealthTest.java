@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.admin;
 
 import static dev.memdi.admin.Reports.follower;
 import static dev.memdi.admin.Reports.id;
@@ -8,16 +8,14 @@ import static dev.memdi.admin.Reports.unborn;
 import static dev.memdi.admin.Reports.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.admin.ClusterDiagnosis;
-import dev.memdi.admin.ClusterReport;
-import dev.memdi.admin.NodeHealth;
-import dev.memdi.admin.Reports;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Finding.Kind;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.routing.ClusterDiagnosis;
+import dev.memdi.routing.ClusterHealth;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +58,8 @@ class ClusterHealthTest {
     ClusterReport report = new ClusterReport(3, view, reports);
     ClusterDiagnosis.Evidence evidence =
         new ClusterDiagnosis.Evidence(
-            Optional.of(report),
+            report::hasReported,
+            report::holds,
             findings,
             Reports.TWO_KEYSPACES.keyspaces()::of,
             List.of("default", "cache", "presence"),

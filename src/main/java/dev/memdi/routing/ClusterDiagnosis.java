@@ -1,11 +1,10 @@
-package dev.memdi.admin;
+package dev.memdi.routing;
 
 import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
-import dev.memdi.routing.ClusterHealth;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -17,7 +16,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -46,24 +47,32 @@ public final class ClusterDiagnosis {
           Finding.Kind.CERTIFICATE_EXPIRED);
 
   /**
-   * What a survey has shown beyond members and shards.
+   * The results of a status query, beyond members and shards.
    *
-   * @param report empty if only the membership is known. It takes a crashed node for reachable for
-   *     many seconds
+   * @param answers whether a node has reported. The membership lists a crashed node as reachable
+   *     for many seconds
+   * @param holds whether a node has reported a replica of that shard with data
    * @param keyspaces the names of all that clients can use
    * @param leaderless the names of those without leaders
    * @param startsAlone whether the cluster is set up to start with one node
    */
   public record Evidence(
-      Optional<ClusterReport> report,
+      Predicate<NodeId> answers,
+      BiPredicate<Integer, NodeId> holds,
       Map<NodeId, List<Finding>> findings,
       IntFunction<Optional<Keyspace>> keyspaceOf,
       List<String> keyspaces,
       List<String> leaderless,
       boolean startsAlone) {
-    public static final Evidence NONE =
+    static final Evidence NONE =
         new Evidence(
-            Optional.empty(), Map.of(), _ -> Optional.empty(), List.of(), List.of(), false);
+            _ -> true,
+            (_, _) -> true,
+            Map.of(),
+            _ -> Optional.empty(),
+            List.of(),
+            List.of(),
+            false);
   }
 
   private final Status.Cluster cluster;
@@ -94,7 +103,7 @@ public final class ClusterDiagnosis {
                 .toList());
     this.impact = new KeyspaceAvailability(evidence.keyspaces(), evidence.leaderless());
     for (Status.Member node : cluster.nodes()) {
-      if (node.reachable() && evidence.report().map(r -> r.hasReported(node.id())).orElse(true)) {
+      if (node.reachable() && evidence.answers().test(node.id())) {
         answering.add(node.id().name());
       } else if (!node.state().equals("leaving")) {
         silent.add(node.id().name());
@@ -145,7 +154,7 @@ public final class ClusterDiagnosis {
   /** A leader still lists a voter whose log has failed, or whose node has restarted empty. */
   private boolean works(Status.Shard shard, Status.Peer peer) {
     return answering.contains(peer.node().name())
-        && evidence.report().map(report -> report.holds(shard.shard(), peer.node())).orElse(true);
+        && evidence.holds().test(shard.shard(), peer.node());
   }
 
   private void addStuck(List<Status.Shard> stuck) {
