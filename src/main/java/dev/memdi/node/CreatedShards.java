@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
@@ -232,7 +233,11 @@ final class CreatedShards {
     context.getLog().info("keyspace {} was dropped: deleting its data", name);
     present.dropping = true;
     hide(present);
-    present.partitions.ifPresent(leaderless::drop);
+    int first = present.created.keyspace().first();
+    List<ActorRef<?>> deletions = present.partitions.map(leaderless::drop).orElse(List.of());
+    for (int i = 0; i < deletions.size(); i++) {
+      context.watchWith(deletions.get(i), new NodeGuardian.ReplicaEnded(first, first + i));
+    }
     for (ShardSpawner.ShardActors shard : present.shards) {
       shard.session().tell(new ShardSession.Dropped(name));
       shard.replica().tell(new ShardReplica.Drop());

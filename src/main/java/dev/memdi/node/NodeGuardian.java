@@ -57,7 +57,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  */
 public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /** The name of the guardian, which is the first part of the path of all its children. */
-  public static final String NAME = "memdi";
+  public static final String NAME = NodeParts.GUARDIAN;
 
   public sealed interface Command {}
 
@@ -171,7 +171,11 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         parts.hasCatalog()
             ? Optional.of(CatalogActors.spawn(context, parts, spawner, client))
             : Optional.empty();
-    catalog.ifPresent(present -> leaderless.agree(present, client, created::routers));
+    catalog.ifPresent(present ->
+        leaderless.agree(
+            present.router(),
+            present.addTo(client, parts.settings().cluster(), parts.clock()),
+            () -> created.routers().referee()));
     broadcaster =
         context.spawn(
             Broadcaster.create(parts.self().id(), Broadcaster.byPath(context.getSystem())),

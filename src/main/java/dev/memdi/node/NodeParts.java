@@ -66,6 +66,9 @@ public record NodeParts(
     Optional<CatalogFiles> catalogFiles,
     GenerationRules generations,
     Optional<Function<ClusterView, NodeDescription>> description) {
+  /** The name of the system actor that is the parent of a node's actors. */
+  public static final String GUARDIAN = "memdi";
+
   /** What the nodes can take together has perhaps changed. */
   void limitsFollow(ClusterView view) {
     memory.viewChanged(view);

@@ -29,7 +29,6 @@ import dev.memdi.leaderless.replication.PartitionTransport;
 import dev.memdi.leaderless.request.DigestMessage;
 import dev.memdi.leaderless.request.DigestReads;
 import dev.memdi.leaderless.request.LocalReads;
-import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeParts;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.Router;
@@ -65,7 +64,7 @@ public final class KeyspacePartitions {
    * @param isFounder see {@link PartitionPlan}
    */
   KeyspacePartitions(
-      ActorContext<NodeGuardian.Command> context,
+      ActorContext<?> context,
       NodeParts parts,
       MessageSender sender,
       Sequencer referee,
@@ -140,7 +139,7 @@ public final class KeyspacePartitions {
   }
 
   private ActorRef<DigestReads.Command> digestReads(
-      ActorContext<NodeGuardian.Command> context, ActorLocator locator, MessageSender sender) {
+      ActorContext<?> context, ActorLocator locator, MessageSender sender) {
     String name = "digests-" + keyspace.id();
     PeerSender<DigestMessage> post = new PeerSender<>(name, locator, sender);
     return context.spawn(
@@ -179,7 +178,7 @@ public final class KeyspacePartitions {
    *
    * @param catalog the router of its keyspace
    */
-  void agree(ActorContext<NodeGuardian.Command> context, int expect, Router catalog) {
+  void agree(ActorContext<?> context, int expect, Router catalog) {
     if (keyspace.copies() != LeaderlessKeyspace.EVERYWHERE) {
       agreement =
           Optional.of(
@@ -208,20 +207,19 @@ public final class KeyspacePartitions {
     return List.copyOf(decisions);
   }
 
-  /** The keyspace was dropped. The guardian hears of the end of each partition. */
-  void drop(ActorContext<NodeGuardian.Command> context) {
+  /** Deletes the partitions. Returns one actor for each, which stops when its partition is gone. */
+  List<ActorRef<?>> drop(ActorContext<?> context) {
     parts.board().dropped(report);
     agreement.ifPresent(context::stop);
     digestReads.tell(new DigestReads.Drop());
-    int first = keyspace.view().first();
+    List<ActorRef<?>> deletions = new ArrayList<>();
     for (int i = 0; i < partitions.size(); i++) {
       Optional<PartitionStorage> log =
           keyspace.isOnDisk() ? Optional.of(logs.get(i)) : Optional.empty();
-      context.watchWith(
-          context.spawnAnonymous(DroppedPartition.create(partitions.get(i), log)),
-          new NodeGuardian.ReplicaEnded(first, first + i));
+      deletions.add(context.spawnAnonymous(DroppedPartition.create(partitions.get(i), log)));
       sessions.get(i).tell(new ShardSession.Dropped(keyspace.name()));
     }
+    return deletions;
   }
 
   private static PartitionTransport post(

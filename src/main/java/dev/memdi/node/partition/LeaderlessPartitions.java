@@ -9,10 +9,7 @@ import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionLogMessage;
 import dev.memdi.leaderless.PartitionPlan;
 import dev.memdi.leaderless.core.replication.CatalogMembers;
-import dev.memdi.node.CatalogActors;
-import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeParts;
-import dev.memdi.node.UsableRouters;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
@@ -28,7 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** This node's part in the keyspaces without leaders. */
 public final class LeaderlessPartitions {
-  private final ActorContext<NodeGuardian.Command> context;
+  private final ActorContext<?> context;
   private final NodeParts parts;
   private final MessageSender sender;
   private final SequencerKeyspace referee;
@@ -40,8 +37,7 @@ public final class LeaderlessPartitions {
   private Optional<CatalogMembers> members = Optional.empty();
 
   /** Starts those in the configuration. */
-  public LeaderlessPartitions(
-      ActorContext<NodeGuardian.Command> context, NodeParts parts, MessageSender sender) {
+  public LeaderlessPartitions(ActorContext<?> context, NodeParts parts, MessageSender sender) {
     this.context = context;
     this.parts = parts;
     this.sender = sender;
@@ -77,10 +73,10 @@ public final class LeaderlessPartitions {
     return parts.settings().cluster().expect();
   }
 
-  /** The keyspace was dropped. */
-  public void drop(KeyspacePartitions dropped) {
+  /** Deletes a keyspace. Returns an actor for each partition, which stops when that is gone. */
+  public List<ActorRef<?>> drop(KeyspacePartitions dropped) {
     keyspaces.remove(dropped);
-    dropped.drop(context);
+    return dropped.drop(context);
   }
 
   /** The partitions of a dropped keyspace have ended. */
@@ -93,15 +89,13 @@ public final class LeaderlessPartitions {
    * The node has a catalog. It has the seats of partitions that are not on all nodes.
    *
    * @param administration creates the keyspace that decides on conditions
-   * @param created the routers of created keyspaces
+   * @param sequencer the router of that keyspace, once it exists
    */
   public void agree(
-      CatalogActors actors, Administration administration, Supplier<UsableRouters> created) {
-    referee.createWith(
-        actors.addTo(administration, parts.settings().cluster(), parts.clock()),
-        () -> created.get().referee());
-    catalog = Optional.of(actors.router());
-    keyspaces.forEach(keyspace -> keyspace.agree(context, expect(), actors.router()));
+      Router catalogRouter, Administration administration, Supplier<Optional<Router>> sequencer) {
+    referee.createWith(administration, sequencer);
+    catalog = Optional.of(catalogRouter);
+    keyspaces.forEach(keyspace -> keyspace.agree(context, expect(), catalogRouter));
   }
 
   public void viewChanged(ClusterView changed) {

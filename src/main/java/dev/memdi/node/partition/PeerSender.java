@@ -2,7 +2,7 @@ package dev.memdi.node.partition;
 
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.MessageSender;
-import dev.memdi.node.NodeGuardian;
+import dev.memdi.node.NodeParts;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -18,7 +18,7 @@ final class PeerSender<M> {
    * @param name of a child of the node's guardian
    */
   PeerSender(String name, ActorLocator locator, MessageSender sender) {
-    this.path = "/system/" + NodeGuardian.NAME + "/" + name;
+    this.path = "/system/" + NodeParts.GUARDIAN + "/" + name;
     this.locator = locator;
     this.sender = sender;
   }

@@ -69,7 +69,8 @@ public final class ConfigurationCheck {
     if (settings.node().storage().restored()) {
       warnings.add("memdi.node.restored is on, so an older copy of the data goes unnoticed");
     }
-    StorageCheck.preview(config, settings, warnings::add);
+    StorageCheck.preview(
+        NodeConfig.withData(config, settings.node().storage()), settings, warnings::add);
   }
 
   private void checkUsers(Map<String, String> environment) {

@@ -18,7 +18,6 @@ import dev.memdi.durable.SnapshotNote;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.durable.journal.JournalDirectory;
-import dev.memdi.node.NodeConfig;
 import dev.memdi.raft.ReplicaEnvironment;
 import dev.memdi.routing.StoredData;
 import java.io.IOException;
@@ -84,6 +83,7 @@ public final class StorageCheck {
   /**
    * Like {@link #run} for the data directory, but changes and locks nothing.
    *
+   * @param config with the directories of the embedded plugins filled in
    * @param warnings gets the data that the node would not use
    */
   public static void preview(Config config, Settings settings, Consumer<String> warnings) {
@@ -97,8 +97,7 @@ public final class StorageCheck {
     }
     try (Disk disk = ReadOnlyDisk.open(Path.of(storage.data()))) {
       Optional<String> parted =
-          PluginPlaces.of(storage, NodeConfig.withData(config, storage))
-              .problem(Note.inFile(disk, PLACES).read());
+          PluginPlaces.of(storage, config).problem(Note.inFile(disk, PLACES).read());
       if (parted.isPresent()) {
         throw refusal("memdi.node.data", parted.get());
       }
