@@ -7,7 +7,7 @@ import dev.memdi.access.OpenPorts;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.link.LoopExecutor;
-import dev.memdi.node.SystemClock;
+import dev.memdi.node.parts.SystemClock;
 import dev.memdi.node.startup.NodeAccess;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;

@@ -20,6 +20,7 @@ import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.PlacementConfig;
+import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.placement.Balancer;
 import dev.memdi.placement.NodeDescription;

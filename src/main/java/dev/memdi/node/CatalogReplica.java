@@ -6,6 +6,7 @@ import dev.memdi.catalog.CatalogFollower;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.catalog.rebuild.ValidGeneration;
+import dev.memdi.node.parts.NodeParts;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.ShardReplica;

@@ -5,6 +5,7 @@ import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.node.partition.LeaderlessPartitions;
+import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.storage.KeyspaceConflict;
 import dev.memdi.node.storage.KeyspaceRecords;
 import dev.memdi.raft.ShardReplica;

@@ -14,6 +14,7 @@ import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.node.partition.LeaderlessPartitions;
+import dev.memdi.node.parts.NodeParts;
 import dev.memdi.pubsub.Broadcaster;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.ShardReplica;

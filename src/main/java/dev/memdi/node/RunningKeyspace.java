@@ -3,6 +3,7 @@ package dev.memdi.node;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.node.partition.KeyspacePartitions;
+import dev.memdi.node.parts.NodeParts;
 import dev.memdi.routing.CreatedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;

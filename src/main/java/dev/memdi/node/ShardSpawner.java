@@ -7,6 +7,7 @@ import dev.memdi.config.Limits;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.node.parts.NodeParts;
 import dev.memdi.raft.CacheBudget;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.LeaderChange;

@@ -11,6 +11,7 @@ import dev.memdi.Ports;
 import dev.memdi.cluster.discovery.NodeSource.Answer;
 import dev.memdi.config.Address;
 import dev.memdi.example.OwnCa;
+import dev.memdi.node.lookup.RegistryClient;
 import dev.memdi.testing.Await;
 import dev.memdi.tls.TestCertificates;
 import java.io.IOException;

@@ -17,7 +17,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.node.CatalogActors;
 import dev.memdi.node.NodeGuardian;
-import dev.memdi.node.NodeParts;
+import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.node.storage.KeyspaceRecords;
 import dev.memdi.raft.core.RaftCore;

@@ -11,7 +11,7 @@ import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
-import dev.memdi.node.SystemClock;
+import dev.memdi.node.parts.SystemClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -29,7 +29,7 @@ import dev.memdi.leaderless.replication.PartitionTransport;
 import dev.memdi.leaderless.request.DigestMessage;
 import dev.memdi.leaderless.request.DigestReads;
 import dev.memdi.leaderless.request.LocalReads;
-import dev.memdi.node.NodeParts;
+import dev.memdi.node.parts.NodeParts;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;

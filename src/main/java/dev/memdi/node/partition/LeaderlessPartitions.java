@@ -9,7 +9,7 @@ import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionLogMessage;
 import dev.memdi.leaderless.PartitionPlan;
 import dev.memdi.leaderless.core.replication.CatalogMembers;
-import dev.memdi.node.NodeParts;
+import dev.memdi.node.parts.NodeParts;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.memdi.node.partition;
 
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.MessageSender;
-import dev.memdi.node.NodeParts;
+import dev.memdi.node.parts.NodeParts;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;

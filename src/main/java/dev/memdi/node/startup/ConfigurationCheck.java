@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import dev.memdi.CannotStartException;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.Settings;
-import dev.memdi.node.NodeConfig;
 import dev.memdi.node.storage.DataClaim;
 import dev.memdi.node.storage.StorageCheck;
 import java.util.ArrayList;

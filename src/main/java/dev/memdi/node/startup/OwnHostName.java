@@ -1,7 +1,7 @@
 package dev.memdi.node.startup;
 
 import dev.memdi.api.Clock;
-import dev.memdi.node.SystemClock;
+import dev.memdi.node.parts.SystemClock;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.Predicate;

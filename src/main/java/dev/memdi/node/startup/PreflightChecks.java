@@ -6,7 +6,7 @@ import dev.memdi.access.AccessControl;
 import dev.memdi.access.OpenPorts;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
-import dev.memdi.node.SystemClock;
+import dev.memdi.node.parts.SystemClock;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -11,7 +11,7 @@ import dev.memdi.access.Secrets;
 import dev.memdi.access.SignIn;
 import dev.memdi.api.Bytes;
 import dev.memdi.config.AccessSettings;
-import dev.memdi.node.SystemClock;
+import dev.memdi.node.parts.SystemClock;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

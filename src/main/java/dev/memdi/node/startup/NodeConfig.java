@@ -1,4 +1,4 @@
-package dev.memdi.node;
+package dev.memdi.node.startup;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;

@@ -1,4 +1,4 @@
-package dev.memdi.node;
+package dev.memdi.node.parts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.memdi.node;
+package dev.memdi.node.lookup;
 
 import dev.memdi.cluster.discovery.NodeSource;
 import dev.memdi.config.Address;
@@ -15,7 +15,7 @@ import java.util.function.Function;
  * @param name the common name, and the port of Pekko's remoting, which is the same on all nodes
  * @param resolver the addresses of a host; empty if there are none. It may block.
  */
-record NameServiceSource(
+public record NameServiceSource(
     Address name, Function<String, List<InetAddress>> resolver, Executor executor)
     implements NodeSource {
 

@@ -1,4 +1,4 @@
-package dev.memdi.node;
+package dev.memdi.node.lookup;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -35,7 +35,7 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 
 /** Reports this node to registries over HTTP. Each answers with all nodes that it knows. */
-final class RegistryClient implements NodeSource, AutoCloseable {
+public final class RegistryClient implements NodeSource, AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** Less than the time for which an answer counts. */
@@ -68,7 +68,7 @@ final class RegistryClient implements NodeSource, AutoCloseable {
    * @param nodeName the DNS name in the certificate of every node
    * @param secret of a user that may report nodes; may be empty
    */
-  RegistryClient(
+  public RegistryClient(
       List<Address> registries,
       String name,
       String clusterName,

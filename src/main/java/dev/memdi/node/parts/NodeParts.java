@@ -1,4 +1,4 @@
-package dev.memdi.node;
+package dev.memdi.node.parts;
 
 import dev.memdi.admin.MembershipActions;
 import dev.memdi.admin.NodeReport;
@@ -70,7 +70,7 @@ public record NodeParts(
   public static final String GUARDIAN = "memdi";
 
   /** What the nodes can take together has perhaps changed. */
-  void limitsFollow(ClusterView view) {
+  public void limitsFollow(ClusterView view) {
     memory.viewChanged(view);
     limits.viewChanged(view);
   }

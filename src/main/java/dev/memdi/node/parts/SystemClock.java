@@ -1,4 +1,4 @@
-package dev.memdi.node;
+package dev.memdi.node.parts;
 
 import dev.memdi.api.Clock;
 import java.util.concurrent.atomic.AtomicReference;
