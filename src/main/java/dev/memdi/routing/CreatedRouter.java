@@ -2,14 +2,10 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
-import dev.memdi.api.ClusterView;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
-import dev.memdi.api.KeyspaceSize;
-import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
@@ -18,18 +14,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The router of a keyspace that may be dropped, and created again under the same name. Clients may
  * keep it: it refuses requests while there is no such keyspace.
  */
-public final class CreatedRouter implements Router {
+public final class CreatedRouter extends ForwardingRouter {
   /** The refusal of the catalog's router while the node changes over to a rebuilt catalog. */
   public static final Refusal NO_CATALOG =
       new Refusal.Unavailable("this node has no copy of the rebuilt catalog yet");
 
-  private record Present(Keyspace keyspace, @Nullable Router router) {}
+  private record Present(Keyspace keyspace, Router router) {}
 
   private volatile Present present;
   private volatile boolean replaced;
@@ -45,13 +40,12 @@ public final class CreatedRouter implements Router {
 
   /** The keyspace was dropped. */
   public void drop() {
-    present = new Present(present.keyspace(), null);
+    present = new Present(present.keyspace(), new Dropped());
   }
 
   /**
-   * The keyspace was created again. Returns false if this router can't serve it, since keys have
-   * other shards, or other nodes take its writes: a request may be under way for which the shard
-   * was found before.
+   * Serves the keyspace that was created again, if possible. Returns false if the number of shards
+   * or the mode has changed: a request may be under way whose shard was chosen before.
    */
   public boolean serve(Router again) {
     boolean isAlike = again.keyspace().isLeaderless() == keyspace().isLeaderless();
@@ -64,118 +58,62 @@ public final class CreatedRouter implements Router {
   }
 
   @Override
+  protected Router delegate() {
+    return present.router();
+  }
+
+  @Override
   public Keyspace keyspace() {
     return present.keyspace();
   }
 
-  private Refusal refusal() {
-    String name = keyspace().name();
-    if (name.equals(Keyspace.SYSTEM)) {
-      return NO_CATALOG;
+  /** Refuses all requests. Its level is the highest, so that clients get this refusal. */
+  private final class Dropped implements Router {
+    private Refusal refusal() {
+      String name = keyspace().name();
+      if (name.equals(Keyspace.SYSTEM)) {
+        return NO_CATALOG;
+      }
+      return replaced
+          ? Refusal.Invalid.otherKeyspace(name, shards())
+          : Refusal.Invalid.noKeyspace(name);
     }
-    return replaced
-        ? Refusal.Invalid.otherKeyspace(name, shards())
-        : Refusal.Invalid.noKeyspace(name);
-  }
 
-  @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
-    Router router = present.router();
-    if (router == null) {
+    @Override
+    public Keyspace keyspace() {
+      return present.keyspace();
+    }
+
+    @Override
+    public int shardOf(Key key) {
+      return HashSlot.shardOf(HashSlot.of(key), shards());
+    }
+
+    @Override
+    public void submit(Request request, Consumer<Outcome> whenDone) {
       whenDone.accept(new Outcome.Refused(refusal()));
-    } else {
-      router.submit(request, whenDone);
     }
-  }
 
-  @Override
-  public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-    Router router = present.router();
-    if (router == null) {
-      whenDone.accept(new Outcome.Refused(refusal()));
-    } else {
-      router.submit(shard, request, whenDone);
-    }
-  }
-
-  @Override
-  public @Nullable Glance glance(int shard, Consistency consistency) {
-    Router router = present.router();
-    return router == null ? null : router.glance(shard, consistency);
-  }
-
-  @Override
-  public Optional<KeyspaceSize> size() {
-    return Optional.ofNullable(present.router()).flatMap(Router::size);
-  }
-
-  @Override
-  public Optional<LeaderlessKeyspace> leaderless() {
-    return Optional.ofNullable(present.router()).flatMap(Router::leaderless);
-  }
-
-  @Override
-  public boolean isMemoryFull() {
-    Router router = present.router();
-    return router != null && router.isMemoryFull();
-  }
-
-  @Override
-  public boolean isMemoryFull(int shard) {
-    Router router = present.router();
-    return router != null && router.isMemoryFull(shard);
-  }
-
-  @Override
-  public int level() {
-    Router router = present.router();
-    return router == null ? ClusterView.Node.LATEST : router.level(); // else submit says why
-  }
-
-  @Override
-  public int shardOf(Key key) {
-    return HashSlot.shardOf(HashSlot.of(key), shards());
-  }
-
-  @Override
-  public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
-    Router router = present.router();
-    if (router == null) {
+    @Override
+    public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
       whenDone.accept(new Changes(shard, from, from, false, List.of()));
-    } else {
-      router.changes(shard, prefix, from, whenDone);
     }
-  }
 
-  @Override
-  public void copies(
-      Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
-    Router router = present.router();
-    if (router == null) {
+    @Override
+    public void copies(
+        Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
       whenDone.accept(new Copies(0, List.of()));
-    } else {
-      router.copies(key, voters, needed, timeout, whenDone);
     }
-  }
 
-  @Override
-  public void raise(
-      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
-    Router router = present.router();
-    if (router == null) {
+    @Override
+    public void raise(
+        int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
       whenDone.accept(Optional.of(refusal()));
-    } else {
-      router.raise(shard, floor, timeout, whenDone);
     }
-  }
 
-  @Override
-  public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
-    Router router = present.router();
-    if (router == null) {
+    @Override
+    public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
       whenDone.accept(new ShardCopy.Opening.Refused(refusal()));
-    } else {
-      router.copy(shard, whenDone);
     }
   }
 }

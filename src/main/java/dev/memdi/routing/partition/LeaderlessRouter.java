@@ -1,20 +1,17 @@
 package dev.memdi.routing.partition;
 
-import dev.memdi.api.Bytes;
-import dev.memdi.api.Changes;
 import dev.memdi.api.Consistency;
-import dev.memdi.api.Copies;
-import dev.memdi.api.Key;
-import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Revision;
 import dev.memdi.leaderless.request.DigestReads;
 import dev.memdi.leaderless.request.LocalReads;
+import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
-import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,24 +20,36 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The router of a keyspace without leaders.
- *
- * @param settings those of the keyspace
- * @param router treats its partitions like shards
- * @param held what the keyspace holds, as far as this node knows
- * @param reads of this node's replicas, by partition
- * @param digestReads for reads of several replicas
- */
-public record LeaderlessRouter(
-    LeaderlessKeyspace settings,
-    Router router,
-    Supplier<KeyspaceSize> held,
-    List<LocalReads> reads,
-    ActorRef<DigestReads.Command> digestReads)
-    implements Router {
-  public LeaderlessRouter {
-    reads = List.copyOf(reads);
+/** The router of a leaderless keyspace. It answers single reads itself, and forwards the rest. */
+public final class LeaderlessRouter extends ForwardingRouter {
+  private final LeaderlessKeyspace settings;
+  private final Router router;
+  private final Supplier<KeyspaceSize> held;
+  private final List<LocalReads> reads;
+  private final ActorRef<DigestReads.Command> digestReads;
+
+  /**
+   * @param router treats the partitions like shards
+   * @param held the size of the keyspace, as far as this node knows
+   * @param reads of this node's replicas, by partition
+   * @param digestReads for reads of several replicas
+   */
+  public LeaderlessRouter(
+      LeaderlessKeyspace settings,
+      Router router,
+      Supplier<KeyspaceSize> held,
+      List<LocalReads> reads,
+      ActorRef<DigestReads.Command> digestReads) {
+    this.settings = settings;
+    this.router = router;
+    this.held = held;
+    this.reads = List.copyOf(reads);
+    this.digestReads = digestReads;
+  }
+
+  @Override
+  protected Router delegate() {
+    return router;
   }
 
   @Override
@@ -86,44 +95,10 @@ public record LeaderlessRouter(
     return reads.get(shard).glance(consistency).<Glance>map(here -> here::apply).orElse(null);
   }
 
+  /** There is nothing to raise: the revisions of a leaderless keyspace follow the wall clock. */
   @Override
-  public Keyspace keyspace() {
-    return router.keyspace();
-  }
-
-  @Override
-  public boolean isMemoryFull() {
-    return router.isMemoryFull();
-  }
-
-  @Override
-  public int level() {
-    return router.level();
-  }
-
-  @Override
-  public boolean isMemoryFull(int shard) {
-    return router.isMemoryFull(shard);
-  }
-
-  @Override
-  public int shardOf(Key key) {
-    return router.shardOf(key);
-  }
-
-  @Override
-  public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
-    router.changes(shard, prefix, from, whenDone);
-  }
-
-  @Override
-  public void copies(
-      Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
-    router.copies(key, voters, needed, timeout, whenDone);
-  }
-
-  @Override
-  public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
-    router.copy(shard, whenDone);
+  public void raise(
+      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+    whenDone.accept(Optional.empty());
   }
 }

@@ -1,0 +1,111 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Copies;
+import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.KeyspaceSize;
+import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Revision;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A router that passes every call to another router. Subclasses override what they do differently.
+ * A wrapper that implemented {@link Router} itself would silently get the default of each method
+ * that it forgot.
+ */
+public abstract class ForwardingRouter implements Router {
+  /** The router that takes the next call. */
+  protected abstract Router delegate();
+
+  @Override
+  public void submit(Request request, Consumer<Outcome> whenDone) {
+    delegate().submit(request, whenDone);
+  }
+
+  @Override
+  public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
+    delegate().submit(shard, request, whenDone);
+  }
+
+  @Override
+  public @Nullable Glance glance(int shard, Consistency consistency) {
+    return delegate().glance(shard, consistency);
+  }
+
+  @Override
+  public Keyspace keyspace() {
+    return delegate().keyspace();
+  }
+
+  @Override
+  public int shards() {
+    return delegate().shards();
+  }
+
+  @Override
+  public int shardOf(Key key) {
+    return delegate().shardOf(key);
+  }
+
+  @Override
+  public boolean isMemoryFull() {
+    return delegate().isMemoryFull();
+  }
+
+  @Override
+  public boolean isMemoryFull(int shard) {
+    return delegate().isMemoryFull(shard);
+  }
+
+  @Override
+  public int level() {
+    return delegate().level();
+  }
+
+  @Override
+  public boolean allowsCollections() {
+    return delegate().allowsCollections();
+  }
+
+  @Override
+  public Optional<KeyspaceSize> size() {
+    return delegate().size();
+  }
+
+  @Override
+  public Optional<LeaderlessKeyspace> leaderless() {
+    return delegate().leaderless();
+  }
+
+  @Override
+  public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
+    delegate().changes(shard, prefix, from, whenDone);
+  }
+
+  @Override
+  public void copies(
+      Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
+    delegate().copies(key, voters, needed, timeout, whenDone);
+  }
+
+  @Override
+  public void raise(
+      int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
+    delegate().raise(shard, floor, timeout, whenDone);
+  }
+
+  @Override
+  public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
+    delegate().copy(shard, whenDone);
+  }
+}

@@ -1,0 +1,58 @@
+package dev.memdi.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class ForwardingRouterTest {
+  static Stream<Method> methods() {
+    return Stream.of(Router.class.getMethods())
+        .filter(method -> !Modifier.isStatic(method.getModifiers()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("methods")
+  void eachMethodOfRouterReachesTheSameMethodOfTheDelegate(Method method) throws Exception {
+    List<Object> calls = new ArrayList<>();
+    Router delegate =
+        (Router)
+            Proxy.newProxyInstance(
+                Router.class.getClassLoader(),
+                new Class<?>[] {Router.class},
+                (_, called, arguments) -> {
+                  calls.add(called);
+                  calls.add(arguments == null ? List.of() : Arrays.asList(arguments));
+                  return sample(called.getReturnType());
+                });
+    Router forwarding =
+        new ForwardingRouter() {
+          @Override
+          protected Router delegate() {
+            return delegate;
+          }
+        };
+    Object[] arguments =
+        Stream.of(method.getParameterTypes()).map(ForwardingRouterTest::sample).toArray();
+
+    assertThat(method.invoke(forwarding, arguments)).isEqualTo(sample(method.getReturnType()));
+    assertThat(calls).containsExactly(method, Arrays.asList(arguments));
+  }
+
+  /** Differs from the defaults of {@link Router}, where the type is primitive. */
+  private static Object sample(Class<?> type) {
+    return switch (type.getName()) {
+      case "int" -> -7;
+      case "long" -> -8L;
+      case "boolean" -> true;
+      default -> null;
+    };
+  }
+}
