@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp;
 
+import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.command.data.ExpiryCommands;
 import dev.memdi.edge.resp.command.data.HashCommands;
 import dev.memdi.edge.resp.command.data.KeyCommands;
@@ -22,39 +23,70 @@ import dev.memdi.edge.resp.command.server.ServerCommands;
 import dev.memdi.edge.resp.command.server.SignInCommands;
 import dev.memdi.edge.resp.command.server.TransactionCommands;
 import dev.memdi.edge.resp.command.server.WaitCommands;
+import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandTable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
+import java.util.Set;
 
 /** Lists all commands of memdi. A new group of commands needs a line here. */
 public final class StandardCommands {
-  private StandardCommands() {}
+  private final Properties summaries = summaries();
+  private final List<Command> commands = new ArrayList<>();
+
+  private StandardCommands() {
+    add(ConnectionCommands.rows(), "connection", Category.CONNECTION);
+    add(SignInCommands.rows(), "connection", Category.CONNECTION);
+    add(ClientCommands.rows(), "connection", Category.CONNECTION);
+    add(ServerCommands.rows(), "server");
+    add(ConfigCommands.rows(), "server");
+    add(WaitCommands.rows(), "generic", Category.CONNECTION);
+    add(CommandCommands.rows(), "server", Category.CONNECTION);
+    add(AclCommands.rows(), "server");
+    add(MemoryCommands.rows(), "server");
+    add(StringCommands.rows(), "string", Category.STRING);
+    add(NumberCommands.rows(), "string", Category.STRING);
+    add(HashCommands.rows(), "hash", Category.HASH);
+    add(SetTypeCommands.rows(), "set", Category.SET);
+    add(KeyCommands.rows(), "generic", Category.KEYSPACE);
+    add(VersionCommands.rows(), "memdi", Category.STRING);
+    add(ExpiryCommands.rows(), "generic", Category.KEYSPACE);
+    add(ObjectCommands.rows(), "generic", Category.KEYSPACE);
+    add(KeyspaceCommands.rows(), "generic", Category.KEYSPACE);
+    add(TransactionCommands.rows(), "transactions", Category.TRANSACTION);
+    add(PubSubCommands.rows(), "pubsub");
+    add(ClusterCommands.rows(), "cluster");
+    add(MemdiCommands.rows(), "memdi");
+  }
 
   public static CommandTable table() {
-    List<Command> rows = new ArrayList<>();
-    rows.addAll(ConnectionCommands.rows());
-    rows.addAll(SignInCommands.rows());
-    rows.addAll(ClientCommands.rows());
-    rows.addAll(ServerCommands.rows());
-    rows.addAll(ConfigCommands.rows());
-    rows.addAll(WaitCommands.rows());
-    rows.addAll(CommandCommands.rows());
-    rows.addAll(AclCommands.rows());
-    rows.addAll(MemoryCommands.rows());
-    rows.addAll(StringCommands.rows());
-    rows.addAll(NumberCommands.rows());
-    rows.addAll(HashCommands.rows());
-    rows.addAll(SetTypeCommands.rows());
-    rows.addAll(KeyCommands.rows());
-    rows.addAll(VersionCommands.rows());
-    rows.addAll(ExpiryCommands.rows());
-    rows.addAll(ObjectCommands.rows());
-    rows.addAll(KeyspaceCommands.rows());
-    rows.addAll(TransactionCommands.rows());
-    rows.addAll(PubSubCommands.rows());
-    rows.addAll(ClusterCommands.rows());
-    rows.addAll(MemdiCommands.rows());
-    return new CommandTable(rows);
+    return new CommandTable(new StandardCommands().commands);
+  }
+
+  /**
+   * @param group the group in Redis' documentation
+   * @param categories the ACL categories that do not follow from the flags
+   */
+  private void add(List<CommandRow> rows, String group, Category... categories) {
+    for (CommandRow row : rows) {
+      commands.add(row.toCommand(group, Set.of(categories), summaries.getProperty(row.name(), "")));
+    }
+  }
+
+  /** The summary of each command, by its name. */
+  static Properties summaries() {
+    try (InputStream in =
+        StandardCommands.class.getResourceAsStream("command-summaries.properties")) {
+      Properties summaries = new Properties();
+      summaries.load(in);
+      return summaries;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -3,113 +3,170 @@ package dev.memdi.edge.resp.command;
 import dev.memdi.access.Need;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.Command.Action;
+import dev.memdi.edge.resp.dispatch.Command.Flag;
+import dev.memdi.edge.resp.dispatch.Command.Keys;
+import dev.memdi.edge.resp.dispatch.Command.Turn;
+import dev.memdi.edge.resp.dispatch.CommandTable;
+import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the rows of the {@link dev.memdi.edge.resp.dispatch.CommandTable} for one group of
- * commands.
- *
- * @param named the ACL categories of the commands that do not follow from their flags
+ * Declares a {@link Command} in one line, such as {@code read("strlen", 2,
+ * StringCommands::strlen).fast()}. Its summary is in {@code command-summaries.properties}.
  */
-public record CommandRow(String group, Set<Category> named) {
-  public CommandRow(String group, Category... named) {
-    this(group, Set.of(named));
+public final class CommandRow {
+  private final String name;
+  private final int arity;
+  private final Action action;
+  private final Set<Flag> flags = EnumSet.noneOf(Flag.class);
+  private final Set<Category> categories = EnumSet.noneOf(Category.class);
+  private Need needs = Need.USER;
+  private Keys keys = Keys.NONE;
+  private Turn turn = Turn.TOGETHER;
+  private @Nullable String group; // null: that of the other rows of its class
+  private boolean isParent;
+
+  private CommandRow(String name, int arity, Action action) {
+    this.name = name;
+    this.arity = arity;
+    this.action = action;
   }
 
-  /** A copy for commands that are also in another category. */
-  public CommandRow also(Category other) {
-    EnumSet<Category> all = EnumSet.of(other);
-    all.addAll(named);
-    return new CommandRow(group, all);
+  /** A command without keys and flags, which any user may send. */
+  public static CommandRow plain(String name, int arity, Action action) {
+    return new CommandRow(name, arity, action);
   }
 
-  public Command batched(
-      String name,
-      int arity,
-      String flags,
-      Need needs,
-      Command.Keys keys,
-      String summary,
-      Command.Action action) {
-    return row(name, arity, flags, needs, keys, summary, Command.Turn.TOGETHER, action);
+  /** A command that reads the key in its first argument. */
+  public static CommandRow read(String name, int arity, Action action) {
+    return plain(name, arity, action).flags(Flag.READONLY).needs(Need.READ).keys(Keys.ONE);
   }
 
-  /** A command without keys. */
-  public Command batched(
-      String name, int arity, String flags, Need needs, String summary, Command.Action action) {
-    return batched(name, arity, flags, needs, Command.Keys.NONE, summary, action);
+  /** A command that changes the key in its first argument. */
+  public static CommandRow write(String name, int arity, Action action) {
+    return plain(name, arity, action).flags(Flag.WRITE).needs(Need.WRITE).keys(Keys.ONE);
   }
 
-  public Command alone(
-      String name, int arity, String flags, Need needs, String summary, Command.Action action) {
-    return alone(name, arity, flags, needs, Command.Keys.NONE, summary, action);
-  }
-
-  public Command alone(
-      String name,
-      int arity,
-      String flags,
-      Need needs,
-      Command.Keys keys,
-      String summary,
-      Command.Action action) {
-    return row(name, arity, flags, needs, keys, summary, Command.Turn.ALONE, action);
-  }
-
-  public Command noMulti(
-      String name, int arity, String flags, Need needs, String summary, Command.Action action) {
-    return noMulti(name, arity, flags, needs, Command.Keys.NONE, summary, action);
-  }
-
-  public Command noMulti(
-      String name,
-      int arity,
-      String flags,
-      Need needs,
-      Command.Keys keys,
-      String summary,
-      Command.Action action) {
-    return row(name, arity, flags, needs, keys, summary, Command.Turn.NO_MULTI, action);
-  }
-
-  public Command transaction(
-      String name,
-      int arity,
-      String flags,
-      Need needs,
-      Command.Keys keys,
-      String summary,
-      Command.Action action) {
-    return row(name, arity, flags, needs, keys, summary, Command.Turn.TRANSACTION, action);
+  /** A command that uses no data, so Redis allows it while the data is loading or stale. */
+  public static CommandRow server(String name, int arity, Action action) {
+    return plain(name, arity, action).flags(Flag.LOADING, Flag.STALE);
   }
 
   /** A command that only has subcommands. */
-  public Command parent(String name, String summary) {
-    return new CommandRow(group)
-        .batched(
-            name,
-            -2,
-            "",
-            Need.USER,
-            summary,
-            call -> {
-              throw new IllegalStateException("there is always a subcommand: " + name);
-            });
+  public static CommandRow parent(String name) {
+    Action never =
+        _ -> {
+          throw new IllegalStateException("there is always a subcommand: " + name);
+        };
+    CommandRow row = plain(name, -2, never);
+    row.isParent = true;
+    return row;
   }
 
-  private Command row(
-      String name,
-      int arity,
-      String flags,
-      Need needs,
-      Command.Keys keys,
-      String summary,
-      Command.Turn turn,
-      Command.Action action) {
-    List<String> list = flags.isEmpty() ? List.of() : List.of(flags.split(","));
+  /** The subcommand {@code HELP}, which lists the summaries of all subcommands of its parent. */
+  public static CommandRow help(String parent) {
+    return server(parent + "|help", 2, call -> helpText(parent, call.backend().commands()));
+  }
+
+  private static Plan helpText(String parent, CommandTable commands) {
+    List<Reply> lines = new ArrayList<>();
+    String name = parent.toUpperCase(Locale.ROOT);
+    lines.add(Reply.simple(name + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"));
+    for (Command command : commands.subcommands(commands.named(parent).orElseThrow())) {
+      lines.add(
+          Reply.simple(command.name().substring(parent.length() + 1).toUpperCase(Locale.ROOT)));
+      lines.add(Reply.simple("    " + command.summary() + "."));
+    }
+    return Plan.now(Reply.array(lines));
+  }
+
+  public CommandRow flags(Flag... more) {
+    flags.addAll(List.of(more));
+    return this;
+  }
+
+  public CommandRow fast() {
+    return flags(Flag.FAST);
+  }
+
+  /** The command may add data, so it is refused while memory is full. */
+  public CommandRow denyOom() {
+    return flags(Flag.DENYOOM);
+  }
+
+  public CommandRow noScript() {
+    return flags(Flag.NOSCRIPT);
+  }
+
+  /** Redis counts the command as administrative; in memdi it needs {@code need}. */
+  public CommandRow admin(Need need) {
+    return flags(Flag.ADMIN, Flag.NOSCRIPT).needs(need);
+  }
+
+  /** A client may send the command before it has signed in. */
+  public CommandRow noAuth() {
+    return flags(Flag.NOSCRIPT, Flag.NO_AUTH, Flag.ALLOW_BUSY).needs(Need.NOTHING);
+  }
+
+  public CommandRow needs(Need need) {
+    needs = need;
+    return this;
+  }
+
+  public CommandRow keys(Keys positions) {
+    keys = positions;
+    return this;
+  }
+
+  /** See {@link Turn#ALONE}. */
+  public CommandRow alone() {
+    turn = Turn.ALONE;
+    return this;
+  }
+
+  /** See {@link Turn#NO_MULTI}. */
+  public CommandRow noMulti() {
+    turn = Turn.NO_MULTI;
+    return this;
+  }
+
+  /** See {@link Turn#TRANSACTION}. */
+  public CommandRow neverQueued() {
+    turn = Turn.TRANSACTION;
+    return this;
+  }
+
+  /** Adds an ACL category that follows neither from the flags nor from the group. */
+  public CommandRow also(Category category) {
+    categories.add(category);
+    return this;
+  }
+
+  /** Puts the command into another group and category than the other rows of its class. */
+  public CommandRow group(String other, Category category) {
+    group = other;
+    return also(category);
+  }
+
+  /** Creates the command. The group and its categories apply unless the row has its own group. */
+  public Command toCommand(String ofClass, Set<Category> ofGroup, String summary) {
+    Set<Category> named = EnumSet.copyOf(categories);
+    if (group == null && !isParent) {
+      named.addAll(ofGroup);
+    }
+    String in = group == null ? ofClass : group;
     return new Command(
-        name, arity, list, needs, keys, group, Category.of(list, named), summary, turn, action);
+        name, arity, flags, needs, keys, in, Category.of(flags, named), summary, turn, action);
+  }
+
+  public String name() {
+    return name;
   }
 }

@@ -20,7 +20,7 @@ public record Call(Command command, List<Bytes> words, Client client, RespBacken
   /** Whether the command may add data while this node knows that a shard of its keys is full. */
   public boolean lacksRoom() {
     Router router = client.router();
-    return command.flags().contains("denyoom")
+    return command.has(Command.Flag.DENYOOM)
         && router.isMemoryFull()
         && keys().stream().anyMatch(key -> router.isMemoryFull(router.shardOf(new Key(key))));
   }

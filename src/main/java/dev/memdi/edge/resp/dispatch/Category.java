@@ -1,9 +1,7 @@
 package dev.memdi.edge.resp.dispatch;
 
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -31,24 +29,26 @@ public enum Category {
   TRANSACTION,
   SCRIPTING;
 
-  private static final Map<String, Set<Category>> BY_FLAG =
-      Map.of(
-          "readonly", Set.of(READ),
-          "write", Set.of(WRITE),
-          "fast", Set.of(FAST),
-          "admin", Set.of(ADMIN, DANGEROUS),
-          "pubsub", Set.of(PUBSUB),
-          "blocking", Set.of(BLOCKING));
-
   /** The categories of a command: {@code named}, and those that follow from its flags. */
-  public static Set<Category> of(List<String> flags, Set<Category> named) {
+  public static Set<Category> of(Set<Command.Flag> flags, Set<Category> named) {
     EnumSet<Category> all = EnumSet.noneOf(Category.class);
     all.addAll(named);
-    flags.forEach(flag -> all.addAll(BY_FLAG.getOrDefault(flag, Set.of())));
+    flags.forEach(flag -> all.addAll(impliedBy(flag)));
     if (!all.contains(FAST)) {
       all.add(SLOW);
     }
     return all;
+  }
+
+  private static Set<Category> impliedBy(Command.Flag flag) {
+    return switch (flag) {
+      case READONLY -> Set.of(READ);
+      case WRITE -> Set.of(WRITE);
+      case FAST -> Set.of(FAST);
+      case ADMIN -> Set.of(ADMIN, DANGEROUS);
+      case PUBSUB -> Set.of(PUBSUB);
+      default -> Set.of();
+    };
   }
 
   /** Finds a category by its name, ignoring case. */

@@ -5,6 +5,7 @@ import dev.memdi.api.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -24,7 +25,7 @@ import java.util.Set;
 public record Command(
     String name,
     int arity,
-    List<String> flags,
+    Set<Flag> flags,
     Need needs,
     Keys keys,
     String group,
@@ -33,8 +34,28 @@ public record Command(
     Turn turn,
     Action action) {
   public Command {
-    flags = List.copyOf(flags);
-    categories = Collections.unmodifiableSet(categories); // keeps the order of the enum
+    flags = Collections.unmodifiableSet(flags); // a copy would lose the order of the enum
+    categories = Collections.unmodifiableSet(categories);
+  }
+
+  /** The flags of Redis' command table, in its order. */
+  public enum Flag {
+    WRITE,
+    READONLY,
+    DENYOOM,
+    ADMIN,
+    PUBSUB,
+    NOSCRIPT,
+    LOADING,
+    STALE,
+    SKIP_SLOWLOG,
+    FAST,
+    NO_AUTH,
+    ALLOW_BUSY;
+
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   /** Whether a command can be batched with others of its connection. */
@@ -92,8 +113,12 @@ public record Command(
     return arity >= 0 ? words == arity : words >= -arity;
   }
 
+  public boolean has(Flag flag) {
+    return flags.contains(flag);
+  }
+
   boolean writes() {
-    return flags.contains("write");
+    return has(Flag.WRITE);
   }
 
   /** Whether it reads keys that it does not name, such as {@code DBSIZE}. */

@@ -60,7 +60,7 @@ public final class Redirection {
     }
     Keyspace keyspace = call.client().router().keyspace();
     int shard = keyspace.first() + HashSlot.shardOf(slot, keyspace.shards());
-    boolean reads = call.command().flags().contains("readonly");
+    boolean reads = call.command().has(Command.Flag.READONLY);
     if (!(reads && call.client().readsLocally(shard))) {
       elsewhere(shard)
           .ifPresent(node -> {

@@ -77,7 +77,10 @@ class CommandTableTest {
   }
 
   private static String line(Command command) {
-    String flags = command.flags().isEmpty() ? "-" : String.join(",", command.flags());
+    String flags =
+        command.flags().isEmpty()
+            ? "-"
+            : command.flags().stream().map(Command.Flag::text).collect(Collectors.joining(","));
     Command.Keys keys = command.keys();
     String categories =
         command.categories().stream().map(Category::text).collect(Collectors.joining(","));

@@ -59,6 +59,15 @@ record CollectionCall(Call call, CollectionType type) {
     return edit(edit, answers -> Reply.integer(answers.counted(0)));
   }
 
+  /** Removes the elements that the arguments name. */
+  Plan remove() {
+    return count(new ElementEdit.Remove(names(2)));
+  }
+
+  static Reply exists(Optional<Bytes> found) {
+    return Reply.integer(found.isPresent() ? 1 : 0);
+  }
+
   Plan size() {
     return query(new ElementQuery.Size(), answers -> Reply.integer(answers.counted(0)));
   }

@@ -1,6 +1,8 @@
 package dev.memdi.edge.resp.command.data;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.read;
+import static dev.memdi.edge.resp.command.CommandRow.write;
+
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
@@ -8,8 +10,6 @@ import dev.memdi.api.Step;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Command;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -20,96 +20,21 @@ import java.util.Set;
 
 /** Commands that set or read the TTL of a key. */
 public final class ExpiryCommands {
-  private static final String WRITE = "write,fast";
-  private static final String READ = "readonly,fast";
 
   private ExpiryCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("generic", Category.KEYSPACE);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.batched(
-            "expire",
-            -3,
-            WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Sets the TTL of a key in seconds; NX, XX, GT, LT",
-            call -> retime(call, Times.SECONDS.anyFromNow(call, 2))),
-        row.batched(
-            "pexpire",
-            -3,
-            WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Sets the TTL of a key in milliseconds; NX, XX, GT, LT",
-            call -> retime(call, Times.MILLIS.anyFromNow(call, 2))),
-        row.batched(
-            "expireat",
-            -3,
-            WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Sets when a key expires, as a Unix time in seconds; NX, XX, GT, LT",
-            call -> retime(call, Times.SECONDS.until(call, 2))),
-        row.batched(
-            "pexpireat",
-            -3,
-            WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Sets when a key expires, as a Unix time in milliseconds; NX, XX, GT, LT",
-            call -> retime(call, Times.MILLIS.until(call, 2))),
-        row.batched(
-            "persist",
-            2,
-            WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Removes the TTL of a key",
-            ExpiryCommands::persist),
-        row.batched(
-            "ttl",
-            2,
-            READ,
-            Need.READ,
-            Keys.ONE,
-            "Returns the TTL of a key in seconds; -1: no TTL, -2: no such key",
-            call -> left(call, Times.SECONDS, false)),
-        row.batched(
-            "pttl",
-            2,
-            READ,
-            Need.READ,
-            Keys.ONE,
-            "Returns the TTL of a key in milliseconds; -1: no TTL, -2: no such key",
-            call -> left(call, Times.MILLIS, false)),
-        row.batched(
-            "expiretime",
-            2,
-            READ,
-            Need.READ,
-            Keys.ONE,
-            "Returns when a key expires, as a Unix time in seconds; -1: never, -2: no such key",
-            call -> left(call, Times.SECONDS, true)),
-        row.batched(
-            "pexpiretime",
-            2,
-            READ,
-            Need.READ,
-            Keys.ONE,
-            "Returns when a key expires, as a Unix time in milliseconds; -1: never, -2: no such"
-                + " key",
-            call -> left(call, Times.MILLIS, true)),
-        new CommandRow("string", Category.STRING)
-            .batched(
-                "getex",
-                -2,
-                WRITE,
-                Need.WRITE,
-                Keys.ONE,
-                "Returns the value of a key and changes its TTL; EX, PX, EXAT, PXAT, PERSIST",
-                ExpiryCommands::getex));
+        write("expire", -3, call -> retime(call, Times.SECONDS.anyFromNow(call, 2))).fast(),
+        write("pexpire", -3, call -> retime(call, Times.MILLIS.anyFromNow(call, 2))).fast(),
+        write("expireat", -3, call -> retime(call, Times.SECONDS.until(call, 2))).fast(),
+        write("pexpireat", -3, call -> retime(call, Times.MILLIS.until(call, 2))).fast(),
+        write("persist", 2, ExpiryCommands::persist).fast(),
+        read("ttl", 2, call -> left(call, Times.SECONDS, false)).fast(),
+        read("pttl", 2, call -> left(call, Times.MILLIS, false)).fast(),
+        read("expiretime", 2, call -> left(call, Times.SECONDS, true)).fast(),
+        read("pexpiretime", 2, call -> left(call, Times.MILLIS, true)).fast(),
+        write("getex", -2, ExpiryCommands::getex).fast().group("string", Category.STRING));
   }
 
   private static Plan retime(Call call, Ttl ttl) {

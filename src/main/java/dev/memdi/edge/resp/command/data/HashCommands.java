@@ -1,6 +1,8 @@
 package dev.memdi.edge.resp.command.data;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.read;
+import static dev.memdi.edge.resp.command.CommandRow.write;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
@@ -9,9 +11,7 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Refusal;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.protocol.Numbers;
@@ -19,119 +19,65 @@ import dev.memdi.edge.resp.protocol.Reply;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Commands on hashes, such as {@code HSET}. */
 public final class HashCommands {
-  private static final String WRITE = "write,denyoom,fast";
-  private static final String FAST_READ = "readonly,fast";
 
   private HashCommands() {}
 
-  public static List<Command> rows() {
+  public static List<CommandRow> rows() {
     return List.of(
-        write("hset", -4, "Sets fields of a hash; keeps its TTL", hash -> hash.count(put(hash))),
-        write(
-            "hmset",
-            -4,
-            "The old form of HSET",
-            hash ->
-                hash.edit(
-                    put(hash),
-                    answers -> {
-                      answers.all();
-                      return Reply.OK;
-                    })),
-        write(
-            "hsetnx",
-            4,
-            "Sets a field of a hash if it does not exist",
-            hash ->
-                hash.count(
-                    new ElementEdit.Put(
-                        List.of(new Element(hash.call().word(2), hash.call().word(3))), false))),
-        write("hincrby", 4, "Adds a number to an integer in a hash", HashCommands::increase),
-        write(
-            "hincrbyfloat",
-            4,
-            "Adds a number to a decimal number in a hash, as INCRBYFLOAT does",
-            HashCommands::increaseDecimal),
-        row(
-            "hdel",
-            -3,
-            "write,fast",
-            Need.WRITE,
-            "Deletes fields of a hash; the key goes with its last field",
-            hash -> hash.count(new ElementEdit.Remove(hash.names(2)))),
-        read(
-            "hget",
-            3,
-            FAST_READ,
-            "Returns the value of a field",
-            hash -> hash.one(value -> value.map(Reply::bulk).orElse(Reply.NULL))),
-        read(
-            "hmget",
-            -3,
-            FAST_READ,
-            "Returns the values of fields",
-            hash -> hash.each(value -> value.map(Reply::bulk).orElse(Reply.NULL))),
-        read(
-            "hexists",
-            3,
-            FAST_READ,
-            "Returns whether a field exists",
-            hash -> hash.one(value -> Reply.integer(value.isPresent() ? 1 : 0))),
-        read(
-            "hstrlen",
-            3,
-            FAST_READ,
-            "Returns the length of a field's value in bytes",
-            hash -> hash.one(value -> Reply.integer(value.map(Bytes::length).orElse(0)))),
-        read("hlen", 2, FAST_READ, "Returns the number of fields", CollectionCall::size),
-        read(
-            "hgetall",
-            2,
-            "readonly",
-            "Returns all fields and values, in the order of the fields",
-            hash -> hash.query(new ElementQuery.All(true), answers -> map(answers.elements(0)))),
-        read("hkeys", 2, "readonly", "Returns all fields", hash -> all(hash, false, Element::name)),
-        read("hvals", 2, "readonly", "Returns all values", hash -> all(hash, true, Element::value)),
-        read(
-            "hscan",
-            -3,
-            "readonly",
-            "Iterates over the fields of a hash; MATCH, COUNT. A cursor is valid only at the node"
-                + " that returned it",
-            hash ->
-                hash.scan(field -> List.of(Reply.bulk(field.name()), Reply.bulk(field.value())))));
+        write("hset", -4, onHash(hash -> hash.count(put(hash)))).denyOom().fast(),
+        write("hmset", -4, onHash(HashCommands::hmset)).denyOom().fast(),
+        write("hsetnx", 4, onHash(HashCommands::hsetnx)).denyOom().fast(),
+        write("hincrby", 4, onHash(HashCommands::increase)).denyOom().fast(),
+        write("hincrbyfloat", 4, onHash(HashCommands::increaseDecimal)).denyOom().fast(),
+        write("hdel", -3, onHash(CollectionCall::remove)).fast(),
+        read("hget", 3, onHash(hash -> hash.one(HashCommands::value))).fast(),
+        read("hmget", -3, onHash(hash -> hash.each(HashCommands::value))).fast(),
+        read("hexists", 3, onHash(hash -> hash.one(CollectionCall::exists))).fast(),
+        read("hstrlen", 3, onHash(hash -> hash.one(HashCommands::length))).fast(),
+        read("hlen", 2, onHash(CollectionCall::size)).fast(),
+        read("hgetall", 2, onHash(HashCommands::hgetall)),
+        read("hkeys", 2, onHash(hash -> all(hash, false, Element::name))),
+        read("hvals", 2, onHash(hash -> all(hash, true, Element::value))),
+        read("hscan", -3, onHash(HashCommands::hscan)));
   }
 
-  private static Command write(
-      String name, int arity, String summary, Function<CollectionCall, Plan> action) {
-    return row(name, arity, WRITE, Need.WRITE, summary, action);
+  private static Command.Action onHash(Function<CollectionCall, Plan> action) {
+    return call -> action.apply(new CollectionCall(call, CollectionType.HASH));
   }
 
-  private static Command read(
-      String name, int arity, String flags, String summary, Function<CollectionCall, Plan> action) {
-    return row(name, arity, flags, Need.READ, summary, action);
+  private static Plan hmset(CollectionCall hash) {
+    return hash.edit(
+        put(hash),
+        answers -> {
+          answers.all();
+          return Reply.OK;
+        });
   }
 
-  private static Command row(
-      String name,
-      int arity,
-      String flags,
-      Need needs,
-      String summary,
-      Function<CollectionCall, Plan> action) {
-    return new CommandRow("hash", Category.HASH)
-        .batched(
-            name,
-            arity,
-            flags,
-            needs,
-            Keys.ONE,
-            summary,
-            call -> action.apply(new CollectionCall(call, CollectionType.HASH)));
+  private static Plan hsetnx(CollectionCall hash) {
+    Element field = new Element(hash.call().word(2), hash.call().word(3));
+    return hash.count(new ElementEdit.Put(List.of(field), false));
+  }
+
+  private static Plan hgetall(CollectionCall hash) {
+    return hash.query(new ElementQuery.All(true), answers -> map(answers.elements(0)));
+  }
+
+  private static Plan hscan(CollectionCall hash) {
+    return hash.scan(field -> List.of(Reply.bulk(field.name()), Reply.bulk(field.value())));
+  }
+
+  private static Reply value(Optional<Bytes> found) {
+    return found.map(Reply::bulk).orElse(Reply.NULL);
+  }
+
+  private static Reply length(Optional<Bytes> found) {
+    return Reply.integer(found.map(Bytes::length).orElse(0));
   }
 
   private static ElementEdit put(CollectionCall hash) {

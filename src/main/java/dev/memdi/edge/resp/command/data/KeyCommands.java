@@ -1,6 +1,8 @@
 package dev.memdi.edge.resp.command.data;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.read;
+import static dev.memdi.edge.resp.command.CommandRow.write;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
@@ -12,7 +14,6 @@ import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.command.server.ConnectionCommands;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
@@ -24,84 +25,21 @@ import java.util.stream.IntStream;
 
 /** Commands on keys that do not depend on the value, such as {@code DEL} and {@code RENAME}. */
 public final class KeyCommands {
-  private static final String FAST_READ = "readonly,fast";
-  private static final String WRITE = "write";
-  private static final String FAST_WRITE = "write,fast";
 
   private KeyCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("generic", Category.KEYSPACE);
-    CommandRow ours = new CommandRow("memdi", Category.STRING);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.batched(
-            "del",
-            -2,
-            WRITE,
-            Need.WRITE,
-            Keys.ALL,
-            "Deletes keys; atomic for the keys of one shard",
-            KeyCommands::del),
-        row.batched(
-            "unlink", -2, FAST_WRITE, Need.WRITE, Keys.ALL, "The same as DEL", KeyCommands::del),
-        row.batched(
-            "exists",
-            -2,
-            FAST_READ,
-            Need.READ,
-            Keys.ALL,
-            "Returns how many of the keys exist",
-            KeyCommands::exists),
-        row.batched(
-            "touch", -2, FAST_READ, Need.READ, Keys.ALL, "The same as EXISTS", KeyCommands::exists),
-        row.batched(
-            "type",
-            2,
-            FAST_READ,
-            Need.READ,
-            Keys.ONE,
-            "Returns the type of a key: string, hash, set, or none if it does not exist",
-            KeyCommands::type),
-        row.batched(
-            "rename",
-            3,
-            WRITE,
-            Need.WRITE,
-            Keys.TWO,
-            "Renames a key within its shard",
-            KeyCommands::rename),
-        row.batched(
-            "renamenx",
-            3,
-            FAST_WRITE,
-            Need.WRITE,
-            Keys.TWO,
-            "Renames a key within its shard if the new name does not exist",
-            KeyCommands::renamenx),
-        row.batched(
-            "copy",
-            -3,
-            "write,denyoom",
-            Need.WRITE,
-            Keys.TWO,
-            "Copies a key within its shard",
-            KeyCommands::copy),
-        ours.batched(
-            "cas",
-            4,
-            "write,denyoom,fast",
-            Need.WRITE,
-            Keys.ONE,
-            "CAS key expected new: sets a key if it holds the expected value; keeps its TTL",
-            KeyCommands::cas),
-        ours.batched(
-            "delifeq",
-            3,
-            FAST_WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "DELIFEQ key value: deletes a key if it holds the value",
-            KeyCommands::delifeq));
+        write("del", -2, KeyCommands::del).keys(Keys.ALL),
+        write("unlink", -2, KeyCommands::del).keys(Keys.ALL).fast(),
+        read("exists", -2, KeyCommands::exists).keys(Keys.ALL).fast(),
+        read("touch", -2, KeyCommands::exists).keys(Keys.ALL).fast(),
+        read("type", 2, KeyCommands::type).fast(),
+        write("rename", 3, KeyCommands::rename).keys(Keys.TWO),
+        write("renamenx", 3, KeyCommands::renamenx).keys(Keys.TWO).fast(),
+        write("copy", -3, KeyCommands::copy).keys(Keys.TWO).denyOom(),
+        write("cas", 4, KeyCommands::cas).denyOom().fast().group("memdi", Category.STRING),
+        write("delifeq", 3, KeyCommands::delifeq).fast().group("memdi", Category.STRING));
   }
 
   private static Plan del(Call call) {

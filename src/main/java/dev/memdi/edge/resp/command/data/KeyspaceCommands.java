@@ -1,6 +1,8 @@
 package dev.memdi.edge.resp.command.data;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.read;
+import static dev.memdi.edge.resp.command.CommandRow.write;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
@@ -14,6 +16,7 @@ import dev.memdi.edge.resp.command.KeyList;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandBatch;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Errors;
@@ -33,58 +36,26 @@ public final class KeyspaceCommands {
 
   private KeyspaceCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("generic", Category.KEYSPACE);
-    CommandRow server = new CommandRow("server", Category.KEYSPACE);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.alone(
-            "scan",
-            -2,
-            "readonly",
-            Need.READ,
-            "Iterates over the keys; MATCH, COUNT, TYPE. A cursor is valid only at the node that"
-                + " returned it",
-            KeyspaceCommands::scan),
-        row.also(Category.DANGEROUS)
-            .alone(
-                "keys",
-                2,
-                "readonly",
-                Need.READ,
-                "Returns all keys that match a pattern; not a consistent snapshot",
-                KeyspaceCommands::keys),
-        row.alone(
-            "randomkey",
-            1,
-            "readonly",
-            Need.READ,
-            "Returns a random key; some keys are more likely than others",
-            KeyspaceCommands::randomKey),
-        server.alone(
-            "dbsize",
-            1,
-            "readonly,fast",
-            Need.READ,
-            "Returns the number of keys",
-            KeyspaceCommands::dbsize),
-        server
-            .also(Category.DANGEROUS)
-            .noMulti(
-                "flushdb",
-                -1,
-                "write",
-                Need.WRITE,
-                "Deletes all keys that the user may read and write, in batches; not atomic",
-                FlushCommand::plan),
-        server
-            .also(Category.DANGEROUS)
-            .noMulti(
-                "flushall",
-                -1,
-                "write",
-                Need.WRITE,
-                "Deletes all keys that the user may read and write, in batches; not atomic",
-                FlushCommand::plan));
+        readAll("scan", -2, KeyspaceCommands::scan),
+        readAll("keys", 2, KeyspaceCommands::keys).also(Category.DANGEROUS),
+        readAll("randomkey", 1, KeyspaceCommands::randomKey),
+        readAll("dbsize", 1, KeyspaceCommands::dbsize).fast().group("server", Category.KEYSPACE),
+        flush("flushdb"),
+        flush("flushall"));
+  }
+
+  private static CommandRow readAll(String name, int arity, Command.Action action) {
+    return read(name, arity, action).keys(Keys.NONE).alone();
+  }
+
+  private static CommandRow flush(String name) {
+    return write(name, -1, FlushCommand::plan)
+        .keys(Keys.NONE)
+        .noMulti()
+        .group("server", Category.KEYSPACE)
+        .also(Category.DANGEROUS);
   }
 
   private static Plan scan(Call call) {

@@ -1,6 +1,9 @@
 package dev.memdi.edge.resp.command.data;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.help;
+import static dev.memdi.edge.resp.command.CommandRow.parent;
+import static dev.memdi.edge.resp.command.CommandRow.read;
+
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Footprint;
@@ -9,9 +12,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.edge.resp.command.CommandRow;
-import dev.memdi.edge.resp.command.HelpText;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
@@ -24,25 +25,11 @@ import java.util.List;
 public final class MemoryCommands {
   private MemoryCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("server");
+  public static List<CommandRow> rows() {
     return List.of(
-        row.parent("memory", "Memory use"),
-        row.batched(
-            "memory|usage",
-            -3,
-            "readonly",
-            Need.READ,
-            Keys.SECOND,
-            "Returns the bytes of memory that a key, its value and its TTL take in each replica",
-            MemoryCommands::usage),
-        row.batched(
-            "memory|help",
-            2,
-            "loading,stale",
-            Need.USER,
-            "Lists the subcommands of MEMORY",
-            HelpText::plan));
+        parent("memory"),
+        read("memory|usage", -3, MemoryCommands::usage).keys(Keys.SECOND),
+        help("memory"));
   }
 
   private static Plan usage(Call call) {

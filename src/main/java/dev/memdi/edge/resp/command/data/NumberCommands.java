@@ -1,15 +1,13 @@
 package dev.memdi.edge.resp.command.data;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.write;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Command;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.dispatch.StepAnswers;
@@ -22,47 +20,16 @@ import java.util.function.Supplier;
 
 /** Commands that add to or subtract from numbers, such as {@code INCR}. */
 public final class NumberCommands {
-  private static final String FLAGS = "write,denyoom,fast";
 
   private NumberCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("string", Category.STRING);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.batched(
-            "incr", 2, FLAGS, Need.WRITE, Keys.ONE, "Adds 1 to an integer", call -> add(call, 1)),
-        row.batched(
-            "decr",
-            2,
-            FLAGS,
-            Need.WRITE,
-            Keys.ONE,
-            "Subtracts 1 from an integer",
-            call -> add(call, -1)),
-        row.batched(
-            "incrby",
-            3,
-            FLAGS,
-            Need.WRITE,
-            Keys.ONE,
-            "Adds a number to an integer",
-            call -> add(call, call.integer(2))),
-        row.batched(
-            "decrby",
-            3,
-            FLAGS,
-            Need.WRITE,
-            Keys.ONE,
-            "Subtracts a number from an integer",
-            NumberCommands::decrby),
-        row.batched(
-            "incrbyfloat",
-            3,
-            FLAGS,
-            Need.WRITE,
-            Keys.ONE,
-            "Adds a number to a decimal number, exactly, with at most 17 decimal places",
-            NumberCommands::incrbyfloat));
+        write("incr", 2, call -> add(call, 1)).denyOom().fast(),
+        write("decr", 2, call -> add(call, -1)).denyOom().fast(),
+        write("incrby", 3, call -> add(call, call.integer(2))).denyOom().fast(),
+        write("decrby", 3, NumberCommands::decrby).denyOom().fast(),
+        write("incrbyfloat", 3, NumberCommands::incrbyfloat).denyOom().fast());
   }
 
   private static Plan add(Call call, long delta) {

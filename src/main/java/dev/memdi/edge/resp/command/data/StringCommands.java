@@ -1,6 +1,8 @@
 package dev.memdi.edge.resp.command.data;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.read;
+import static dev.memdi.edge.resp.command.CommandRow.write;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
@@ -11,8 +13,6 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Errors;
@@ -28,135 +28,26 @@ import java.util.stream.IntStream;
 
 /** Commands that read and write values or parts of them, such as {@code GET} and {@code APPEND}. */
 public final class StringCommands {
-  private static final String WRITE = "write,denyoom";
-  private static final String FAST_WRITE = "write,denyoom,fast";
-  private static final String FAST_READ = "readonly,fast";
 
   private StringCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("string", Category.STRING);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.batched(
-            "get",
-            2,
-            FAST_READ,
-            Need.READ,
-            Keys.ONE,
-            "Returns the value of a key",
-            StringCommands::get),
-        row.batched(
-            "set",
-            -3,
-            WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Sets a key; NX, XX, IFEQ value, GET, EX, PX, EXAT, PXAT, KEEPTTL",
-            SetCommand::plan),
-        row.batched(
-            "setnx",
-            3,
-            FAST_WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Sets a key if it does not exist",
-            StringCommands::setnx),
-        row.batched(
-            "setex",
-            4,
-            WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Sets a key with a TTL in seconds",
-            call -> setex(call, Times.SECONDS)),
-        row.batched(
-            "psetex",
-            4,
-            WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Sets a key with a TTL in milliseconds",
-            call -> setex(call, Times.MILLIS)),
-        row.batched(
-            "getset",
-            3,
-            FAST_WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Sets a key and returns its old value",
-            StringCommands::getset),
-        row.batched(
-            "getdel",
-            2,
-            "write,fast",
-            Need.WRITE,
-            Keys.ONE,
-            "Deletes a key and returns its old value",
-            StringCommands::getdel),
-        row.batched(
-            "mget",
-            -2,
-            FAST_READ,
-            Need.READ,
-            Keys.ALL,
-            "Returns the values of keys; atomic for the keys of one shard",
-            StringCommands::mget),
-        row.batched(
-            "mset",
-            -3,
-            WRITE,
-            Need.WRITE,
-            Keys.PAIRS,
-            "Sets keys; atomic for the keys of one shard",
-            StringCommands::mset),
-        row.batched(
-            "msetnx",
-            -3,
-            WRITE,
-            Need.WRITE,
-            Keys.PAIRS,
-            "Sets keys of one shard if none of them exists",
-            StringCommands::msetnx),
-        row.batched(
-            "append",
-            3,
-            FAST_WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Appends bytes to a value",
-            call -> splice(call, Step.Splice.END, call.word(2))),
-        row.batched(
-            "strlen",
-            2,
-            FAST_READ,
-            Need.READ,
-            Keys.ONE,
-            "Returns the length of a value in bytes",
-            StringCommands::strlen),
-        row.batched(
-            "getrange",
-            4,
-            "readonly",
-            Need.READ,
-            Keys.ONE,
-            "Returns a part of a value",
-            StringCommands::getrange),
-        row.batched(
-            "substr",
-            4,
-            "readonly",
-            Need.READ,
-            Keys.ONE,
-            "The old name of GETRANGE",
-            StringCommands::getrange),
-        row.batched(
-            "setrange",
-            4,
-            WRITE,
-            Need.WRITE,
-            Keys.ONE,
-            "Overwrites a part of a value from an offset on",
-            StringCommands::setrange));
+        read("get", 2, StringCommands::get).fast(),
+        write("set", -3, SetCommand::plan).denyOom(),
+        write("setnx", 3, StringCommands::setnx).denyOom().fast(),
+        write("setex", 4, call -> setex(call, Times.SECONDS)).denyOom(),
+        write("psetex", 4, call -> setex(call, Times.MILLIS)).denyOom(),
+        write("getset", 3, StringCommands::getset).denyOom().fast(),
+        write("getdel", 2, StringCommands::getdel).fast(),
+        read("mget", -2, StringCommands::mget).keys(Keys.ALL).fast(),
+        write("mset", -3, StringCommands::mset).keys(Keys.PAIRS).denyOom(),
+        write("msetnx", -3, StringCommands::msetnx).keys(Keys.PAIRS).denyOom(),
+        write("append", 3, call -> splice(call, Step.Splice.END, call.word(2))).denyOom().fast(),
+        read("strlen", 2, StringCommands::strlen).fast(),
+        read("getrange", 4, StringCommands::getrange),
+        read("substr", 4, StringCommands::getrange),
+        write("setrange", 4, StringCommands::setrange).denyOom());
   }
 
   private static Plan get(Call call) {

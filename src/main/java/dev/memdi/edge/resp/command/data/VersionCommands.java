@@ -1,6 +1,8 @@
 package dev.memdi.edge.resp.command.data;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.read;
+import static dev.memdi.edge.resp.command.CommandRow.write;
+
 import dev.memdi.api.Condition;
 import dev.memdi.api.Context;
 import dev.memdi.api.Expiry;
@@ -9,9 +11,6 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Command;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -22,33 +21,11 @@ import java.util.List;
 public final class VersionCommands {
   private VersionCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("memdi", Category.STRING);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.noMulti(
-            "vget",
-            2,
-            "readonly,fast",
-            Need.READ,
-            Keys.ONE,
-            "Returns the context of a key, and all its values",
-            VersionCommands::vget),
-        row.batched(
-            "vset",
-            -4,
-            "write,denyoom,fast",
-            Need.WRITE,
-            Keys.ONE,
-            "VSET key context value: replaces what VGET has returned; takes EX and PX",
-            VersionCommands::vset),
-        row.batched(
-            "vdel",
-            3,
-            "write,fast",
-            Need.WRITE,
-            Keys.ONE,
-            "VDEL key context: deletes what VGET has returned",
-            VersionCommands::vdel));
+        read("vget", 2, VersionCommands::vget).fast().noMulti(),
+        write("vset", -4, VersionCommands::vset).denyOom().fast(),
+        write("vdel", 3, VersionCommands::vdel).fast());
   }
 
   private static Plan vget(Call call) {

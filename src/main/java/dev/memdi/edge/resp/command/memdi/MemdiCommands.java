@@ -1,6 +1,9 @@
 package dev.memdi.edge.resp.command.memdi;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.help;
+import static dev.memdi.edge.resp.command.CommandRow.parent;
+import static dev.memdi.edge.resp.command.CommandRow.server;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
@@ -21,11 +24,9 @@ import dev.memdi.client.protocol.UnknownSession;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.edge.resp.command.CommandRow;
-import dev.memdi.edge.resp.command.HelpText;
 import dev.memdi.edge.resp.command.server.RedisNode;
 import dev.memdi.edge.resp.command.server.SlotMap;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Errors;
 import dev.memdi.edge.resp.dispatch.PacedRequests;
@@ -39,37 +40,17 @@ import java.util.Optional;
 
 /** {@code MEMDI}: what memdi's Java client sends; see {@link dev.memdi.client.protocol}. */
 public final class MemdiCommands {
-  private static final String FLAGS = "noscript,loading,stale";
   private static final long OVERHEAD = 64;
   private static final Reply NONE = _ -> {};
 
   private MemdiCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("memdi");
+  public static List<CommandRow> rows() {
     return List.of(
-        row.parent("memdi", "For memdi's Java client"),
-        row.noMulti(
-            "memdi|hello",
-            -3,
-            FLAGS,
-            Need.USER,
-            "Returns the nodes and the leaders of a keyspace, in memdi's own format",
-            MemdiCommands::hello),
-        row.noMulti(
-            "memdi|do",
-            -3,
-            FLAGS,
-            Need.USER,
-            "Executes requests in memdi's own format, and pushes each answer when it is there",
-            MemdiCommands::execute),
-        row.batched(
-            "memdi|help",
-            2,
-            "loading,stale",
-            Need.USER,
-            "Lists the subcommands of MEMDI",
-            HelpText::plan));
+        parent("memdi"),
+        server("memdi|hello", -3, MemdiCommands::hello).noScript().noMulti(),
+        server("memdi|do", -3, MemdiCommands::execute).noScript().noMulti(),
+        help("memdi"));
   }
 
   private static Plan hello(Call call) {

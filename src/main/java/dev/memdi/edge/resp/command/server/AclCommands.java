@@ -1,11 +1,14 @@
 package dev.memdi.edge.resp.command.server;
 
+import static dev.memdi.edge.resp.command.CommandRow.help;
+import static dev.memdi.edge.resp.command.CommandRow.parent;
+import static dev.memdi.edge.resp.command.CommandRow.server;
+
 import dev.memdi.access.Access;
 import dev.memdi.access.Need;
 import dev.memdi.access.User;
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.command.CommandRow;
-import dev.memdi.edge.resp.command.HelpText;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -22,114 +25,51 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** {@code ACL}: shows the users and their grants as Redis does. They are changed in a file. */
 public final class AclCommands {
-  private static final String FLAGS = "noscript,loading,stale";
-  private static final String ADMIN = "admin,noscript,loading,stale";
   private static final int USUAL_BITS = 256;
   private static final int MOST_BITS = 4096;
 
   private AclCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("server");
+  public static List<CommandRow> rows() {
     return List.of(
-        row.parent("acl", "Users and what they may do"),
-        row.batched(
-            "acl|cat",
-            -2,
-            FLAGS,
-            Need.USER,
-            "Lists the command categories, or the commands of one category",
-            AclCommands::categories),
-        row.batched(
-            "acl|whoami",
-            2,
-            FLAGS,
-            Need.USER,
-            "Returns the user of this connection; default if it has not signed in",
-            call -> Plan.now(Reply.bulk(AclRules.nameOf(call.client().node().user())))),
-        row.batched(
-            "acl|users",
-            2,
-            ADMIN,
-            Need.MANAGE,
-            "Lists the names of all users",
-            call ->
-                Plan.now(
-                    Reply.array(
-                        users(call).stream()
-                            .map(user -> Reply.bulk(AclRules.nameOf(user)))
-                            .toList()))),
-        row.batched(
-            "acl|list",
-            2,
-            ADMIN,
-            Need.MANAGE,
-            "Lists all users with their rights in the connection's keyspace",
-            call ->
-                Plan.now(
-                    Reply.array(
-                        users(call).stream()
-                            .map(user -> Reply.bulk(rules(call, user).line()))
-                            .toList()))),
-        row.batched(
-            "acl|getuser",
-            3,
-            ADMIN,
-            Need.MANAGE,
-            "Returns the rights of a user in the connection's keyspace",
-            AclCommands::getUser),
-        row.batched(
-            "acl|dryrun",
-            -4,
-            ADMIN,
-            Need.MANAGE,
-            "Returns whether a user may execute a command, without executing it",
-            AclCommands::dryRun),
-        row.batched(
-            "acl|log",
-            -2,
-            ADMIN,
-            Need.MANAGE,
-            "Lists the last denials and failed sign-ins at this node; RESET",
-            AclLog::plan),
-        row.batched(
-            "acl|genpass",
-            -2,
-            FLAGS,
-            Need.USER,
-            "Returns random hexadecimal digits; sets no secret",
-            AclCommands::randomDigits),
-        row.batched(
-            "acl|load", 2, ADMIN, Need.MANAGE, "Reads the file of users again", AclCommands::load),
-        unsupported(row, "acl|save", 2),
-        unsupported(row, "acl|setuser", -3),
-        unsupported(row, "acl|deluser", -3),
-        row.batched(
-            "acl|help",
-            2,
-            "loading,stale",
-            Need.USER,
-            "Lists the subcommands of ACL",
-            HelpText::plan));
+        parent("acl"),
+        server("acl|cat", -2, AclCommands::categories).noScript(),
+        server("acl|whoami", 2, AclCommands::whoAmI).noScript(),
+        server("acl|users", 2, call -> eachUser(call, AclRules::nameOf)).admin(Need.MANAGE),
+        server("acl|list", 2, AclCommands::list).admin(Need.MANAGE),
+        server("acl|getuser", 3, AclCommands::getUser).admin(Need.MANAGE),
+        server("acl|dryrun", -4, AclCommands::dryRun).admin(Need.MANAGE),
+        server("acl|log", -2, AclLog::plan).admin(Need.MANAGE),
+        server("acl|genpass", -2, AclCommands::randomDigits).noScript(),
+        server("acl|load", 2, AclCommands::load).admin(Need.MANAGE),
+        server("acl|save", 2, AclCommands::unsupported).admin(Need.MANAGE),
+        server("acl|setuser", -3, AclCommands::unsupported).admin(Need.MANAGE),
+        server("acl|deluser", -3, AclCommands::unsupported).admin(Need.MANAGE),
+        help("acl"));
   }
 
-  private static Command unsupported(CommandRow row, String name, int arity) {
-    return row.batched(
-        name,
-        arity,
-        ADMIN,
-        Need.MANAGE,
-        "Returns an error that says where to change users",
-        call -> {
-          String file = call.backend().settings().access().file();
-          throw new CommandException(
-              file.isEmpty()
-                  ? "ERR this node has no file of users: name one in memdi.access.file"
-                  : "ERR users are in %s: change them there".formatted(file));
-        });
+  private static Plan whoAmI(Call call) {
+    return Plan.now(Reply.bulk(AclRules.nameOf(call.client().node().user())));
+  }
+
+  private static Plan list(Call call) {
+    return eachUser(call, user -> rules(call, user).line());
+  }
+
+  private static Plan eachUser(Call call, Function<User, String> line) {
+    return Plan.now(Reply.array(users(call).stream().map(line).map(Reply::bulk).toList()));
+  }
+
+  private static Plan unsupported(Call call) {
+    String file = call.backend().settings().access().file();
+    throw new CommandException(
+        file.isEmpty()
+            ? "ERR this node has no file of users: name one in memdi.access.file"
+            : "ERR users are in %s: change them there".formatted(file));
   }
 
   /** All users, by name, with what clients may do that have not signed in. */

@@ -1,5 +1,9 @@
 package dev.memdi.edge.resp.command.server;
 
+import static dev.memdi.edge.resp.command.CommandRow.help;
+import static dev.memdi.edge.resp.command.CommandRow.parent;
+import static dev.memdi.edge.resp.command.CommandRow.server;
+
 import dev.memdi.access.Need;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
@@ -7,7 +11,6 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.edge.resp.command.CommandRow;
-import dev.memdi.edge.resp.command.HelpText;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Client;
@@ -27,114 +30,31 @@ import java.util.Locale;
  * node.
  */
 public final class ClientCommands {
-  private static final String FLAGS = "noscript,loading,stale";
-  private static final String ADMIN = "admin,noscript,loading,stale";
 
   private ClientCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("connection", Category.CONNECTION);
-    CommandRow ours = new CommandRow("memdi", Category.CONNECTION);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.parent("client", "Connections"),
-        row.batched(
-            "client|id",
-            2,
-            FLAGS,
-            Need.USER,
-            "Returns the ID of this connection, which is unique on this node",
-            call -> Plan.now(Reply.integer(call.client().id()))),
-        row.batched(
-            "client|getname",
-            2,
-            FLAGS,
-            Need.USER,
-            "Returns the name of this connection",
-            ClientCommands::getName),
-        row.batched(
-            "client|setname",
-            3,
-            FLAGS,
-            Need.USER,
-            "Sets the name of this connection",
-            ClientCommands::setName),
-        row.batched(
-            "client|setinfo",
-            4,
-            FLAGS,
-            Need.USER,
-            "Sets the name or version of the client library; LIB-NAME, LIB-VER",
-            ClientCommands::setInfo),
-        row.batched(
-            "client|info",
-            2,
-            FLAGS,
-            Need.USER,
-            "Returns the details of this connection",
-            ClientList::info),
-        row.batched(
-            "client|list",
-            -2,
-            ADMIN,
-            Need.STATUS,
-            "Lists the connections to this node; TYPE, ID",
-            ClientList::list),
-        row.batched(
-            "client|kill",
-            -3,
-            ADMIN,
-            Need.OPERATE,
-            "Closes connections to this node; ID, ADDR, LADDR, USER, TYPE, SKIPME",
-            ClientKill::plan),
-        row.batched(
-            "client|no-evict",
-            3,
-            ADMIN,
-            Need.USER,
-            "ON or OFF; has no effect, since connections are never evicted to free memory",
-            call -> onOrOff(call, Mark.NO_EVICT)),
-        row.batched(
-            "client|no-touch",
-            3,
-            FLAGS,
-            Need.USER,
-            "ON or OFF; has no effect, since keys are never evicted",
-            call -> onOrOff(call, Mark.NO_TOUCH)),
-        row.noMulti(
-            "client|reply",
-            3,
-            FLAGS,
-            Need.USER,
-            "ON, OFF or SKIP: sets which replies this connection receives",
-            ClientCommands::reply),
-        row.batched(
-            "client|help",
-            2,
-            "loading,stale",
-            Need.USER,
-            "Lists the subcommands of CLIENT",
-            HelpText::plan),
-        ours.noMulti(
-            "client|ack",
-            -2,
-            FLAGS,
-            Need.USER,
-            "Sets which ack the writes of this connection wait for: LEADER, QUORUM, DISK or ONE",
-            ClientCommands::ack),
-        ours.noMulti(
-            "client|read",
-            -2,
-            FLAGS,
-            Need.USER,
-            "Sets the consistency of reads on this connection: LINEARIZABLE or LOCAL",
-            ClientCommands::read),
-        ours.noMulti(
-            "client|keyspace",
-            -2,
-            FLAGS,
-            Need.USER,
-            "Selects the keyspace for the commands of this connection",
-            ClientCommands::keyspace));
+        parent("client"),
+        server("client|id", 2, call -> Plan.now(Reply.integer(call.client().id()))).noScript(),
+        server("client|getname", 2, ClientCommands::getName).noScript(),
+        server("client|setname", 3, ClientCommands::setName).noScript(),
+        server("client|setinfo", 4, ClientCommands::setInfo).noScript(),
+        server("client|info", 2, ClientList::info).noScript(),
+        server("client|list", -2, ClientList::list).admin(Need.STATUS),
+        server("client|kill", -3, ClientKill::plan).admin(Need.OPERATE),
+        server("client|no-evict", 3, call -> onOrOff(call, Mark.NO_EVICT)).admin(Need.USER),
+        server("client|no-touch", 3, call -> onOrOff(call, Mark.NO_TOUCH)).noScript(),
+        server("client|reply", 3, ClientCommands::reply).noScript().noMulti(),
+        help("client"),
+        setting("client|ack", ClientCommands::ack),
+        setting("client|read", ClientCommands::consistency),
+        setting("client|keyspace", ClientCommands::keyspace));
+  }
+
+  /** A subcommand of memdi that returns or changes a setting of the connection. */
+  private static CommandRow setting(String name, Command.Action action) {
+    return server(name, -2, action).noScript().noMulti().group("memdi", Category.CONNECTION);
   }
 
   private static Plan getName(Call call) {
@@ -249,7 +169,7 @@ public final class ClientCommands {
     });
   }
 
-  private static Plan read(Call call) {
+  private static Plan consistency(Call call) {
     if (call.size() == 2) {
       return new Plan.Now(() -> Reply.bulk(lower(call.client().read())));
     }

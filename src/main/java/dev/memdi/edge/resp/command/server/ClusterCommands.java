@@ -1,14 +1,19 @@
 package dev.memdi.edge.resp.command.server;
 
+import static dev.memdi.edge.resp.command.CommandRow.help;
+import static dev.memdi.edge.resp.command.CommandRow.parent;
+import static dev.memdi.edge.resp.command.CommandRow.plain;
+import static dev.memdi.edge.resp.command.CommandRow.server;
+
 import dev.memdi.access.Need;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.config.TlsSettings;
 import dev.memdi.edge.resp.command.CommandRow;
-import dev.memdi.edge.resp.command.HelpText;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.dispatch.Redirection;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -20,94 +25,38 @@ import java.util.function.Function;
 
 /** {@code CLUSTER}: slots and nodes, for clients of Redis Cluster. */
 public final class ClusterCommands {
-  private static final String FLAGS = "stale";
-  private static final String MODE = "loading,stale,fast";
 
   private ClusterCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("cluster");
-    CommandRow connection = row.also(Category.CONNECTION);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.parent("cluster", "Slots and nodes of the cluster"),
-        row.alone(
-            "cluster|slots",
-            2,
-            "loading,stale",
-            Need.USER,
-            "Lists ranges of slots, each with its leader and its replicas",
-            call -> later(call, ClusterCommands::slots)),
-        row.alone(
-            "cluster|shards",
-            2,
-            "loading,stale",
-            Need.USER,
-            "Lists the shards with their slots and nodes",
-            call -> later(call, map -> shards(map, hasTls(call)))),
-        row.alone(
-            "cluster|nodes",
-            2,
-            FLAGS,
-            Need.USER,
-            "Lists the nodes, each with the slots that it leads",
-            call -> later(call, ClusterText::nodes)),
-        row.alone(
-            "cluster|info",
-            2,
-            FLAGS,
-            Need.USER,
-            "Returns the state of the cluster: whether this node knows a leader for every slot",
-            call -> later(call, ClusterText::info)),
-        row.batched(
-            "cluster|myid",
-            2,
-            FLAGS,
-            Need.USER,
-            "Returns the ID of this node, which stays the same after a restart",
-            call -> Plan.now(Reply.bulk(RedisNode.id(call.backend().self().name())))),
-        row.batched(
-            "cluster|keyslot",
-            3,
-            FLAGS,
-            Need.USER,
-            "Returns the hash slot of a key",
-            call -> Plan.now(Reply.integer(HashSlot.of(new Key(call.word(2)))))),
-        row.noMulti(
-            "cluster|countkeysinslot",
-            3,
-            FLAGS,
-            Need.OPERATE,
-            "Returns the number of keys in a slot; reads all keys and values of its shard",
-            SlotKeys::count),
-        row.noMulti(
-            "cluster|getkeysinslot",
-            4,
-            FLAGS,
-            Need.OPERATE,
-            "Returns some keys of a slot; reads keys and values of its shard until it has enough",
-            SlotKeys::list),
-        row.batched(
-            "cluster|help",
-            2,
-            "loading,stale",
-            Need.USER,
-            "Lists the subcommands of CLUSTER",
-            HelpText::plan),
-        connection.alone(
-            "readonly",
-            1,
-            MODE,
-            Need.USER,
-            "Lets this connection read from the replicas of this node; has no effect unless"
-                + " redirect is on",
-            ClusterCommands::readOnly),
-        connection.alone(
-            "readwrite",
-            1,
-            MODE,
-            Need.USER,
-            "Ends the effect of READONLY",
-            ClusterCommands::readWrite));
+        parent("cluster"),
+        server("cluster|slots", 2, call -> later(call, ClusterCommands::slots)).alone(),
+        server("cluster|shards", 2, call -> later(call, map -> shards(map, hasTls(call)))).alone(),
+        stale("cluster|nodes", 2, call -> later(call, ClusterText::nodes)).alone(),
+        stale("cluster|info", 2, call -> later(call, ClusterText::info)).alone(),
+        stale("cluster|myid", 2, ClusterCommands::myId),
+        stale("cluster|keyslot", 3, ClusterCommands::keySlot),
+        stale("cluster|countkeysinslot", 3, SlotKeys::count).needs(Need.OPERATE).noMulti(),
+        stale("cluster|getkeysinslot", 4, SlotKeys::list).needs(Need.OPERATE).noMulti(),
+        help("cluster"),
+        server("readonly", 1, ClusterCommands::readOnly).fast().alone().also(Category.CONNECTION),
+        server("readwrite", 1, ClusterCommands::readWrite)
+            .fast()
+            .alone()
+            .also(Category.CONNECTION));
+  }
+
+  private static CommandRow stale(String name, int arity, Command.Action action) {
+    return plain(name, arity, action).flags(Flag.STALE);
+  }
+
+  private static Plan myId(Call call) {
+    return Plan.now(Reply.bulk(RedisNode.id(call.backend().self().name())));
+  }
+
+  private static Plan keySlot(Call call) {
+    return Plan.now(Reply.integer(HashSlot.of(new Key(call.word(2)))));
   }
 
   private static Plan later(Call call, Function<SlotMap, Reply> answer) {

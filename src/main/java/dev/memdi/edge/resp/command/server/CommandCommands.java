@@ -1,9 +1,10 @@
 package dev.memdi.edge.resp.command.server;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.help;
+import static dev.memdi.edge.resp.command.CommandRow.server;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.command.CommandRow;
-import dev.memdi.edge.resp.command.HelpText;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -24,62 +25,22 @@ import java.util.function.Predicate;
 
 /** {@code COMMAND}: details of all commands, from the {@link CommandTable}. */
 public final class CommandCommands {
-  private static final String FLAGS = "loading,stale";
 
   private CommandCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("server", Category.CONNECTION);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.batched(
-            "command",
-            -1,
-            FLAGS,
-            Need.USER,
-            "Lists all commands with their details",
-            CommandCommands::everything),
-        row.batched(
-            "command|count",
-            2,
-            FLAGS,
-            Need.USER,
-            "Returns the number of commands",
-            call -> Plan.now(Reply.integer(call.backend().commands().topLevel().size()))),
-        row.batched(
-            "command|info",
-            -2,
-            FLAGS,
-            Need.USER,
-            "Returns the arity, flags and key positions of commands",
-            CommandCommands::info),
-        row.batched(
-            "command|docs",
-            -2,
-            FLAGS,
-            Need.USER,
-            "Returns the documentation of commands",
-            CommandCommands::docs),
-        row.batched(
-            "command|list",
-            -2,
-            FLAGS,
-            Need.USER,
-            "Lists the names of commands; FILTERBY PATTERN, ACLCAT, MODULE",
-            CommandCommands::list),
-        row.batched(
-            "command|getkeys",
-            -3,
-            FLAGS,
-            Need.USER,
-            "Returns the keys in a full command",
-            CommandCommands::getKeys),
-        row.batched(
-            "command|help",
-            2,
-            FLAGS,
-            Need.USER,
-            "Lists the subcommands of COMMAND",
-            HelpText::plan));
+        server("command", -1, CommandCommands::everything),
+        server("command|count", 2, CommandCommands::count),
+        server("command|info", -2, CommandCommands::info),
+        server("command|docs", -2, CommandCommands::docs),
+        server("command|list", -2, CommandCommands::list),
+        server("command|getkeys", -3, CommandCommands::getKeys),
+        help("command"));
+  }
+
+  private static Plan count(Call call) {
+    return Plan.now(Reply.integer(call.backend().commands().topLevel().size()));
   }
 
   private static Plan everything(Call call) {
@@ -101,7 +62,7 @@ public final class CommandCommands {
         List.of(
             Reply.bulk(command.name()),
             Reply.integer(command.arity()),
-            Reply.set(command.flags().stream().map(Reply::simple).toList()),
+            Reply.set(command.flags().stream().map(Command.Flag::text).map(Reply::simple).toList()),
             Reply.integer(keys.first()),
             Reply.integer(keys.last()),
             Reply.integer(keys.step()),

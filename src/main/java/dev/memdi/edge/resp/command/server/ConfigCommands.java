@@ -1,11 +1,13 @@
 package dev.memdi.edge.resp.command.server;
 
+import static dev.memdi.edge.resp.command.CommandRow.help;
+import static dev.memdi.edge.resp.command.CommandRow.parent;
+import static dev.memdi.edge.resp.command.CommandRow.server;
+
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.command.CommandRow;
-import dev.memdi.edge.resp.command.HelpText;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.EventClasses;
 import dev.memdi.edge.resp.dispatch.Plan;
@@ -23,7 +25,6 @@ import java.util.TreeMap;
 
 /** {@code CONFIG}: the parameters of Redis that have a meaning in memdi. */
 public final class ConfigCommands {
-  private static final String FLAGS = "admin,noscript,loading,stale";
   private static final String EVENTS = "notify-keyspace-events";
   private static final String MOST_CLIENTS = "maxclients";
   private static final long MOST = 4294967295L;
@@ -33,39 +34,13 @@ public final class ConfigCommands {
 
   private ConfigCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("server");
+  public static List<CommandRow> rows() {
     return List.of(
-        row.parent("config", "Configuration parameters of Redis"),
-        row.batched(
-            "config|get",
-            -3,
-            FLAGS,
-            Need.USER,
-            "Returns the parameters whose names match; memdi's own settings are in its"
-                + " configuration file",
-            ConfigCommands::get),
-        row.alone(
-            "config|set",
-            -4,
-            FLAGS,
-            Need.OPERATE,
-            "Sets notify-keyspace-events or maxclients of this node until it restarts",
-            ConfigCommands::set),
-        row.batched(
-            "config|resetstat",
-            2,
-            FLAGS,
-            Need.OPERATE,
-            "Resets the statistics of INFO",
-            ConfigCommands::resetStat),
-        row.batched(
-            "config|help",
-            2,
-            "loading,stale",
-            Need.USER,
-            "Lists the subcommands of CONFIG",
-            HelpText::plan));
+        parent("config"),
+        server("config|get", -3, ConfigCommands::get).admin(Need.USER),
+        server("config|set", -4, ConfigCommands::set).admin(Need.OPERATE).alone(),
+        server("config|resetstat", 2, ConfigCommands::resetStat).admin(Need.OPERATE),
+        help("config"));
   }
 
   private static Map<String, String> parameters(Call call) {

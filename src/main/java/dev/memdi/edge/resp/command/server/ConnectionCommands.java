@@ -1,11 +1,11 @@
 package dev.memdi.edge.resp.command.server;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.plain;
+import static dev.memdi.edge.resp.command.CommandRow.server;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.protocol.Numbers;
@@ -17,50 +17,15 @@ public final class ConnectionCommands {
   /** The version of Redis that memdi reports to clients, which choose commands by it. */
   static final String REDIS_VERSION = "7.2.0";
 
-  private static final String FLAGS = "noscript,loading,stale,fast,no_auth,allow_busy";
-
   private ConnectionCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("connection", Category.CONNECTION);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.batched(
-            "ping",
-            -1,
-            "fast",
-            Need.USER,
-            "Returns PONG, or its argument",
-            ConnectionCommands::ping),
-        row.batched(
-            "echo",
-            2,
-            "loading,stale,fast",
-            Need.USER,
-            "Returns its argument",
-            call -> Plan.now(Reply.bulk(call.word(1)))),
-        row.transaction(
-            "quit",
-            -1,
-            FLAGS,
-            Need.NOTHING,
-            Command.Keys.NONE,
-            "Closes the connection",
-            ConnectionCommands::quit),
-        row.batched(
-            "select",
-            2,
-            "loading,stale,fast",
-            Need.USER,
-            "Selects a database; 0 is the only one",
-            ConnectionCommands::select),
-        row.transaction(
-            "reset",
-            1,
-            FLAGS,
-            Need.NOTHING,
-            Command.Keys.NONE,
-            "Resets the state of this connection",
-            ConnectionCommands::reset));
+        plain("ping", -1, ConnectionCommands::ping).fast(),
+        server("echo", 2, call -> Plan.now(Reply.bulk(call.word(1)))).fast(),
+        server("quit", -1, ConnectionCommands::quit).fast().noAuth().neverQueued(),
+        server("select", 2, ConnectionCommands::select).fast(),
+        server("reset", 1, ConnectionCommands::reset).fast().noAuth().neverQueued());
   }
 
   private static Plan ping(Call call) {

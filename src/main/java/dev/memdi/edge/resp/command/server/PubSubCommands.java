@@ -1,15 +1,21 @@
 package dev.memdi.edge.resp.command.server;
 
+import static dev.memdi.edge.resp.command.CommandRow.help;
+import static dev.memdi.edge.resp.command.CommandRow.parent;
+import static dev.memdi.edge.resp.command.CommandRow.server;
+
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.command.CommandRow;
-import dev.memdi.edge.resp.command.HelpText;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.ChannelKind;
 import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.Command.Flag;
+import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.GuardedNode;
 import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.dispatch.Subscriptions;
 import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -18,128 +24,43 @@ import java.util.Set;
 
 /** Commands that publish messages and subscribe to channels. */
 public final class PubSubCommands {
-  private static final String PUBLISH = "pubsub,loading,stale,fast";
-  private static final String SUBSCRIBE = "pubsub,noscript,loading,stale";
-  private static final String ASK = "pubsub,loading,stale";
 
   private PubSubCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("pubsub");
-    List<Command> rows = new ArrayList<>();
-    rows.add(
-        row.batched(
-            "publish",
-            3,
-            PUBLISH,
-            Need.PUBLISH,
-            "Publishes a message on all nodes; returns the number of receivers on this node",
-            call -> publish(call, false)));
-    rows.add(
-        row.batched(
-            "spublish",
-            3,
-            PUBLISH,
-            Need.PUBLISH,
-            Command.Keys.ONE,
-            "Publishes a message on a shard channel; otherwise the same as PUBLISH",
-            call -> publish(call, true)));
-    rows.add(subscribe(row, ChannelKind.CHANNEL, "Subscribes to channels"));
-    rows.add(
-        subscribe(
-            row, ChannelKind.PATTERN, "Subscribes to the channels whose names match patterns"));
-    rows.add(subscribe(row, ChannelKind.SHARD, "Subscribes to shard channels"));
-    rows.add(
-        unsubscribe(
-            row, ChannelKind.CHANNEL, "Unsubscribes from channels; from all if none is given"));
-    rows.add(
-        unsubscribe(
-            row, ChannelKind.PATTERN, "Unsubscribes from patterns; from all if none is given"));
-    rows.add(
-        unsubscribe(
-            row, ChannelKind.SHARD, "Unsubscribes from shard channels; from all if none is given"));
-    rows.addAll(questions(row));
-    return rows;
-  }
-
-  private static Command subscribe(CommandRow row, ChannelKind kind, String summary) {
-    return row.alone(
-        kind.subscribe().utf8(),
-        -2,
-        SUBSCRIBE,
-        Need.SUBSCRIBE,
-        keys(kind),
-        summary,
-        call -> subscribe(call, kind));
-  }
-
-  private static Command unsubscribe(CommandRow row, ChannelKind kind, String summary) {
-    return row.alone(
-        kind.unsubscribe().utf8(),
-        -1,
-        SUBSCRIBE,
-        Need.USER,
-        keys(kind),
-        summary,
-        call -> unsubscribe(call, kind));
-  }
-
-  /**
-   * Gives shard channels a key position: clients of Redis Cluster find their node by the slot, as
-   * for a key.
-   */
-  private static Command.Keys keys(ChannelKind kind) {
-    return kind == ChannelKind.SHARD ? Command.Keys.ALL : Command.Keys.NONE;
-  }
-
-  private static List<Command> questions(CommandRow row) {
+  /** Shard channels count as keys: clients of Redis Cluster find their node by the slot. */
+  public static List<CommandRow> rows() {
     return List.of(
-        row.parent("pubsub", "Subscriptions on this node"),
-        row.batched(
-            "pubsub|channels",
-            -2,
-            ASK,
-            Need.SUBSCRIBE,
-            "Lists the channels that clients of this node are subscribed to",
-            call -> names(call, ChannelKind.CHANNEL)),
-        row.batched(
-            "pubsub|shardchannels",
-            -2,
-            ASK,
-            Need.SUBSCRIBE,
-            "Lists the shard channels that clients of this node are subscribed to",
-            call -> names(call, ChannelKind.SHARD)),
-        row.batched(
-            "pubsub|numsub",
-            -2,
-            ASK,
-            Need.SUBSCRIBE,
-            "Returns the number of this node's subscribers for each channel",
-            call -> subscribers(call, ChannelKind.CHANNEL)),
-        row.batched(
-            "pubsub|shardnumsub",
-            -2,
-            ASK,
-            Need.SUBSCRIBE,
-            "Returns the number of this node's subscribers for each shard channel",
-            call -> subscribers(call, ChannelKind.SHARD)),
-        row.batched(
-            "pubsub|numpat",
-            2,
-            ASK,
-            Need.USER,
-            "Returns the number of patterns that clients of this node are subscribed to",
-            call ->
-                new Plan.Now(() ->
-                    Reply.integer(
-                        call.backend().subscriptions().names(ChannelKind.PATTERN).size()))),
-        row.batched(
-            "pubsub|help",
-            2,
-            "loading,stale",
-            Need.USER,
-            "Lists the subcommands of PUBSUB",
-            HelpText::plan));
+        pubsub("publish", 3, call -> publish(call, false)).needs(Need.PUBLISH).fast(),
+        pubsub("spublish", 3, call -> publish(call, true))
+            .needs(Need.PUBLISH)
+            .keys(Keys.ONE)
+            .fast(),
+        subscribe("subscribe", ChannelKind.CHANNEL),
+        subscribe("psubscribe", ChannelKind.PATTERN),
+        subscribe("ssubscribe", ChannelKind.SHARD).keys(Keys.ALL),
+        unsubscribe("unsubscribe", ChannelKind.CHANNEL),
+        unsubscribe("punsubscribe", ChannelKind.PATTERN),
+        unsubscribe("sunsubscribe", ChannelKind.SHARD).keys(Keys.ALL),
+        parent("pubsub"),
+        query("pubsub|channels", call -> names(call, ChannelKind.CHANNEL)),
+        query("pubsub|shardchannels", call -> names(call, ChannelKind.SHARD)),
+        query("pubsub|numsub", call -> subscribers(call, ChannelKind.CHANNEL)),
+        query("pubsub|shardnumsub", call -> subscribers(call, ChannelKind.SHARD)),
+        pubsub("pubsub|numpat", 2, PubSubCommands::patternCount),
+        help("pubsub"));
+  }
+
+  private static CommandRow pubsub(String name, int arity, Command.Action action) {
+    return server(name, arity, action).flags(Flag.PUBSUB);
+  }
+
+  private static CommandRow query(String name, Command.Action action) {
+    return pubsub(name, -2, action).needs(Need.SUBSCRIBE);
+  }
+
+  private static Plan patternCount(Call call) {
+    Subscriptions subscriptions = call.backend().subscriptions();
+    return new Plan.Now(() -> Reply.integer(subscriptions.names(ChannelKind.PATTERN).size()));
   }
 
   private static Plan publish(Call call, boolean sharded) {
@@ -147,6 +68,10 @@ public final class PubSubCommands {
     GuardedNode node = call.client().node();
     node.checkPublish(channel); // before a transaction queues it
     return new Plan.Now(() -> Reply.integer(node.publish(sharded, channel, call.word(2))));
+  }
+
+  private static CommandRow subscribe(String name, ChannelKind kind) {
+    return pubsub(name, -2, call -> subscribe(call, kind)).needs(Need.SUBSCRIBE).noScript().alone();
   }
 
   private static Plan subscribe(Call call, ChannelKind kind) {
@@ -160,6 +85,10 @@ public final class PubSubCommands {
       }
       return new Reply.Pushed(told);
     });
+  }
+
+  private static CommandRow unsubscribe(String name, ChannelKind kind) {
+    return pubsub(name, -1, call -> unsubscribe(call, kind)).noScript().alone();
   }
 
   private static Plan unsubscribe(Call call, ChannelKind kind) {

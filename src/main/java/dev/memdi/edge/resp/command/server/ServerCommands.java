@@ -1,10 +1,10 @@
 package dev.memdi.edge.resp.command.server;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.server;
+
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
@@ -13,25 +13,10 @@ import java.util.List;
 public final class ServerCommands {
   private ServerCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("server");
+  public static List<CommandRow> rows() {
     return List.of(
-        row.also(Category.DANGEROUS)
-            .alone(
-                "info",
-                -1,
-                "loading,stale",
-                Need.USER,
-                "Returns details of this node: server, clients, memory, stats, replication,"
-                    + " cluster, keyspace",
-                InfoText::plan),
-        row.batched(
-            "time",
-            1,
-            "loading,stale,fast",
-            Need.USER,
-            "Returns the time of this node",
-            ServerCommands::time));
+        server("info", -1, InfoText::plan).alone().also(Category.DANGEROUS),
+        server("time", 1, ServerCommands::time).fast());
   }
 
   private static Plan time(Call call) {

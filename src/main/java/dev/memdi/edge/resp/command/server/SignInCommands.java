@@ -1,5 +1,7 @@
 package dev.memdi.edge.resp.command.server;
 
+import static dev.memdi.edge.resp.command.CommandRow.server;
+
 import dev.memdi.access.Access;
 import dev.memdi.access.Caller;
 import dev.memdi.access.Need;
@@ -7,9 +9,7 @@ import dev.memdi.access.SignIn;
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Client;
-import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.protocol.Numbers;
@@ -24,27 +24,12 @@ public final class SignInCommands {
   /** What Redis calls a client that has named no user. */
   static final String DEFAULT = "default";
 
-  private static final String FLAGS = "noscript,loading,stale,fast,no_auth,allow_busy";
-
   private SignInCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("connection", Category.CONNECTION);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.noMulti(
-            "hello",
-            -1,
-            FLAGS,
-            Need.NOTHING,
-            "Selects version 2 or 3 of the protocol; AUTH, SETNAME",
-            SignInCommands::hello),
-        row.noMulti(
-            "auth",
-            -2,
-            FLAGS,
-            Need.NOTHING,
-            "Signs in a user with a secret; a generated secret needs no user",
-            SignInCommands::auth));
+        server("hello", -1, SignInCommands::hello).fast().noAuth().noMulti(),
+        server("auth", -2, SignInCommands::auth).fast().noAuth().noMulti());
   }
 
   private static Plan auth(Call call) {

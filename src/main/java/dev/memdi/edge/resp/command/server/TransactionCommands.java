@@ -1,12 +1,14 @@
 package dev.memdi.edge.resp.command.server;
 
+import static dev.memdi.edge.resp.command.CommandRow.server;
+
 import dev.memdi.access.Need;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Errors;
@@ -17,52 +19,23 @@ import java.util.List;
 
 /** Commands for transactions, such as {@code MULTI} and {@code WATCH}. */
 public final class TransactionCommands {
-  private static final String FLAGS = "noscript,loading,stale,fast,allow_busy";
 
   private TransactionCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("transactions", Category.TRANSACTION);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.transaction(
-            "multi",
-            1,
-            FLAGS,
-            Need.USER,
-            Keys.NONE,
-            "Starts a transaction: the commands after it are queued until EXEC",
-            TransactionCommands::multi),
-        row.transaction(
-            "exec",
-            1,
-            "noscript,loading,stale,skip_slowlog",
-            Need.USER,
-            Keys.NONE,
-            "Runs the queued commands atomically; their keys must be in one shard",
-            TransactionCommands::exec),
-        row.transaction(
-            "discard",
-            1,
-            FLAGS,
-            Need.USER,
-            Keys.NONE,
-            "Discards the queued commands",
-            TransactionCommands::discard),
-        row.transaction(
-            "watch",
-            -2,
-            FLAGS,
-            Need.READ,
-            Keys.ALL,
-            "Makes the next EXEC do nothing if one of the keys has changed",
-            TransactionCommands::watch),
-        row.batched(
-            "unwatch",
-            1,
-            FLAGS,
-            Need.USER,
-            "Stops watching all keys",
-            TransactionCommands::unwatch));
+        fast("multi", 1, TransactionCommands::multi).neverQueued(),
+        server("exec", 1, TransactionCommands::exec)
+            .noScript()
+            .flags(Flag.SKIP_SLOWLOG)
+            .neverQueued(),
+        fast("discard", 1, TransactionCommands::discard).neverQueued(),
+        fast("watch", -2, TransactionCommands::watch).needs(Need.READ).keys(Keys.ALL).neverQueued(),
+        fast("unwatch", 1, TransactionCommands::unwatch));
+  }
+
+  private static CommandRow fast(String name, int arity, Command.Action action) {
+    return server(name, arity, action).noScript().fast().flags(Flag.ALLOW_BUSY);
   }
 
   private static Plan multi(Call call) {

@@ -1,14 +1,13 @@
 package dev.memdi.edge.resp.command.server;
 
-import dev.memdi.access.Need;
+import static dev.memdi.edge.resp.command.CommandRow.plain;
+
 import dev.memdi.api.Ack;
 import dev.memdi.api.Durability;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Client;
 import dev.memdi.edge.resp.dispatch.ClientStats;
-import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Errors;
 import dev.memdi.edge.resp.dispatch.Plan;
@@ -29,24 +28,10 @@ public final class WaitCommands {
 
   private WaitCommands() {}
 
-  public static List<Command> rows() {
-    CommandRow row = new CommandRow("generic", Category.CONNECTION);
+  public static List<CommandRow> rows() {
     return List.of(
-        row.alone(
-            "wait",
-            3,
-            "",
-            Need.USER,
-            "Waits until the given number of replicas, not counting the leader, have the writes of"
-                + " this connection",
-            WaitCommands::replicas),
-        row.alone(
-            "waitaof",
-            4,
-            "noscript",
-            Need.USER,
-            "Waits until the writes of this connection are on the given number of disks",
-            WaitCommands::disks));
+        plain("wait", 3, WaitCommands::replicas).alone(),
+        plain("waitaof", 4, WaitCommands::disks).noScript().alone());
   }
 
   private static Plan replicas(Call call) {
