@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -204,6 +206,13 @@ public final class DurableLog<E, S>
   /** The root cause of a failure, as one line for an operator. */
   public static String reason(Throwable cause) {
     return FailureCause.reason(cause);
+  }
+
+  /** The failure with which a watched actor, such as a log, has stopped. */
+  public static Throwable causeOf(Terminated terminated) {
+    return terminated instanceof ChildFailed failed
+        ? failed.getCause()
+        : new IllegalStateException(terminated.getRef() + " stopped");
   }
 
   /** Whether a log is unreadable because its files are damaged. */

@@ -12,7 +12,6 @@ import dev.memdi.store.Store;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -216,7 +215,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
   }
 
   private Behavior<ShardReplica.Command> ended(Terminated terminated) {
-    Throwable cause = causeOf(terminated);
+    Throwable cause = DurableLog.causeOf(terminated);
     if (log.filter(ref -> ref.path().equals(terminated.getRef().path())).isPresent()) {
       return RecoveringReplica.logFailed(replica, cause);
     }
@@ -231,11 +230,5 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
       replica.reads.close();
       replica.edge.accept(LeaderChange.noReplica(replica.shard));
     });
-  }
-
-  static Throwable causeOf(Terminated terminated) {
-    return terminated instanceof ChildFailed failed
-        ? failed.getCause()
-        : new IllegalStateException(terminated.getRef() + " stopped");
   }
 }

@@ -88,7 +88,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
         .onAnyMessage(this::on)
         .onSignal(
             Terminated.class,
-            ended -> RecoveringReplica.logFailed(replica, ActiveReplica.causeOf(ended)))
+            ended -> RecoveringReplica.logFailed(replica, DurableLog.causeOf(ended)))
         .build();
   }
 

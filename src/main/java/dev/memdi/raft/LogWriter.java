@@ -1,6 +1,7 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.Clock;
+import dev.memdi.api.Durability;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
@@ -53,7 +54,11 @@ final class LogWriter {
     this.listener = environment.listener();
     this.shard = shard;
     this.founded = initialState.founded();
-    this.lag = environment.lag();
+    var flush = environment.raft().flush();
+    this.lag =
+        environment.keyspace().durability() == Durability.ASYNC
+            ? Optional.of(new LogLag(flush.bytes(), flush.after().toNanos()))
+            : Optional.empty();
     this.heldBack = heldBack;
     this.core = initialState.core();
     this.exposed = initialState.exposed();

@@ -58,7 +58,7 @@ final class MaintenanceExecutor {
 
   void viewChanged(Replicator.ViewChanged changed) {
     boolean isNews = !maintenance.isFor(changed.seats());
-    maintenance.viewChanged(changed, clock.nanos());
+    maintenance.viewChanged(changed.view(), changed.unwanted(), changed.seats(), clock.nanos());
     if (core().isLeader() && (isNews || maintenance.isUnsettled(core()))) {
       effects.busy(); // there may be a change to make
     }

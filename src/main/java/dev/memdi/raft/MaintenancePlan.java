@@ -57,10 +57,10 @@ final class MaintenancePlan {
     this.deadSessions = new DeadSessions(self);
   }
 
-  void viewChanged(Replicator.ViewChanged changed, long now) {
-    view = changed.view();
-    unwanted = changed.unwanted();
-    seats = changed.seats();
+  void viewChanged(ClusterView view, SortedSet<NodeId> unwanted, Seats seats, long now) {
+    this.view = view;
+    this.unwanted = unwanted;
+    this.seats = seats;
     replicas = Optional.empty();
     deadSessions.viewChanged(view, now);
     blank.removeIf(
@@ -304,10 +304,5 @@ final class MaintenancePlan {
   /** The bursts of {@link #forgetDeadEdges} are in the log of {@code core}. */
   void proposed(RaftCore core) {
     deadSessions.proposed(core);
-  }
-
-  /** An empty set of incarnations that an operator wants to remove. */
-  static SortedSet<NodeId> nobody() {
-    return new TreeSet<>();
   }
 }

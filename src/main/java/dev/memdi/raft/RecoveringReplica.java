@@ -177,7 +177,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   public Receive<ShardReplica.Command> createReceive() {
     return newReceiveBuilder()
         .onAnyMessage(this::on)
-        .onSignal(Terminated.class, ended -> logFailed(replica, ActiveReplica.causeOf(ended)))
+        .onSignal(Terminated.class, ended -> logFailed(replica, DurableLog.causeOf(ended)))
         .build();
   }
 

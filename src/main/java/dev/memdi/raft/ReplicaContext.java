@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -37,7 +38,7 @@ final class ReplicaContext {
   final Consumer<LeaderChange> edge;
   final ReplicaRefs refs;
   ClusterView view = ClusterView.EMPTY;
-  SortedSet<NodeId> unwanted = MaintenancePlan.nobody();
+  SortedSet<NodeId> unwanted = new TreeSet<>();
   Seats seats = Seats.ANYWHERE;
 
   /** The number of times that the replica's actors were started. */

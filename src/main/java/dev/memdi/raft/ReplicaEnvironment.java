@@ -1,7 +1,6 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.Clock;
-import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.OnMajorityLoss;
@@ -74,13 +73,6 @@ public record ReplicaEnvironment(
         IMAGE_WINDOW,
         raft.caughtUpEntries(),
         settings.keyspace(keyspace).onMajorityLoss() == OnMajorityLoss.CONTINUE);
-  }
-
-  /** How far the disk may lag behind the acknowledgements, if at all. */
-  Optional<LogLag> lag() {
-    return keyspace.durability() == Durability.ASYNC
-        ? Optional.of(new LogLag(raft.flush().bytes(), raft.flush().after().toNanos()))
-        : Optional.empty();
   }
 
   /** The name of the log of a shard's replica, if there are logs. */

@@ -51,7 +51,7 @@ final class RequestBatcher {
     this.log = log;
     this.driver = driver;
     this.askToFlush = askToFlush;
-    this.requests = new RequestCounter(actors.reads());
+    this.requests = new RequestCounter(actors.reads()::served);
     environment.listener().counting(shard, requests);
     environment.listener().limitedBy(shard, environment.use());
   }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -13,11 +14,14 @@ import org.apache.pekko.actor.typed.ActorRef;
  * counts; any thread reads.
  */
 public final class RequestCounter {
-  private final DirectReads direct;
+  private final LongSupplier directReads;
   private final Map<Address, AtomicLong> counts = new ConcurrentHashMap<>();
 
-  RequestCounter(DirectReads direct) {
-    this.direct = direct;
+  /**
+   * @param directReads the number of reads that were answered without the actors
+   */
+  RequestCounter(LongSupplier directReads) {
+    this.directReads = directReads;
   }
 
   /**
@@ -43,7 +47,7 @@ public final class RequestCounter {
   /** All requests so far, by the {@code host:port} of the node; those of this node under "". */
   public Map<String, Long> byAddress() {
     Map<String, Long> all = new HashMap<>();
-    all.put("", direct.served());
+    all.put("", directReads.getAsLong());
     counts.forEach((address, count) ->
         all.merge(
             address.hasGlobalScope()

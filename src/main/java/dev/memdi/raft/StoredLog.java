@@ -85,7 +85,7 @@ public final class StoredLog {
         .onSignal(
             Terminated.class,
             ended -> {
-              reader.accept(new Unreadable(DurableLog.reason(ActiveReplica.causeOf(ended))));
+              reader.accept(new Unreadable(DurableLog.reason(DurableLog.causeOf(ended))));
               return Behaviors.stopped();
             })
         .build();

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -271,7 +272,7 @@ final class LoneReplica {
                 .map(peer ->
                     new ClusterView.Node(peer.id(), peer.address(), Optional.empty(), true, false))
                 .toList()),
-        MaintenancePlan.nobody());
+        new TreeSet<>());
   }
 
   /** A word about the birth, for this life of the node. */

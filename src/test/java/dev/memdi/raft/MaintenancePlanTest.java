@@ -60,8 +60,9 @@ class MaintenancePlanTest {
   @BeforeEach
   void seeBoth() {
     maintenance.viewChanged(
-        new Replicator.ViewChanged(
-            new ClusterView(List.of(seen(Stage.SELF), seen(Stage.OTHER))), new TreeSet<>()),
+        new ClusterView(List.of(seen(Stage.SELF), seen(Stage.OTHER))),
+        new TreeSet<>(),
+        Seats.ANYWHERE,
         0);
   }
 
@@ -72,10 +73,9 @@ class MaintenancePlanTest {
   /** The cluster has a third node, and operators have removed {@code unwanted}. */
   private Optional<Input> change(NodeId unwanted, String... seats) {
     maintenance.viewChanged(
-        new Replicator.ViewChanged(
-            new ClusterView(List.of(seen(Stage.SELF), seen(Stage.OTHER), seen(SPARE))),
-            new TreeSet<>(List.of(unwanted)),
-            new Seats(new TreeSet<>(List.of(seats)))),
+        new ClusterView(List.of(seen(Stage.SELF), seen(Stage.OTHER), seen(SPARE))),
+        new TreeSet<>(List.of(unwanted)),
+        new Seats(new TreeSet<>(List.of(seats))),
         now);
     lead();
     return maintenance.change(core, now);
@@ -104,11 +104,10 @@ class MaintenancePlanTest {
   void drainingNodeGetsNoReplicaIfAnotherNodeCanTakeIt() {
     Peer empty = new Peer(new NodeId("a-drained", 7), "a-drained:1");
     maintenance.viewChanged(
-        new Replicator.ViewChanged(
-            new ClusterView(List.of(seen(empty), seen(Stage.SELF), seen(Stage.OTHER), seen(SPARE))),
-            new TreeSet<>(List.of(new NodeId("gone", 1))),
-            new Seats(new TreeSet<>(List.of("gone", Stage.SELF.id().name())))
-                .withDraining(new TreeSet<>(List.of(empty.id().name())))),
+        new ClusterView(List.of(seen(empty), seen(Stage.SELF), seen(Stage.OTHER), seen(SPARE))),
+        new TreeSet<>(List.of(new NodeId("gone", 1))),
+        new Seats(new TreeSet<>(List.of("gone", Stage.SELF.id().name())))
+            .withDraining(new TreeSet<>(List.of(empty.id().name()))),
         now);
     lead();
 

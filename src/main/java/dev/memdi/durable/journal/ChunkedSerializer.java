@@ -10,6 +10,7 @@ import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
@@ -73,7 +74,7 @@ public final class ChunkedSerializer extends SerializerWithStringManifest {
     }
     ByteBuffer bytes = ByteBuffer.allocate((int) size);
     out.writeTo(bytes);
-    bytes.putInt(Frames.crc(bytes.array(), 0, bytes.position()));
+    bytes.putInt(crc(bytes.array(), bytes.position()));
     return bytes.array();
   }
 
@@ -97,7 +98,7 @@ public final class ChunkedSerializer extends SerializerWithStringManifest {
           "this version knows no snapshot with the manifest '%s'".formatted(manifest));
     }
     int end = bytes.length - Integer.BYTES;
-    if (end < 0 || ByteBuffer.wrap(bytes).getInt(end) != Frames.crc(bytes, 0, end)) {
+    if (end < 0 || ByteBuffer.wrap(bytes).getInt(end) != crc(bytes, end)) {
       throw new SnapshotDamagedException(
           "of %d bytes".formatted(bytes.length), 0, "the checksum is wrong");
     }
@@ -137,6 +138,12 @@ public final class ChunkedSerializer extends SerializerWithStringManifest {
       throw failure;
     }
     return head.get();
+  }
+
+  static int crc(byte[] bytes, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, 0, length);
+    return (int) crc.getValue();
   }
 
   private static Chunked chunked(Object snapshot) {

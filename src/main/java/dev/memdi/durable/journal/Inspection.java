@@ -18,14 +18,13 @@ import java.util.function.Consumer;
  */
 public final class Inspection {
   private final Disk disk;
-  private final boolean contents;
   private final Consumer<InspectionFinding> listener;
-  private final Continuity continuity = new Continuity();
+  private final SegmentInspection segments;
   private boolean filesWent;
 
   private Inspection(Disk disk, boolean contents, Consumer<InspectionFinding> listener) {
     this.disk = disk;
-    this.contents = contents;
+    this.segments = new SegmentInspection(contents, listener);
     this.listener = listener;
   }
 
@@ -59,7 +58,7 @@ public final class Inspection {
       }
     }
     if (!filesWent) {
-      continuity.missing().forEach(damage -> listener.accept(new InspectionFinding.Wrong(damage)));
+      segments.reportGaps();
     }
   }
 
@@ -70,9 +69,7 @@ public final class Inspection {
       return;
     }
     try (DiskFile file = disk.open(name)) {
-      Source source = packed ? PackedSource.open(file) : new PlainSource(file);
-      new SegmentInspection(source, packed, last && !packed, contents, continuity, listener)
-          .inspect(SegmentName.number(name));
+      segments.inspect(file, last);
     }
   }
 

@@ -127,7 +127,7 @@ class ChunkedSerializerTest {
 
   private static void seal(byte[] bytes) {
     int end = bytes.length - Integer.BYTES;
-    ByteBuffer.wrap(bytes).putInt(end, Frames.crc(bytes, 0, end));
+    ByteBuffer.wrap(bytes).putInt(end, ChunkedSerializer.crc(bytes, end));
   }
 
   private static byte[] write(Chunked snapshot) {
