@@ -9,9 +9,9 @@ import dev.memdi.api.Bytes;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.node.storage.LogInspection;
-import dev.memdi.raft.LogEvent;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
+import dev.memdi.raft.storage.LogEvent;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -79,10 +79,10 @@ public final class LogOnDisk {
           }
         };
     log.tell(
-        new DurableLog.Keep<>(
+        new DurableLog.SaveSnapshot<>(
             events(change), new Chunked(DurableState.BLANK, chunks), ticket, replies.getRef()));
     assertThat(replies.receiveMessage()).isEqualTo(new DurableLog.Done(ticket));
-    assertThat(replies.receiveMessage()).isEqualTo(new DurableLog.Kept(ticket));
+    assertThat(replies.receiveMessage()).isEqualTo(new DurableLog.SnapshotSaved(ticket));
     // what is before it is deleted in the background
     replies.awaitAssert(() -> {
       StringWriter seen = new StringWriter();

@@ -1,7 +1,5 @@
 package dev.memdi.durable;
 
-import dev.memdi.durable.journal.LogQuarantine;
-import dev.memdi.durable.journal.Quarantine;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +23,7 @@ public final class DamagedLog {
   private DamagedLog() {}
 
   /** The note that the old log is being discarded was removed for good, or the reason why not. */
-  public record BegunAnew(Optional<Throwable> failure) {}
+  public record Replaced(Optional<Throwable> failure) {}
 
   /** The quarantined log was deleted, or the reason why not. */
   public record Disposed(Optional<Throwable> failure) {}
@@ -34,28 +32,28 @@ public final class DamagedLog {
   public static Optional<String> place(
       ActorSystem<?> system, String name, DurableLog.Plugins plugins) {
     try {
-      return aside(system, plugins, name).place();
+      return quarantineOf(system, plugins, name).place();
     } catch (IOException e) {
       return Optional.empty(); // reading the log reports the same failure
     }
   }
 
   /**
-   * Whether discarding the log has begun, and {@link #begunAnew} was not called since. What is left
-   * may look like a whole log and be an outdated one. It has to be discarded again, not read.
+   * Whether discarding the log has begun, and {@link #markReplaced} was not called since. What is
+   * left may look like a whole log and be an outdated one. It has to be discarded again, not read.
    *
    * @throws IOException if that can't be known at the moment
    */
-  public static boolean isBeingGivenUp(
+  public static boolean isBeingDiscarded(
       ActorSystem<?> system, String name, DurableLog.Plugins plugins) throws IOException {
-    return aside(system, plugins, name).isBeingGivenUp();
+    return quarantineOf(system, plugins, name).isBeingDiscarded();
   }
 
   /** Notes on disk that a new log has taken the old one's place. */
-  public static Behavior<Object> begunAnew(
-      String name, DurableLog.Plugins plugins, ActorRef<BegunAnew> replyTo) {
+  public static Behavior<Object> markReplaced(
+      String name, DurableLog.Plugins plugins, ActorRef<Replaced> replyTo) {
     return asking(
-        name, plugins, LogQuarantine::begunAnew, failure -> replyTo.tell(new BegunAnew(failure)));
+        name, plugins, LogQuarantine::markReplaced, failure -> replyTo.tell(new Replaced(failure)));
   }
 
   /** Deletes the quarantined log. */
@@ -66,7 +64,7 @@ public final class DamagedLog {
   }
 
   private interface Work {
-    CompletionStage<Void> of(LogQuarantine aside) throws IOException;
+    CompletionStage<Void> of(LogQuarantine subdirectory) throws IOException;
   }
 
   private record Done(Optional<Throwable> failure) {}
@@ -76,7 +74,7 @@ public final class DamagedLog {
     return Behaviors.setup(context -> {
       try {
         context.pipeToSelf(
-            work.of(aside(context.getSystem(), plugins, name)),
+            work.of(quarantineOf(context.getSystem(), plugins, name)),
             (done, failure) -> new Done(Optional.ofNullable(failure)));
       } catch (IOException e) {
         told.accept(Optional.of(e));
@@ -91,7 +89,7 @@ public final class DamagedLog {
     });
   }
 
-  static LogQuarantine aside(ActorSystem<?> system, DurableLog.Plugins plugins, String name)
+  static LogQuarantine quarantineOf(ActorSystem<?> system, DurableLog.Plugins plugins, String name)
       throws IOException {
     Optional<LogQuarantine> inJournal = JournalQuarantine.of(system, name);
     return inJournal.isPresent()

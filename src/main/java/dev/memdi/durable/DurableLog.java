@@ -53,11 +53,13 @@ public final class DurableLog<E, S>
    * Makes these changes durable and saves a snapshot of the state after them, with an {@code S} as
    * its head. There must be at least one change, even a redundant one, to give the snapshot a
    * sequence number of its own. The reply is {@link Done} when the changes are durable, and {@link
-   * Kept} or {@link NotKept} later, when the snapshot is done. The log continues in between.
+   * SnapshotSaved} or {@link SnapshotFailed} later, when the snapshot is done. The log continues in
+   * between.
    */
-  public record Keep<E>(List<E> changes, Chunked snapshot, long ticket, ActorRef<Reply> replyTo)
+  public record SaveSnapshot<E>(
+      List<E> changes, Chunked snapshot, long ticket, ActorRef<Reply> replyTo)
       implements Command<E> {
-    public Keep {
+    public SaveSnapshot {
       changes = List.copyOf(changes);
       if (changes.isEmpty()) {
         throw new IllegalArgumentException("a snapshot needs a change before it");
@@ -89,10 +91,10 @@ public final class DurableLog<E, S>
   public record Done(long ticket) implements Reply {}
 
   /** The snapshot is written and verified. */
-  public record Kept(long ticket) implements Reply {}
+  public record SnapshotSaved(long ticket) implements Reply {}
 
   /** The snapshot was not saved. The one before it still exists, and so do the changes since. */
-  public record NotKept(long ticket, Throwable cause) implements Reply {}
+  public record SnapshotFailed(long ticket, Throwable cause) implements Reply {}
 
   /** The recovered state, and the chunks of the snapshot that it started from. */
   public record Recovered<S>(S state, Optional<Chunked.Chunks> chunks) {}
@@ -101,7 +103,7 @@ public final class DurableLog<E, S>
   public record Unreadable(Throwable cause) {}
 
   /** The log was discarded, or the reason why not. */
-  public record GivenUp(Optional<Throwable> failure) {}
+  public record Discarded(Optional<Throwable> failure) {}
 
   /** Folds changes into a state. */
   public interface Fold<E, S> {
@@ -113,7 +115,7 @@ public final class DurableLog<E, S>
     S apply(S state, E change);
 
     /** Whether the state after that change is independent of everything before it. */
-    default boolean beginsAnew(E change) {
+    default boolean resetsState(E change) {
       return false;
     }
 
@@ -187,18 +189,21 @@ public final class DurableLog<E, S>
    * For damaged logs, which are kept {@linkplain DamagedLog in quarantine}. The log must not be in
    * use.
    */
-  public static Behavior<Object> giveUp(String name, Plugins plugins, ActorRef<GivenUp> replyTo) {
+  public static Behavior<Object> quarantine(
+      String name, Plugins plugins, ActorRef<Discarded> replyTo) {
     return LogRemoval.quarantining(plugins, name, false, replyTo);
   }
 
-  /** Like {@link #giveUp}, for a log that may have writes which an earlier damaged one lacks. */
-  public static Behavior<Object> giveUpBesideEarlier(
-      String name, Plugins plugins, ActorRef<GivenUp> replyTo) {
+  /**
+   * Like {@link #quarantine}, for a log that may have writes which an earlier damaged one lacks.
+   */
+  public static Behavior<Object> quarantineBesideEarlier(
+      String name, Plugins plugins, ActorRef<Discarded> replyTo) {
     return LogRemoval.quarantining(plugins, name, true, replyTo);
   }
 
   /** Discards an intact log of which nothing needs to be kept. */
-  public static Behavior<Object> empty(String name, Plugins plugins, ActorRef<GivenUp> replyTo) {
+  public static Behavior<Object> delete(String name, Plugins plugins, ActorRef<Discarded> replyTo) {
     return Behaviors.setup(context ->
         LogRemoval.deleting(plugins, JournalQuarantine.idOf(context.getSystem(), name), replyTo));
   }
@@ -248,7 +253,7 @@ public final class DurableLog<E, S>
   @Override
   public EventHandler<State<S>, E> eventHandler() {
     return (state, change) -> {
-      only = Optional.of(change).filter(fold::beginsAnew);
+      only = Optional.of(change).filter(fold::resetsState);
       only.ifPresent(_ -> state.chunks().ifPresent(Chunked.Chunks::release));
       return recovered
           ? new State<>(Optional.empty(), Optional.empty())
@@ -289,7 +294,7 @@ public final class DurableLog<E, S>
               only.filter(event -> retained().bytes() > MOST_RETAINED)
                   .map(event -> Effect().persist(event).thenRun(written -> deleteBefore(1)))
                   .orElseGet(Effect()::none);
-          case Keep<E> keep ->
+          case SaveSnapshot<E> keep ->
               persist(keep.changes(), keep.ticket(), keep.replyTo(), () -> save(keep));
         };
   }
@@ -315,9 +320,9 @@ public final class DurableLog<E, S>
   }
 
   /** Saved by an actor of its own, since a behavior writes no events during its own snapshots. */
-  private void save(Keep<E> keep) {
+  private void save(SaveSnapshot<E> keep) {
     context.spawnAnonymous(
-        SnapshotKeeper.create(plugins, persistenceId(), lastSequenceNumber(context), keep));
+        SnapshotSaver.create(plugins, persistenceId(), lastSequenceNumber(context), keep));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.memdi.durable;
 
-import dev.memdi.durable.journal.LogQuarantine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -27,9 +26,9 @@ public final class JournalQuarantine {
    * The persistence ids of one log.
    *
    * @param oldest the ids from this one on, up to the one before {@code current}, are quarantined
-   * @param givingUp the current log does not record yet that it replaces a damaged one
+   * @param discarding the current log does not record yet that it replaces a damaged one
    */
-  private record Ids(int oldest, int current, boolean givingUp) {
+  private record Ids(int oldest, int current, boolean discarding) {
     static final Ids FIRST = new Ids(0, 0, false);
   }
 
@@ -106,7 +105,7 @@ public final class JournalQuarantine {
     next.put(name, ids);
     StringBuilder text = new StringBuilder();
     next.forEach((log, its) ->
-        text.append(log + " " + its.oldest + " " + its.current + " " + its.givingUp + "\n"));
+        text.append(log + " " + its.oldest + " " + its.current + " " + its.discarding + "\n"));
     note.write(text.toString());
     logs = next;
   }
@@ -159,12 +158,12 @@ public final class JournalQuarantine {
     }
 
     @Override
-    public boolean isBeingGivenUp() {
-      return ids(name).givingUp;
+    public boolean isBeingDiscarded() {
+      return ids(name).discarding;
     }
 
     @Override
-    public CompletionStage<Void> begunAnew() {
+    public CompletionStage<Void> markReplaced() {
       return change(ids -> new Ids(ids.oldest, ids.current, false));
     }
 
@@ -174,7 +173,7 @@ public final class JournalQuarantine {
         for (int number = ids.oldest; number < ids.current; number++) {
           LogTask.empty(system, plugins, id(name, number));
         }
-        return new Ids(ids.current, ids.current, ids.givingUp);
+        return new Ids(ids.current, ids.current, ids.discarding);
       });
     }
   }

@@ -1,6 +1,5 @@
 package dev.memdi.durable;
 
-import dev.memdi.durable.journal.LogQuarantine;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.pekko.actor.ActorRef;
@@ -30,11 +29,11 @@ final class LogRemoval {
       DurableLog.Plugins plugins,
       String name,
       boolean besideEarlier,
-      org.apache.pekko.actor.typed.ActorRef<DurableLog.GivenUp> replyTo) {
+      org.apache.pekko.actor.typed.ActorRef<DurableLog.Discarded> replyTo) {
     return Behaviors.setup(context -> {
       LogQuarantine quarantine;
       try {
-        quarantine = DamagedLog.aside(context.getSystem(), plugins, name);
+        quarantine = DamagedLog.quarantineOf(context.getSystem(), plugins, name);
         context.pipeToSelf(
             besideEarlier ? quarantine.keepBesideEarlier() : quarantine.keep(),
             (done, failure) -> new Forced(Optional.ofNullable(failure)));
@@ -56,7 +55,7 @@ final class LogRemoval {
   static Behavior<Object> deleting(
       DurableLog.Plugins plugins,
       String id,
-      org.apache.pekko.actor.typed.ActorRef<DurableLog.GivenUp> replyTo) {
+      org.apache.pekko.actor.typed.ActorRef<DurableLog.Discarded> replyTo) {
     return Behaviors.setup(context -> {
       ActorRef self = Adapter.toClassic(context.getSelf());
       PluginRefs refs = PluginRefs.of(context.getSystem(), plugins);
@@ -81,9 +80,9 @@ final class LogRemoval {
   }
 
   private static Behavior<Object> done(
-      org.apache.pekko.actor.typed.ActorRef<DurableLog.GivenUp> replyTo,
+      org.apache.pekko.actor.typed.ActorRef<DurableLog.Discarded> replyTo,
       Optional<Throwable> failure) {
-    replyTo.tell(new DurableLog.GivenUp(failure));
+    replyTo.tell(new DurableLog.Discarded(failure));
     return Behaviors.stopped();
   }
 }

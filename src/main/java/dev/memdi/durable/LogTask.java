@@ -64,7 +64,7 @@ public final class LogTask {
     empty(system, plugins, JournalQuarantine.idOf(system, name));
     if (DamagedLog.place(system, name, plugins).isPresent()) {
       try {
-        DamagedLog.aside(system, plugins, name).dispose().toCompletableFuture().join();
+        DamagedLog.quarantineOf(system, plugins, name).dispose().toCompletableFuture().join();
       } catch (CompletionException e) {
         throw new IOException(DurableLog.reason(e), e);
       }
@@ -77,7 +77,7 @@ public final class LogTask {
     LogTask.<Boolean>await(
         system,
         result ->
-            Behaviors.<DurableLog.GivenUp>setup(context -> {
+            Behaviors.<DurableLog.Discarded>setup(context -> {
               context.spawnAnonymous(LogRemoval.deleting(plugins, id, context.getSelf()));
               return Behaviors.receiveMessage(over ->
                   over.failure().isPresent()

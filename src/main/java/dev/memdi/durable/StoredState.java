@@ -4,12 +4,12 @@ import dev.memdi.durable.journal.Chunked;
 import java.util.Optional;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
 
-/** Reads the state of a log from its snapshot, which a {@link SnapshotKeeper} has written. */
+/** Reads the state of a log from its snapshot, which a {@link SnapshotSaver} has written. */
 record StoredState<E, S>(DurableLog.Fold<E, S> fold)
     implements SnapshotAdapter<DurableLog.State<S>> {
   @Override
   public Object toJournal(DurableLog.State<S> state) {
-    throw new IllegalStateException("snapshots are kept by " + SnapshotKeeper.class);
+    throw new IllegalStateException("snapshots are kept by " + SnapshotSaver.class);
   }
 
   @Override

@@ -8,13 +8,13 @@ import dev.memdi.api.Status;
 import dev.memdi.durable.LogHealth;
 import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.Space;
-import dev.memdi.raft.RequestCounter;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.loss.RemovedWriteRules;
 import dev.memdi.raft.core.loss.RemovedWrites;
+import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.store.DataMemory;
 import dev.memdi.store.KeyspaceUse;
 import dev.memdi.store.StateMachine;
@@ -149,7 +149,7 @@ final class ReplicaBoard implements StoreListener {
    */
   boolean isForgetful() {
     Seen last = seen;
-    return last != null && !last.core.remembers();
+    return last != null && !last.core.logComplete();
   }
 
   @Override

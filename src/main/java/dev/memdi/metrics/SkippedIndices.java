@@ -38,7 +38,7 @@ record SkippedIndices(long knownAfter, long usedBefore, List<Entry> skips) {
         }
       } else if (change instanceof DurableChange.TailRemoved(long from)) {
         known = known.before(from);
-      } else if (change instanceof DurableChange.ImageInstalled(Log.Base base)) {
+      } else if (change instanceof DurableChange.SnapshotInstalled(Log.Base base)) {
         known = unknownUpTo(base.index(), 0);
       }
     }

@@ -19,12 +19,12 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.LogHealth;
 import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.Space;
-import dev.memdi.raft.ReplicaListener;
-import dev.memdi.raft.RequestCounter;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.loss.RemovedWrites;
+import dev.memdi.raft.environment.ReplicaListener;
+import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.Latencies;
 import dev.memdi.store.DataMemory;
@@ -228,7 +228,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   }
 
   @Override
-  public void unborn(int shard) {
+  public void blank(int shard) {
     board(shard).unborn();
   }
 
@@ -239,7 +239,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   }
 
   @Override
-  public void setAside(int shard, Optional<String> place) {
+  public void quarantined(int shard, Optional<String> place) {
     board(shard).faults().setAside(place.isPresent());
   }
 

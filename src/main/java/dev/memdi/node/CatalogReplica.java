@@ -192,7 +192,7 @@ final class CatalogReplica {
 
   private ActorRef<ShardReplica.Command> spawn(
       int ofGeneration,
-      Optional<ShardBootstrap.Founders> founders,
+      Optional<ShardBootstrap.InitialVoters> founders,
       DirectReads reads,
       Consumer<LeaderChange> leaders) {
     return spawner.replica(

@@ -8,16 +8,16 @@ import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.node.parts.NodeParts;
-import dev.memdi.raft.CacheBudget;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.LeaderChange;
-import dev.memdi.raft.MovePace;
-import dev.memdi.raft.ReplicaEnvironment;
 import dev.memdi.raft.ReplicaRefs;
-import dev.memdi.raft.RevisionClock;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.CacheBudget;
+import dev.memdi.raft.environment.MovePace;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.environment.RevisionClock;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.store.KeyspaceUse;
 import dev.memdi.store.Store;
@@ -79,7 +79,7 @@ final class ShardSpawner {
    */
   List<ShardActors> spawn(
       Keyspace keyspace,
-      Optional<ShardBootstrap.Founders> appointed,
+      Optional<ShardBootstrap.InitialVoters> appointed,
       KeyspaceUse use,
       Consumer<LeaderChange> leaders) {
     List<ShardActors> spawned = new ArrayList<>();
@@ -102,8 +102,8 @@ final class ShardSpawner {
     return spawned;
   }
 
-  static ShardBootstrap.Founders founders(List<CreatedKeyspace.Founder> founders) {
-    return new ShardBootstrap.Founders(
+  static ShardBootstrap.InitialVoters founders(List<CreatedKeyspace.Founder> founders) {
+    return new ShardBootstrap.InitialVoters(
         founders.stream().map(founder -> new Peer(founder.id(), founder.address())).toList());
   }
 
@@ -138,7 +138,7 @@ final class ShardSpawner {
   ActorRef<ShardReplica.Command> replica(
       Keyspace keyspace,
       int shard,
-      Optional<ShardBootstrap.Founders> appointed,
+      Optional<ShardBootstrap.InitialVoters> appointed,
       KeyspaceUse use,
       DirectReads direct,
       Consumer<LeaderChange> leaders) {
@@ -150,7 +150,7 @@ final class ShardSpawner {
   }
 
   private ReplicaEnvironment environment(
-      Keyspace keyspace, Optional<ShardBootstrap.Founders> appointed, KeyspaceUse use) {
+      Keyspace keyspace, Optional<ShardBootstrap.InitialVoters> appointed, KeyspaceUse use) {
     return new ReplicaEnvironment(
         parts.self(),
         parts.clock(),

@@ -7,6 +7,9 @@ import dev.memdi.raft.core.MembershipPlan;
 import dev.memdi.raft.core.ReplicaIdentity;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.storage.InitialState;
+import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
 import java.util.Optional;
@@ -25,11 +28,11 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
   private final ReplicaContext replica;
   private final Optional<ActorRef<DurableLog.Command<LogEvent>>> log;
-  private final DurableChange.Founded founded;
+  private final DurableChange.Created created;
   private final ActorRef<Store.Command> store;
   private final ActorRef<Replicator.Command> replicator;
   private final ActorRef<HeartbeatMonitor.Command> heartbeats;
-  private final BootstrapRollback cutShort;
+  private final BootstrapRollback rollback;
 
   ActiveReplica(
       ReplicaContext replica,
@@ -38,13 +41,13 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     super(replica.actor);
     this.replica = replica;
     this.log = log;
-    this.founded = initialState.founded();
-    this.cutShort =
+    this.created = initialState.created();
+    this.rollback =
         new BootstrapRollback(
-            founded.founders(), log.isPresent() && initialState.mayTakeBirthBack());
+            created.initialVoters(), log.isPresent() && initialState.mayRollBackBootstrap());
     ReplicaEnvironment environment = replica.environment;
     Peer self = new Peer(initialState.self(), environment.self().address());
-    replica.founded(founded.self());
+    replica.created(created.self());
     replica.starts++;
     replicator = replica.replicator();
     PublishedTable publishedTable = new PublishedTable();
@@ -61,9 +64,9 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
             HeartbeatMonitor.create(environment, replicator, elections),
             "heartbeats-" + replica.starts);
     elections.tell(
-        new ElectionCoordinator.Meet(self, initialState.founders().lineage(), replicator));
+        new ElectionCoordinator.Start(self, initialState.initialVoters().lineage(), replicator));
     replicator.tell(
-        new Replicator.Meet(
+        new Replicator.Start(
             replica.starts,
             initialState,
             new ReplicaActors(
@@ -75,9 +78,9 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
                 elections,
                 replica.edge,
                 () -> replica.actor.getSelf().tell(new ShardReplica.Established()),
-                () -> replica.actor.getSelf().tell(new ShardReplica.Discard(founded.self())),
+                () -> replica.actor.getSelf().tell(new ShardReplica.Discard(created.self())),
                 why -> replica.actor.getSelf().tell(new ShardReplica.LogFailed(why)))));
-    replicator.tell(new Replicator.ViewChanged(replica.view, replica.unwanted, replica.seats));
+    replicator.tell(new Replicator.ViewChanged(replica.view, replica.unwanted, replica.assignment));
     if (replica.steppingAside) {
       replicator.tell(new Replicator.StepAside());
     }
@@ -106,7 +109,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
       case ShardReplica.ViewChanged changed -> {
         replica.viewChanged(changed);
         replicator.tell(
-            new Replicator.ViewChanged(changed.view(), changed.unwanted(), changed.seats()));
+            new Replicator.ViewChanged(changed.view(), changed.unwanted(), changed.assignment()));
       }
       case ShardReplica.ConnectionLost lost ->
           heartbeats.tell(new HeartbeatMonitor.ConnectionLost(lost.node()));
@@ -120,13 +123,14 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
         return DroppedReplica.begin(replica);
       }
       case ShardReplica.Settle settle -> replicator.tell(new Replicator.Settle(settle.replyTo()));
-      case ShardReplica.Dismiss dismiss when dismiss.lineage() != founded.founders().lineage() -> {
-        if (cutShort.isPossible()) {
+      case ShardReplica.Dismiss dismiss
+          when dismiss.lineage() != created.initialVoters().lineage() -> {
+        if (rollback.isPossible()) {
           return RecoveringReplica.rollBackCreation(replica); // others founded the shard
         }
       }
       case ShardReplica.Dismiss dismiss -> {
-        boolean certain = ReplicaIdentity.isLater(dismiss.to(), founded.self());
+        boolean certain = ReplicaIdentity.isLater(dismiss.to(), created.self());
         boolean forThisProcess =
             ReplicaIdentity.isOf(replica.environment.self().id(), dismiss.to());
         if (certain || forThisProcess) {
@@ -144,7 +148,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
         return RecoveringReplica.logFailed(replica, failed.why());
       }
       case ShardReplica.Discard discard -> {
-        if (!discard.removed().equals(founded.self())) {
+        if (!discard.removed().equals(created.self())) {
           return this; // of an earlier replica
         }
         replica.log().info("shard {}: the replica was removed; its data is deleted", replica.shard);
@@ -153,7 +157,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
             : RemovedReplica.begin(replica);
       }
       case ShardReplica.Established now -> {
-        cutShort.established();
+        rollback.established();
         replica.deleteQuarantined();
       }
       case ShardReplica.Disposed disposed -> replica.disposed(disposed.told());
@@ -163,8 +167,8 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
       case ShardReplica.Recovered late -> {}
       case ShardReplica.Unreadable late -> {}
       case ShardReplica.Loaded late -> {}
-      case ShardReplica.GivenUp late -> {}
-      case ShardReplica.BegunAnew late -> {}
+      case ShardReplica.Discarded late -> {}
+      case ShardReplica.Replaced late -> {}
       case ShardReplica.TryAgain late -> {}
     }
     return this;
@@ -175,22 +179,22 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
       case ShardBootstrap.Message.Prepare prepare -> tellOfShard(prepare.from(), prepare.ballot());
       case ShardBootstrap.Message.Blank blank -> {
         replicator.tell(new Replicator.BlankSeen(blank.from().id()));
-        tellOfShard(blank.from(), new ShardBootstrap.Ballot(0, founded.self()));
+        tellOfShard(blank.from(), new ShardBootstrap.Ballot(0, created.self()));
         NodeId node = blank.from().id();
-        if (replica.view.node(node).isPresent() && cutShort.isBlank(node) && isRecovered()) {
+        if (replica.view.node(node).isPresent() && rollback.isBlank(node) && isRecovered()) {
           return RecoveringReplica.rollBackCreation(replica);
         }
       }
       case ShardBootstrap.Message.Promise late -> {}
       case ShardBootstrap.Message.Outbid late -> {}
-      case ShardBootstrap.Message.Born late -> {}
+      case ShardBootstrap.Message.Exists late -> {}
       case ShardBootstrap.Message.Declare late -> {}
     }
     return this;
   }
 
   private void tellOfShard(Peer blank, ShardBootstrap.Ballot ballot) {
-    if (!cutShort.mayReport(blank)) {
+    if (!rollback.mayReport(blank)) {
       return;
     }
     replica
@@ -198,20 +202,20 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
         .replica(blank)
         .tell(
             new ShardReplica.BootstrapMessage(
-                blank.id(), new ShardBootstrap.Message.Born(ballot, founded.founders())));
+                blank.id(), new ShardBootstrap.Message.Exists(ballot, created.initialVoters())));
   }
 
   /** Whether it has just founded the shard, and is the founder that should lead it. */
   private boolean isFirstCandidate(InitialState state) {
     return replica.environment.orderlyStart()
         && state.core().term() == 0
-        && MembershipPlan.firstCandidate(founded.founders().configuration(), replica.shard)
-            .equals(founded.self());
+        && MembershipPlan.firstCandidate(created.initialVoters().configuration(), replica.shard)
+            .equals(created.self());
   }
 
   /** Whether it was founded in an earlier run of the node, and recovered from its log. */
   private boolean isRecovered() {
-    return !ReplicaIdentity.isOf(replica.environment.self().id(), founded.self());
+    return !ReplicaIdentity.isOf(replica.environment.self().id(), created.self());
   }
 
   private Behavior<ShardReplica.Command> ended(Terminated terminated) {

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 final class AddressBook {
   private final Map<NodeId, Peer> peers = new TreeMap<>();
 
-  AddressBook(ShardBootstrap.Founders founders) {
-    founders.peers().forEach(this::introduce);
+  AddressBook(ShardBootstrap.InitialVoters initialVoters) {
+    initialVoters.peers().forEach(this::introduce);
   }
 
   /** Adds an address that may be outdated. */

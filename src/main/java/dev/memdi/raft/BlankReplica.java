@@ -6,6 +6,8 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.storage.InitialState;
+import dev.memdi.raft.storage.LogEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +27,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  */
 final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
   private static final long NOTED = 1;
-  private static final long FOUNDING = 2;
-  private static final Duration CANVASS_INTERVAL = Duration.ofMillis(200);
+  private static final long CREATING = 2;
+  private static final Duration ANNOUNCE_INTERVAL = Duration.ofMillis(200);
 
   /** How long a replica leaves the proposal to the first node, after that node has asked it. */
   private static final Duration HOLDS_BACK = Duration.ofSeconds(1);
@@ -34,38 +36,38 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
   private final ReplicaContext replica;
   private final Optional<ActorRef<DurableLog.Command<LogEvent>>> log;
   private final Peer self;
-  private boolean mayFound;
-  private ShardBootstrap birth;
-  private long canvassedAt;
+  private boolean mayBootstrap;
+  private ShardBootstrap bootstrap;
+  private long announcedAt;
   private long askedAt; // by the first node
-  private Optional<DurableChange.Founded> founding = Optional.empty();
+  private Optional<DurableChange.Created> creating = Optional.empty();
 
   /**
    * @param log empty if replicas are only in memory
-   * @param mayFound false if the replica has lost its data of the shard: the shard exists then, and
-   *     the replica must not help to found another
+   * @param mayBootstrap false if the replica has lost its data of the shard: the shard exists then,
+   *     and the replica must not help to found another
    */
   BlankReplica(
       ReplicaContext replica,
       Optional<ActorRef<DurableLog.Command<LogEvent>>> log,
-      boolean mayFound) {
+      boolean mayBootstrap) {
     super(replica.actor);
     this.replica = replica;
     this.log = log;
-    this.mayFound = mayFound;
+    this.mayBootstrap = mayBootstrap;
     this.self = replica.next();
-    this.birth = ShardBootstrap.blank(replica.environment.self());
-    replica.environment.listener().unborn(replica.shard);
+    this.bootstrap = ShardBootstrap.blank(replica.environment.self());
+    replica.environment.listener().blank(replica.shard);
     replica.environment.use().left(replica.shard);
-    canvassedAt = replica.environment.clock().nanos() - CANVASS_INTERVAL.toNanos();
-    askedAt = canvassedAt - HOLDS_BACK.toNanos();
+    announcedAt = replica.environment.clock().nanos() - ANNOUNCE_INTERVAL.toNanos();
+    askedAt = announcedAt - HOLDS_BACK.toNanos();
     wake();
   }
 
   /** Canvasses as soon as the interval since the last time allows. */
   private void wake() {
-    long since = replica.environment.clock().nanos() - canvassedAt;
-    wakeAfter(Duration.ofNanos(Math.max(0, CANVASS_INTERVAL.toNanos() - since)));
+    long since = replica.environment.clock().nanos() - announcedAt;
+    wakeAfter(Duration.ofNanos(Math.max(0, ANNOUNCE_INTERVAL.toNanos() - since)));
   }
 
   private void wakeAfter(Duration delay) {
@@ -74,7 +76,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
           ShardReplica.BootstrapDue.class,
           new ShardReplica.BootstrapDue(),
           delay,
-          CANVASS_INTERVAL);
+          ANNOUNCE_INTERVAL);
     }
   }
 
@@ -94,14 +96,14 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
 
   private Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
     return switch (command) {
-      case ShardReplica.BootstrapDue due -> canvass();
+      case ShardReplica.BootstrapDue due -> announce();
       case ShardReplica.BootstrapMessage about ->
           replica.isForMe(about.to()) || about.to().equals(self.id())
               ? hear(about.message())
               : this;
       case ShardReplica.Invite invite -> {
         if (replica.environment.rules().isMeantFor(invite.to(), self.id())) {
-          yield begin(invite.founders(), invite.to());
+          yield begin(invite.initialVoters(), invite.to());
         }
         wake(); // the leader takes an earlier replica for a member
         yield this;
@@ -119,7 +121,9 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
         yield this;
       }
       case ShardReplica.Logged logged ->
-          founding.isPresent() && logged.reply().ticket() == FOUNDING ? born(founding.get()) : this;
+          creating.isPresent() && logged.reply().ticket() == CREATING
+              ? activate(creating.get())
+              : this;
       case ShardReplica.ViewChanged changed -> {
         boolean differs = !changed.view().equals(replica.view);
         replica.viewChanged(changed);
@@ -129,8 +133,8 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
         yield this;
       }
       case ShardReplica.Dismiss dismiss -> {
-        if (founding.isEmpty() && replica.skipTo(dismiss.to())) {
-          yield new BlankReplica(replica, log, mayFound); // removed before it was founded
+        if (creating.isEmpty() && replica.skipTo(dismiss.to())) {
+          yield new BlankReplica(replica, log, mayBootstrap); // removed before it was founded
         }
         wake(); // the leader does not know that it is blank
         yield this;
@@ -145,30 +149,30 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
       case ShardReplica.Recovered late -> this;
       case ShardReplica.Unreadable late -> this;
       case ShardReplica.Loaded late -> this;
-      case ShardReplica.GivenUp late -> this;
-      case ShardReplica.BegunAnew late -> this;
+      case ShardReplica.Discarded late -> this;
+      case ShardReplica.Replaced late -> this;
       case ShardReplica.TryAgain late -> this;
     };
   }
 
   /** Reports that it is blank, and proposes founders if it is its turn. */
-  private Behavior<ShardReplica.Command> canvass() {
-    if (founding.isPresent()) {
+  private Behavior<ShardReplica.Command> announce() {
+    if (creating.isPresent()) {
       return this;
     }
-    if (isAppointed()) {
-      return begin(replica.environment.appointed().orElseThrow(), self.id());
+    if (isAgreedVoter()) {
+      return begin(replica.environment.agreedVoters().orElseThrow(), self.id());
     }
-    canvassedAt = replica.environment.clock().nanos();
+    announcedAt = replica.environment.clock().nanos();
     List<ShardBootstrap.Send> reports = reports();
     replica.send(reports);
-    if (replica.environment.orderlyStart() && canvassedAt - askedAt < HOLDS_BACK.toNanos()) {
+    if (replica.environment.orderlyStart() && announcedAt - askedAt < HOLDS_BACK.toNanos()) {
       return this;
     }
     ShardBootstrap.Reaction proposal =
-        mayFound
-            ? birth.prepare(replica.view, replica.environment.cluster().expect())
-            : ShardBootstrap.Reaction.nothing(birth);
+        mayBootstrap
+            ? bootstrap.prepare(replica.view, replica.environment.cluster().expect())
+            : ShardBootstrap.Reaction.nothing(bootstrap);
     if (reports.isEmpty() && proposal.sends().isEmpty()) {
       rest();
     }
@@ -196,26 +200,26 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
    * would take it for blank although it soon is not.
    */
   private Behavior<ShardReplica.Command> hear(ShardBootstrap.Message message) {
-    if (founding.isPresent()) {
+    if (creating.isPresent()) {
       return this;
     }
-    if (isAppointed()) {
-      return canvass(); // it starts with its founders, and promises no others
+    if (isAgreedVoter()) {
+      return announce(); // it starts with its founders, and promises no others
     }
     if (message instanceof ShardBootstrap.Message.Prepare prepare && isFirstOther(prepare.from())) {
       askedAt = replica.environment.clock().nanos();
     }
-    if (message instanceof ShardBootstrap.Message.Born born
-        && !born.founders().include(self.id())) {
-      if (log.isPresent() && mayFound) {
+    if (message instanceof ShardBootstrap.Message.Exists exists
+        && !exists.initialVoters().include(self.id())) {
+      if (log.isPresent() && mayBootstrap) {
         // The shard exists. Nodes that return before its members must not found another.
-        mayFound = false;
+        mayBootstrap = false;
         write(new DurableChange.Discarded(), NOTED);
       }
       rest();
     }
-    return mayFound || message instanceof ShardBootstrap.Message.Declare
-        ? react(birth.receive(message, replica.view))
+    return mayBootstrap || message instanceof ShardBootstrap.Message.Declare
+        ? react(bootstrap.receive(message, replica.view))
         : this;
   }
 
@@ -237,38 +241,39 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
    * Whether this process is to found the shard, and has not done so yet. The others need not be
    * asked: all have the same founders from the catalog.
    */
-  private boolean isAppointed() {
-    return mayFound
+  private boolean isAgreedVoter() {
+    return mayBootstrap
         && isFirstOfProcess()
         && replica
             .environment
-            .appointed()
-            .filter(founders -> founders.include(self.id()))
+            .agreedVoters()
+            .filter(initialVoters -> initialVoters.include(self.id()))
             .isPresent();
   }
 
   private Behavior<ShardReplica.Command> react(ShardBootstrap.Reaction reaction) {
-    if (reaction.next().earlier().size() > birth.earlier().size()) {
-      wakeAfter(CANVASS_INTERVAL); // it has promised, and proposes itself if nothing comes of that
+    if (reaction.next().earlier().size() > bootstrap.earlier().size()) {
+      wakeAfter(ANNOUNCE_INTERVAL); // it has promised, and proposes itself if nothing comes of that
     }
-    birth = reaction.next();
+    bootstrap = reaction.next();
     replica.send(reaction.sends());
-    return reaction.born().isPresent() && isFirstOfProcess()
-        ? begin(reaction.born().get(), self.id())
+    return reaction.declared().isPresent() && isFirstOfProcess()
+        ? begin(reaction.declared().get(), self.id())
         : this;
   }
 
-  private Behavior<ShardReplica.Command> begin(ShardBootstrap.Founders founders, NodeId identity) {
-    if (founding.isPresent()) {
+  private Behavior<ShardReplica.Command> begin(
+      ShardBootstrap.InitialVoters initialVoters, NodeId identity) {
+    if (creating.isPresent()) {
       return this;
     }
-    DurableChange.Founded founded =
-        new DurableChange.Founded(identity, founders, founders.include(identity));
+    DurableChange.Created created =
+        new DurableChange.Created(identity, initialVoters, initialVoters.include(identity));
     if (log.isEmpty()) {
-      return born(founded);
+      return activate(created);
     }
-    founding = Optional.of(founded);
-    write(founded, FOUNDING);
+    creating = Optional.of(created);
+    write(created, CREATING);
     return this;
   }
 
@@ -281,9 +286,11 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
                 replica.actor.messageAdapter(DurableLog.Reply.class, ShardReplica.Logged::new)));
   }
 
-  private Behavior<ShardReplica.Command> born(DurableChange.Founded founded) {
+  private Behavior<ShardReplica.Command> activate(DurableChange.Created created) {
     replica.timers.cancel(ShardReplica.BootstrapDue.class);
-    replica.log().info("shard {}: {}", replica.shard, founded.founder() ? "created" : "joined");
-    return new ActiveReplica(replica, log, InitialState.blank(replica.environment, founded));
+    replica
+        .log()
+        .info("shard {}: {}", replica.shard, created.initialVoter() ? "created" : "joined");
+    return new ActiveReplica(replica, log, InitialState.blank(replica.environment, created));
   }
 }

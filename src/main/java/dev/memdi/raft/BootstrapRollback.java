@@ -26,16 +26,16 @@ import java.util.TreeSet;
  * node in view promises.
  */
 final class BootstrapRollback {
-  private final ShardBootstrap.Founders founders;
+  private final ShardBootstrap.InitialVoters initialVoters;
   private final SortedSet<String> blank = new TreeSet<>();
   private boolean established;
 
   /**
    * @param possible whether the replica has a log that records nothing but its creation
    */
-  BootstrapRollback(ShardBootstrap.Founders founders, boolean possible) {
-    this.founders = founders;
-    this.established = !possible || founders.peers().size() == 1;
+  BootstrapRollback(ShardBootstrap.InitialVoters initialVoters, boolean possible) {
+    this.initialVoters = initialVoters;
+    this.established = !possible || initialVoters.peers().size() == 1;
   }
 
   /** Something was committed: the shard exists. */
@@ -53,14 +53,14 @@ final class BootstrapRollback {
 
   /** Whether the replica may report the shard to that node. */
   boolean mayReport(Peer stranger) {
-    return established || founders.include(stranger.id());
+    return established || initialVoters.include(stranger.id());
   }
 
   /** Records that a node in view is blank. Returns true if the creation is to be rolled back. */
   boolean isBlank(NodeId node) {
-    if (!established && !founders.include(node)) {
+    if (!established && !initialVoters.include(node)) {
       blank.add(node.name());
     }
-    return !founders.configuration().majority(id -> !blank.contains(id.name()));
+    return !initialVoters.configuration().majority(id -> !blank.contains(id.name()));
   }
 }

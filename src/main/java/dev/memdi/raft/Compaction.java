@@ -37,7 +37,7 @@ final class Compaction {
    * False if the snapshot is from an earlier run and covers entries that this log does not have
    * yet.
    */
-  static boolean isOfThisLife(ShardSnapshot snapshot, Log log) {
+  static boolean isOfThisRun(ShardSnapshot snapshot, Log log) {
     return log.holds(snapshot.index()) || snapshot.index() <= log.baseIndex();
   }
 }

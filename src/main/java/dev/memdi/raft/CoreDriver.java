@@ -8,6 +8,10 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.environment.CacheBudget;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.storage.LogWriter;
+import dev.memdi.raft.storage.WriteAhead;
 import dev.memdi.store.ShardSnapshot;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +83,7 @@ final class CoreDriver {
       if (log.get().write(step, installed)) {
         settle(step.afterPersist(), step.next());
       }
-      goOn(log.get());
+      writeNext(log.get());
     } else {
       // without a log, changes count as durable at once
       settle(step.afterPersist(), core);
@@ -115,8 +119,8 @@ final class CoreDriver {
     waited.forEach(this::act);
   }
 
-  private void goOn(LogWriter writer) {
-    for (var batch = writer.goOn(); batch.isPresent(); batch = writer.goOn()) {
+  private void writeNext(LogWriter writer) {
+    for (var batch = writer.writeNext(); batch.isPresent(); batch = writer.writeNext()) {
       settle(batch.get());
     }
   }
@@ -124,23 +128,23 @@ final class CoreDriver {
   /**
    * Handles a reply of the log.
    *
-   * @throws SnapshotNotKeptException if the log could not store a snapshot that effects wait for
+   * @throws SnapshotNotSavedException if the log could not store a snapshot that effects wait for
    */
   void logged(DurableLog.Reply reply) {
     log.ifPresent(writer -> {
       writer.durable(reply).ifPresent(this::settle);
-      goOn(writer);
+      writeNext(writer);
     });
   }
 
   /** Passes a snapshot of the applied state to the followers that lack it, or to the log. */
   void captured(ShardSnapshot snapshot) {
-    if (!Compaction.isOfThisLife(snapshot, core.log())) {
+    if (!Compaction.isOfThisRun(snapshot, core.log())) {
       return;
     }
     log.ifPresent(writer -> {
       writer.captured(snapshot, core);
-      goOn(writer);
+      writeNext(writer);
     });
     if (core.role() instanceof Role.Leader leader
         && leader.snapshot() instanceof Role.SnapshotState.Capturing) {
@@ -173,7 +177,7 @@ final class CoreDriver {
 
   private void compactOnDisk(LogWriter writer, RaftSettings.Snapshot limits) {
     if (writer.rewritesOld(limits)) {
-      goOn(writer);
+      writeNext(writer);
     } else if (writer.wantsSnapshot(limits)) {
       act(new Effect.TakeSnapshot());
     }

@@ -5,6 +5,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.store.PublishedTable;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;

@@ -51,7 +51,7 @@ final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
         removing = true;
         removal.begin(false);
       }
-      case ShardReplica.GivenUp givenUp when removing -> {
+      case ShardReplica.Discarded givenUp when removing -> {
         removing = false;
         if (givenUp.told().failure().isPresent()) {
           removal.over(givenUp.told());

@@ -10,6 +10,8 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.storage.InitialState;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
 import java.util.List;
@@ -39,7 +41,7 @@ final class EffectExecutor {
   private final Logger log;
   private Optional<ShardSnapshot> installed = Optional.empty();
   private boolean established;
-  private boolean toldBusy;
+  private boolean reportedBusy;
 
   EffectExecutor(
       ReplicaEnvironment environment,
@@ -54,11 +56,11 @@ final class EffectExecutor {
       Logger log) {
     this.environment = environment;
     this.shard = shard;
-    this.lineage = initialState.founders().lineage();
+    this.lineage = initialState.initialVoters().lineage();
     this.self = self;
     this.refs = refs;
     this.actors = actors;
-    this.addresses = new AddressBook(initialState.founders());
+    this.addresses = new AddressBook(initialState.initialVoters());
     this.writes = writes;
     this.reads = reads;
     this.news = new LeaderNotifier(shard, environment, self, actors);
@@ -88,8 +90,8 @@ final class EffectExecutor {
 
   /** There is work, so the leader sends heartbeats often. Passed on once for each heartbeat. */
   void busy() {
-    if (!toldBusy) {
-      toldBusy = true;
+    if (!reportedBusy) {
+      reportedBusy = true;
       actors.heartbeats().tell(new HeartbeatMonitor.Busy());
     }
   }
@@ -101,7 +103,7 @@ final class EffectExecutor {
 
   /** After a heartbeat: work that remains, or recent reads, keep the leader busy. */
   void afterHeartbeat(RaftCore core) {
-    toldBusy = false;
+    reportedBusy = false;
     boolean read = actors.reads().wereUsed();
     long now = environment.clock().nanos();
     if (core.isLeader() && (read || !core.isAtRest(now))) {
@@ -132,16 +134,16 @@ final class EffectExecutor {
       case Effect.ServeReads serve ->
           reads.serve(serve.tokens(), actors.store(), core.shardTime(environment.clock().nanos()));
       case Effect.DropReads drop -> reads.drop(drop.tokens(), number -> rejection(number, core));
-      case Effect.BecameLeader office -> {
-        log.info("shard {}: became leader (term {})", shard, office.term());
-        if (office.lossy()) {
+      case Effect.BecameLeader elected -> {
+        log.info("shard {}: became leader (term {})", shard, elected.term());
+        if (elected.lossy()) {
           log.error(
               "shard {}: continues from the longest remaining log, up to index {}: acknowledged"
                   + " writes after it are lost",
               shard,
-              office.lastIndex());
+              elected.lastIndex());
         }
-        actors.store().tell(new Store.Lead(office.clockOffsetMillis()));
+        actors.store().tell(new Store.Lead(elected.clockOffsetMillis()));
         actors.heartbeats().tell(new HeartbeatMonitor.Lead());
         actors.elections().tell(new ElectionCoordinator.LeaderHeard());
       }
@@ -159,7 +161,7 @@ final class EffectExecutor {
               .tell(
                   new ElectionCoordinator.TermBegun(
                       begun.voteRequest(),
-                      core.remembers(),
+                      core.logComplete(),
                       addresses.locate(core.configuration())));
       case Effect.Campaign campaign ->
           actors.elections().tell(new ElectionCoordinator.CampaignNow(campaign.term()));
@@ -224,7 +226,7 @@ final class EffectExecutor {
                         answer.voteRequest(),
                         answer.preVote(),
                         answer.granted(),
-                        answer.remembers(),
+                        answer.logComplete(),
                         answer.term(),
                         answer.shardTime())));
   }
@@ -233,18 +235,18 @@ final class EffectExecutor {
    * Sends the vote request that this replica would use in an election. A leader ends the campaign
    * first: its coordinator hears of no other leader.
    */
-  void describeStanding(RaftCore core) {
+  void describeCandidate(RaftCore core) {
     if (core.role() instanceof Role.Leader) {
       actors.elections().tell(new ElectionCoordinator.LeaderHeard());
     }
-    VoteRequest standing =
+    VoteRequest request =
         new VoteRequest(
             core.self(), core.term() + 1, core.log().lastTerm(), core.log().lastIndex(), false);
     actors
         .elections()
         .tell(
             new ElectionCoordinator.Candidate(
-                standing, core.remembers(), addresses.locate(core.configuration())));
+                request, core.logComplete(), addresses.locate(core.configuration())));
   }
 
   private boolean isMove(NodeId to, RaftCore core) {
@@ -300,9 +302,9 @@ final class EffectExecutor {
   }
 
   /** Invites members that have never answered, because they may not know of the shard yet. */
-  void invite(List<Peer> uninvited, ShardBootstrap.Founders founders) {
+  void invite(List<Peer> uninvited, ShardBootstrap.InitialVoters initialVoters) {
     for (Peer peer : uninvited) {
-      refs.replica(peer).tell(new ShardReplica.Invite(founders, self, peer.id()));
+      refs.replica(peer).tell(new ShardReplica.Invite(initialVoters, self, peer.id()));
     }
   }
 }

@@ -8,6 +8,7 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.ReplicaEnvironment;
 import java.time.Duration;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -40,11 +41,11 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
   record CampaignNow(long term) implements Command {}
 
   /** The vote request that the own replicator would use. */
-  record Candidate(VoteRequest voteRequest, boolean remembers, Configuration configuration)
+  record Candidate(VoteRequest voteRequest, boolean logComplete, Configuration configuration)
       implements Command {}
 
   /** The own replicator began a term and voted for itself. */
-  record TermBegun(VoteRequest voteRequest, boolean remembers, Configuration configuration)
+  record TermBegun(VoteRequest voteRequest, boolean logComplete, Configuration configuration)
       implements Command {}
 
   /** A candidate's request, from its coordinator. */
@@ -57,7 +58,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
       VoteRequest voteRequest,
       boolean preVote,
       boolean granted,
-      boolean remembers,
+      boolean logComplete,
       long term,
       OptionalLong shardTime)
       implements Command {}
@@ -65,7 +66,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
   /**
    * A voter's answer, from its coordinator.
    *
-   * @param remembers whether the voter has everything that it has acknowledged
+   * @param logComplete whether the voter has everything that it has acknowledged
    */
   public record Answer(
       Peer from,
@@ -74,16 +75,16 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
       long inTerm,
       boolean preVote,
       boolean granted,
-      boolean remembers,
+      boolean logComplete,
       long term,
       OptionalLong shardTime)
       implements Command, RemoteMessage {}
 
   /** Starts the coordinator for a replica. Earlier messages are ignored. */
-  record Meet(Peer self, long lineage, ActorRef<Replicator.Command> replicator)
+  record Start(Peer self, long lineage, ActorRef<Replicator.Command> replicator)
       implements Command {}
 
-  /** Stops the coordinator until the next {@link Meet}. */
+  /** Stops the coordinator until the next {@link Start}. */
   record Suspend() implements Command {}
 
   private record Retry() implements Command {}
@@ -122,8 +123,8 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
   /** A coordinator without a replica. The actor outlives restarts of the replica. */
   static Behavior<Command> idle(ReplicaEnvironment environment, ReplicaRefs refs) {
     return Behaviors.receiveMessage(message ->
-        message instanceof Meet meet
-            ? create(environment, meet.self(), meet.lineage(), refs, meet.replicator())
+        message instanceof Start start
+            ? create(environment, start.self(), start.lineage(), refs, start.replicator())
             : Behaviors.same());
   }
 
@@ -146,7 +147,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
 
   private Behavior<Command> on(Command command) {
     switch (command) {
-      case Meet again -> {}
+      case Start again -> {}
       case Suspend suspend -> {
         timers.cancelAll();
         majorityLoss.over();
@@ -166,23 +167,23 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
         missingLeader.leaderHeard();
       }
       case CampaignNow now -> replicator.tell(new Replicator.BeginTerm(now.term(), true));
-      case Candidate standing -> {
+      case Candidate request -> {
         // A leader may have been heard since the request: the campaign is over then. Restarting it
         // without a retry timer would keep it under way forever, and every later suspicion would be
         // ignored.
         if (campaign instanceof Campaign.Preparing) {
-          majorityLoss.heard(self.id(), standing.remembers());
-          missingLeader.voters(standing.configuration());
-          backoff = backoff.standingIn(standing.voteRequest().term());
+          majorityLoss.heard(self.id(), request.logComplete());
+          missingLeader.voters(request.configuration());
+          backoff = backoff.candidateIn(request.voteRequest().term());
           campaign =
               Campaign.preVote(
-                  standing.voteRequest(), standing.remembers(), standing.configuration());
+                  request.voteRequest(), request.logComplete(), request.configuration());
           ask();
           tally();
         }
       }
       case TermBegun begun -> {
-        campaign = Campaign.poll(begun.voteRequest(), begun.remembers(), begun.configuration());
+        campaign = Campaign.vote(begun.voteRequest(), begun.logComplete(), begun.configuration());
         ask();
         // Votes take longer than pre-votes where they go to disk first. An early retry would only
         // begin another term.
@@ -261,21 +262,21 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
                 considered.voteRequest().term(),
                 considered.preVote(),
                 considered.granted(),
-                considered.remembers(),
+                considered.logComplete(),
                 considered.term(),
                 considered.shardTime()));
   }
 
   private void hear(Answer answer) {
-    answer.shardTime().ifPresent(time -> replicator.tell(new Replicator.TimeTold(time)));
+    answer.shardTime().ifPresent(time -> replicator.tell(new Replicator.ShardTimeSeen(time)));
     missingLeader.answeredBy(answer.from().id());
     if (campaign.isUnderWay()) {
-      majorityLoss.heard(answer.from().id(), answer.remembers());
+      majorityLoss.heard(answer.from().id(), answer.logComplete());
     }
     if (answer.granted()) {
       campaign =
           campaign.supportedBy(
-              answer.from().id(), answer.remembers(), answer.inTerm(), answer.preVote());
+              answer.from().id(), answer.logComplete(), answer.inTerm(), answer.preVote());
       tally();
     } else {
       replicator.tell(new Replicator.TermSeen(answer.term()));
@@ -292,9 +293,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
     } else {
       replicator.tell(
           new Replicator.BecomeLeader(
-              campaign.voteRequest().term(),
-              campaign.supporters(),
-              campaign.forgetfulSupporters()));
+              campaign.voteRequest().term(), campaign.supporters(), campaign.suspectSupporters()));
     }
     campaign = campaign.concluded();
   }

@@ -1,6 +1,7 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.environment.ReplicaEnvironment;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -41,7 +42,7 @@ final class HeartbeatMonitor {
 
   private record HeartbeatDue() implements Command {}
 
-  private record Look() implements Command {}
+  private record CheckSilence() implements Command {}
 
   private static final String TIMER = "beat-or-silence";
 
@@ -49,7 +50,7 @@ final class HeartbeatMonitor {
   private final TimerScheduler<Command> timers;
   private final ActorRef<Replicator.Command> replicator;
   private final ActorRef<ElectionCoordinator.Command> elections;
-  private final Duration betweenLooks;
+  private final Duration betweenChecks;
   private Optional<NodeId> leader = Optional.empty();
   private long heardAt;
   private long lastPause; // between the last two messages of the leader, in nanoseconds
@@ -65,7 +66,7 @@ final class HeartbeatMonitor {
     this.timers = timers;
     this.replicator = replicator;
     this.elections = elections;
-    this.betweenLooks = HeartbeatSchedule.restInterval(environment.raft());
+    this.betweenChecks = HeartbeatSchedule.restInterval(environment.raft());
   }
 
   static Behavior<Command> create(
@@ -104,7 +105,7 @@ final class HeartbeatMonitor {
           case LeaderHeard heard -> Behaviors.same();
           case ConnectionLost lost -> Behaviors.same();
           case LeaderAwaited late -> Behaviors.same();
-          case Look late -> Behaviors.same();
+          case CheckSilence late -> Behaviors.same();
         });
   }
 
@@ -129,12 +130,12 @@ final class HeartbeatMonitor {
           case LeaderAwaited waits -> {
             if (!awaited && leaderRests()) {
               awaited = true;
-              awaitLook();
+              awaitCheck();
             }
             yield Behaviors.same();
           }
-          case Look look -> {
-            look();
+          case CheckSilence check -> {
+            check();
             yield Behaviors.same();
           }
           case ConnectionLost lost -> {
@@ -171,7 +172,7 @@ final class HeartbeatMonitor {
     return lastPause > environment.raft().lease().toNanos();
   }
 
-  private void look() {
+  private void check() {
     if (environment.clock().nanos() - heardAt >= allowedSilence().toNanos()) {
       elections.tell(new ElectionCoordinator.Suspect());
       listen(drawn());
@@ -179,7 +180,7 @@ final class HeartbeatMonitor {
       if (silence.compareTo(environment.raft().suspectAfter().min()) < 0) {
         silence = drawn(); // the leader was heard after its connection was lost
       }
-      awaitLook();
+      awaitCheck();
     }
   }
 
@@ -194,7 +195,7 @@ final class HeartbeatMonitor {
     lastPause = 0;
     awaited = false;
     silence = suspicious;
-    awaitLook();
+    awaitCheck();
   }
 
   /**
@@ -202,10 +203,11 @@ final class HeartbeatMonitor {
    * A heartbeat that arrives by then postpones the first, and the thread does not wake for each
    * shard separately.
    */
-  private void awaitLook() {
+  private void awaitCheck() {
     long now = environment.clock().nanos();
     Duration left = allowedSilence().minusNanos(now - heardAt);
-    Duration together = HeartbeatSchedule.untilMultiple(betweenLooks, now);
-    timers.startSingleTimer(TIMER, new Look(), left.compareTo(together) < 0 ? left : together);
+    Duration together = HeartbeatSchedule.untilMultiple(betweenChecks, now);
+    timers.startSingleTimer(
+        TIMER, new CheckSilence(), left.compareTo(together) < 0 ? left : together);
   }
 }

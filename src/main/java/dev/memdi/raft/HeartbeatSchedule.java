@@ -10,7 +10,7 @@ import java.time.Duration;
  */
 final class HeartbeatSchedule {
   /** After this many heartbeats without work, the leader is idle. */
-  static final int CALM_BEATS = 40;
+  static final int IDLE_AFTER = 40;
 
   private final Duration often;
   private final Duration keepingLease;
@@ -60,7 +60,7 @@ final class HeartbeatSchedule {
   }
 
   private boolean isResting() {
-    return idleHeartbeats >= CALM_BEATS;
+    return idleHeartbeats >= IDLE_AFTER;
   }
 
   Duration untilNext(long now) {

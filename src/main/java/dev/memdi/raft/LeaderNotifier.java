@@ -3,6 +3,7 @@ package dev.memdi.raft;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.ReplicaEnvironment;
 import java.util.Optional;
 
 /** Passes on news of the leader: to the replica's actors at a bounded rate, to the edge at once. */
@@ -11,8 +12,8 @@ final class LeaderNotifier {
   private final ReplicaEnvironment environment;
   private final Peer self;
   private final ReplicaActors actors;
-  private Optional<NodeId> toldEdge = Optional.empty();
-  private long toldEdgeTerm;
+  private Optional<NodeId> reportedLeader = Optional.empty();
+  private long reportedTerm;
   private Optional<NodeId> notified = Optional.empty();
   private long notifiedAt = RaftCore.NEVER;
   private long heardAt = RaftCore.NEVER;
@@ -43,9 +44,9 @@ final class LeaderNotifier {
 
   void tell(RaftCore core, AddressBook addresses) {
     Optional<NodeId> leader = core.leader();
-    if (core.term() != toldEdgeTerm || !leader.equals(toldEdge)) {
-      toldEdgeTerm = core.term();
-      toldEdge = leader;
+    if (core.term() != reportedTerm || !leader.equals(reportedLeader)) {
+      reportedTerm = core.term();
+      reportedLeader = leader;
       Optional<Peer> peer =
           leader.flatMap(id -> id.equals(core.self()) ? Optional.of(self) : addresses.peer(id));
       actors.edge().accept(new LeaderChange(shard, core.term(), peer));

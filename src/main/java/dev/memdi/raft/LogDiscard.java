@@ -3,6 +3,7 @@ package dev.memdi.raft;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableChange;
+import dev.memdi.raft.storage.LogEvent;
 import java.io.IOException;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -31,7 +32,7 @@ final class LogDiscard {
   }
 
   private boolean isNoted() throws IOException {
-    return DamagedLog.isBeingGivenUp(replica.actor.getSystem(), replica.logName(), plugins());
+    return DamagedLog.isBeingDiscarded(replica.actor.getSystem(), replica.logName(), plugins());
   }
 
   private DurableLog.Plugins plugins() {
@@ -40,15 +41,15 @@ final class LogDiscard {
 
   /** Starts to discard the log. {@link #over} must be called with the answer. */
   void begin(boolean damaged) {
-    ActorRef<DurableLog.GivenUp> told =
-        replica.actor.messageAdapter(DurableLog.GivenUp.class, ShardReplica.GivenUp::new);
+    ActorRef<DurableLog.Discarded> told =
+        replica.actor.messageAdapter(DurableLog.Discarded.class, ShardReplica.Discarded::new);
     replica.actor.spawnAnonymous(
         damaged
-            ? DurableLog.giveUp(replica.logName(), plugins(), told)
-            : DurableLog.empty(replica.logName(), plugins(), told));
+            ? DurableLog.quarantine(replica.logName(), plugins(), told)
+            : DurableLog.delete(replica.logName(), plugins(), told));
   }
 
-  void over(DurableLog.GivenUp told) {
+  void over(DurableLog.Discarded told) {
     removed = told.failure().isEmpty();
     if (removed) {
       replica
@@ -80,15 +81,14 @@ final class LogDiscard {
    *
    * @return whether that must be noted on disk first: an answer follows
    */
-  boolean begunAnew() throws IOException {
+  boolean markReplaced() throws IOException {
     boolean noted = isNoted();
     if (noted) {
       replica.actor.spawnAnonymous(
-          DamagedLog.begunAnew(
+          DamagedLog.markReplaced(
               replica.logName(),
               plugins(),
-              replica.actor.messageAdapter(
-                  DamagedLog.BegunAnew.class, ShardReplica.BegunAnew::new)));
+              replica.actor.messageAdapter(DamagedLog.Replaced.class, ShardReplica.Replaced::new)));
     }
     return noted;
   }

@@ -8,6 +8,8 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.ReplicaIdentity;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.maintenance.IndexSkips;
+import dev.memdi.raft.maintenance.MaintenancePlan;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,7 +17,7 @@ import java.util.Optional;
 final class MaintenanceExecutor {
   private final MaintenancePlan maintenance;
   private final IndexSkips skips;
-  private final ShardBootstrap.Founders founders;
+  private final ShardBootstrap.InitialVoters initialVoters;
   private final Clock clock;
   private final EffectExecutor effects;
   private final CoreDriver driver;
@@ -25,22 +27,22 @@ final class MaintenanceExecutor {
   MaintenanceExecutor(
       MaintenancePlan maintenance,
       IndexSkips skips,
-      ShardBootstrap.Founders founders,
+      ShardBootstrap.InitialVoters initialVoters,
       Clock clock,
       EffectExecutor effects,
       CoreDriver driver) {
     this.maintenance = maintenance;
     this.skips = skips;
-    this.founders = founders;
+    this.initialVoters = initialVoters;
     this.clock = clock;
     this.effects = effects;
     this.driver = driver;
   }
 
-  void beat() {
+  void heartbeat() {
     driver.step(new Input.Heartbeat());
     effects.afterHeartbeat(core());
-    effects.invite(maintenance.uninvited(core(), clock.nanos()), founders);
+    effects.invite(maintenance.uninvited(core(), clock.nanos()), initialVoters);
     effects.dismiss(maintenance.forgotten(core()), core().term());
     manage();
     if (core().isLeader() && (maintenance.isUneven() || maintenance.isUnsettled(core()))) {
@@ -57,8 +59,9 @@ final class MaintenanceExecutor {
   }
 
   void viewChanged(Replicator.ViewChanged changed) {
-    boolean isNews = !maintenance.isFor(changed.seats());
-    maintenance.viewChanged(changed.view(), changed.unwanted(), changed.seats(), clock.nanos());
+    boolean isNews = !maintenance.isFor(changed.assignment());
+    maintenance.viewChanged(
+        changed.view(), changed.unwanted(), changed.assignment(), clock.nanos());
     if (core().isLeader() && (isNews || maintenance.isUnsettled(core()))) {
       effects.busy(); // there may be a change to make
     }
@@ -73,11 +76,11 @@ final class MaintenanceExecutor {
    * appears, the next term goes on without it.
    */
   void becomeLeader(Replicator.BecomeLeader won) {
-    boolean waits = won.term() == 1 && skips.awaitsFounders(core().log());
+    boolean waits = won.term() == 1 && skips.awaitsInitialVoters(core().log());
     postponed = waits ? Optional.of(won) : Optional.empty();
     if (!waits) {
       long floor = skips.floor(core().log());
-      driver.step(new Input.BecomeLeader(won.term(), won.supporters(), won.forgetful(), floor));
+      driver.step(new Input.BecomeLeader(won.term(), won.supporters(), won.suspects(), floor));
     }
   }
 
@@ -100,7 +103,7 @@ final class MaintenanceExecutor {
   }
 
   void askedIfNeeded(Peer node) {
-    if (maintenance.isWholeWithout(node.id(), core(), clock.nanos())) {
+    if (maintenance.isCompleteWithout(node.id(), core(), clock.nanos())) {
       effects.tellNotNeeded(node);
     }
   }

@@ -3,6 +3,7 @@ package dev.memdi.raft;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.environment.ReplicaEnvironment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -16,7 +17,7 @@ final class MajorityLossDetector {
   private final ReplicaEnvironment environment;
   private final int shard;
   private final Logger log;
-  private final TreeSet<NodeId> forgetful = new TreeSet<>();
+  private final TreeSet<NodeId> suspects = new TreeSet<>();
   private boolean told;
 
   MajorityLossDetector(ReplicaEnvironment environment, int shard, Logger log) {
@@ -26,31 +27,31 @@ final class MajorityLossDetector {
   }
 
   /** Records whether a voter, which may be this replica, has everything that it acknowledged. */
-  void heard(NodeId voter, boolean remembers) {
-    if (remembers) {
-      forgetful.remove(voter);
+  void heard(NodeId voter, boolean logComplete) {
+    if (logComplete) {
+      suspects.remove(voter);
     } else {
-      forgetful.add(voter);
+      suspects.add(voter);
     }
   }
 
   /** Whether any voter may lack acknowledged entries. Every member must be asked then. */
   boolean isAnyLogSuspect() {
-    return !forgetful.isEmpty();
+    return !suspects.isEmpty();
   }
 
   /** Reports the loss of the majority, if these voters could not elect a leader because of it. */
   void judge(Configuration voters) {
-    if (told || forgetful.isEmpty() || voters.voters().isEmpty()) {
+    if (told || suspects.isEmpty() || voters.voters().isEmpty()) {
       return;
     }
-    if (!voters.meetsEveryMajority(id -> !forgetful.contains(id))) {
+    if (!voters.meetsEveryMajority(id -> !suspects.contains(id))) {
       told = true;
       List<NodeId> members = new ArrayList<>(voters.members().stream().map(Member::id).toList());
       log.error(
           "shard {}: lost its majority: {} crashed and may lack writes that they acknowledged. {}",
           shard,
-          forgetful,
+          suspects,
           environment.parameters().acceptLoss()
               ? "It continues from the longest log as soon as all of " + members + " answer."
               : "It waits, because memdi.cluster.on-majority-loss is wait. With continue, it would"
@@ -61,7 +62,7 @@ final class MajorityLossDetector {
 
   /** There is a leader. */
   void over() {
-    forgetful.clear();
+    suspects.clear();
     if (told) {
       told = false;
       environment.listener().majorityLost(shard, false);

@@ -4,6 +4,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.LeaderWait;
 import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.environment.ReplicaEnvironment;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,12 +1,13 @@
 package dev.memdi.raft;
 
+import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.store.Store;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * The copies of a replica's state that edges are reading. Each has a {@link CopyReader}. A
+ * The copies of a replica's state that edges are reading. Each has a {@link SnapshotExporter}. A
  * replicator has no other child actors.
  */
 final class OpenCopies {
@@ -24,7 +25,7 @@ final class OpenCopies {
   }
 
   /** Starts a copy once a linearizable read is possible. */
-  ReadQueue.Waiting asked(Replicator.OpenCopy asked) {
+  ReadQueue.Waiting asked(Replicator.OpenSnapshot asked) {
     return new ReadQueue.Waiting() {
       @Override
       public void serve(ActorRef<Store.Command> store, long shardTime) {
@@ -38,7 +39,7 @@ final class OpenCopies {
     };
   }
 
-  private void open(Replicator.OpenCopy asked, ActorRef<Store.Command> store, long shardTime) {
+  private void open(Replicator.OpenSnapshot asked, ActorRef<Store.Command> store, long shardTime) {
     if (context.getChildren().size() >= MOST) {
       asked
           .rejectTo()
@@ -46,11 +47,11 @@ final class OpenCopies {
       return;
     }
     context.spawnAnonymous(
-        CopyReader.create(
+        SnapshotExporter.create(
             environment.post(),
             environment.raft().snapshot().chunkBytes(),
             shardTime,
-            CopyReader.LONGEST,
+            SnapshotExporter.LONGEST,
             store,
             asked.replyTo()));
   }

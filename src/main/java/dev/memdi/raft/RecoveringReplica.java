@@ -4,6 +4,10 @@ import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
+import dev.memdi.raft.storage.DurableFold;
+import dev.memdi.raft.storage.InitialState;
+import dev.memdi.raft.storage.LogEvent;
+import dev.memdi.raft.storage.SnapshotLoader;
 import dev.memdi.store.ShardSnapshot;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,9 +45,9 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   private Optional<Loading> loading = Optional.empty();
   private boolean discarding;
   private boolean discarded; // the log records this; it remains to be noted on disk
-  private boolean givingUp; // the log was damaged: once it is removed, that is noted
+  private boolean replacingDamaged; // the log was damaged: once it is removed, that is noted
   private boolean removing;
-  private boolean takingBack; // the shard's creation is rolled back, if the log allows it
+  private boolean rollingBack; // the shard's creation is rolled back, if the log allows it
 
   private RecoveringReplica(ReplicaContext replica) {
     super(replica.actor);
@@ -53,12 +57,12 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
 
   static Behavior<ShardReplica.Command> begin(ReplicaContext replica) {
     RecoveringReplica recovering = new RecoveringReplica(replica);
-    AdmissionStatus gate = AdmissionStatus.of(replica.actor.getSystem());
-    if (gate.isOpen()) {
+    AdmissionStatus admission = AdmissionStatus.of(replica.actor.getSystem());
+    if (admission.isOpen()) {
       recovering.readLog();
     } else {
       ActorRef<ShardReplica.Command> self = replica.actor.getSelf();
-      gate.whenOpen(() -> self.tell(new ShardReplica.TryAgain()));
+      admission.whenOpen(() -> self.tell(new ShardReplica.TryAgain()));
     }
     return recovering;
   }
@@ -93,7 +97,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
    */
   static Behavior<ShardReplica.Command> rollBackCreation(ReplicaContext replica) {
     RecoveringReplica recovering = new RecoveringReplica(replica);
-    recovering.takingBack = true;
+    recovering.rollingBack = true;
     replica.stopActors(child -> false);
     recovering.tryAgainIn(Duration.ZERO);
     return recovering;
@@ -122,7 +126,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     if (!DurableLog.isDamage(cause)) {
       return this; // the log stops, and another attempt follows
     }
-    givingUp = true;
+    replacingDamaged = true;
     remove(true);
     return this;
   }
@@ -144,7 +148,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     replica.findQuarantined();
     try {
       if (removal.isUnfinished()) {
-        givingUp = true;
+        replacingDamaged = true;
         remove(true);
         return;
       }
@@ -202,11 +206,11 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
         discarded = discarding;
         yield discarding ? blank() : this;
       }
-      case ShardReplica.BegunAnew told when told.told().failure().isPresent() ->
+      case ShardReplica.Replaced told when told.told().failure().isPresent() ->
           notKnown(told.told().failure().get());
-      case ShardReplica.BegunAnew told -> new BlankReplica(replica, log, false);
+      case ShardReplica.Replaced told -> new BlankReplica(replica, log, false);
       case ShardReplica.Unreadable unreadable -> unreadable(unreadable.why().cause());
-      case ShardReplica.GivenUp givenUp -> {
+      case ShardReplica.Discarded givenUp -> {
         removing = false;
         removal.over(givenUp.told());
         tryAgainIn(PAUSE);
@@ -226,7 +230,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   /** The log records that the replica holds no data. For a damaged log, that is noted first. */
   private Behavior<ShardReplica.Command> blank() {
     try {
-      return removal.begunAnew() ? this : new BlankReplica(replica, log, false);
+      return removal.markReplaced() ? this : new BlankReplica(replica, log, false);
     } catch (IOException e) {
       return notKnown(e);
     }
@@ -240,28 +244,28 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
 
   private Behavior<ShardReplica.Command> found(DurableLog.Recovered<DurableState> found) {
     DurableState state = found.state();
-    if (takingBack && replica.environment.rules().mayTakeBirthBack(state)) {
+    if (rollingBack && replica.environment.rules().mayRollBackBootstrap(state)) {
       replica
           .log()
           .warn(
               "shard {}: rolling back its creation, because a majority of the initial voters holds"
                   + " no data of it",
               replica.shard);
-      takingBack = false;
+      rollingBack = false;
       remove(false);
       return this;
     }
-    if (state.founded().isEmpty() && givingUp) {
+    if (state.created().isEmpty() && replacingDamaged) {
       replica
           .log()
           .warn("shard {}: starts empty; the other replicas bring it up to date", replica.shard);
       return discard(replica, log.orElseThrow());
     }
-    if (state.founded().isEmpty()) {
+    if (state.created().isEmpty()) {
       return new BlankReplica(replica, log, !state.discarded());
     }
     if (found.chunks().isEmpty()) {
-      return born(state, Optional.empty());
+      return activate(state, Optional.empty());
     }
     ActorRef<ShardReplica.Command> self = replica.actor.getSelf();
     ActorRef<SnapshotLoader.Next> loader =
@@ -283,21 +287,21 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     }
     replica.actor.unwatch(loading.get().loader());
     replica.actor.stop(loading.get().loader());
-    return born(loaded.state(), Optional.of(loaded.snapshot()));
+    return activate(loaded.state(), Optional.of(loaded.snapshot()));
   }
 
-  private Behavior<ShardReplica.Command> born(
+  private Behavior<ShardReplica.Command> activate(
       DurableState state, Optional<ShardSnapshot> snapshot) {
-    DurableChange.Founded founded = state.founded().orElseThrow();
+    DurableChange.Created created = state.created().orElseThrow();
     replica
         .log()
         .info(
             "shard {}: recovered as {} in term {} with the log {}",
             replica.shard,
-            founded.self(),
+            created.self(),
             state.term(),
             state.log());
     return new ActiveReplica(
-        replica, log, InitialState.recovered(replica.environment, state, founded, snapshot));
+        replica, log, InitialState.recovered(replica.environment, state, created, snapshot));
   }
 }

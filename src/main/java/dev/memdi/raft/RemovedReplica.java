@@ -23,11 +23,11 @@ final class RemovedReplica extends AbstractBehavior<ShardReplica.Command> {
   static Behavior<ShardReplica.Command> begin(ReplicaContext replica) {
     replica.stopActors(child -> false);
     RemovedReplica removed = new RemovedReplica(replica);
-    removed.look();
+    removed.check();
     return removed;
   }
 
-  private void look() {
+  private void check() {
     replica.timers.startSingleTimer(
         ShardReplica.TryAgain.class, new ShardReplica.TryAgain(), NOT_YET);
   }
@@ -45,7 +45,7 @@ final class RemovedReplica extends AbstractBehavior<ShardReplica.Command> {
       if (replica.left() == 0) {
         return new BlankReplica(replica, Optional.empty(), true);
       }
-      look();
+      check();
     }
     return this;
   }

@@ -1,6 +1,7 @@
 package dev.memdi.raft;
 
 import dev.memdi.durable.DurableLog;
+import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
 import java.util.Optional;

@@ -9,6 +9,7 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.ReplicaIdentity;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.ReplicaEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,7 @@ final class ReplicaContext {
   final ReplicaRefs refs;
   ClusterView view = ClusterView.EMPTY;
   SortedSet<NodeId> unwanted = new TreeSet<>();
-  Seats seats = Seats.ANYWHERE;
+  Seats assignment = Seats.ANYWHERE;
 
   /** The number of times that the replica's actors were started. */
   long starts;
@@ -48,7 +49,7 @@ final class ReplicaContext {
   private Optional<ActorRef<ElectionCoordinator.Command>> elections = Optional.empty();
 
   /** The place of the replica's quarantined log, until no replica needs it. */
-  private Optional<String> setAside = Optional.empty();
+  private Optional<String> quarantinePlace = Optional.empty();
 
   private boolean disposing;
 
@@ -90,17 +91,17 @@ final class ReplicaContext {
    * The place of the quarantined log, if there is one because the replica is not up to date yet.
    */
   Optional<String> findQuarantined() {
-    setAside =
+    quarantinePlace =
         environment
             .log()
             .flatMap(plugins -> DamagedLog.place(actor.getSystem(), logName(), plugins));
     disposing = false;
-    if (setAside.isPresent()) {
+    if (quarantinePlace.isPresent()) {
       timers.startTimerWithFixedDelay(
           ShardReplica.AskDue.class, new ShardReplica.AskDue(), ASK_INTERVAL);
     }
-    environment.listener().setAside(shard, setAside);
-    return setAside;
+    environment.listener().quarantined(shard, quarantinePlace);
+    return quarantinePlace;
   }
 
   /** Asks the other replicas: the shard's leader knows. */
@@ -125,7 +126,7 @@ final class ReplicaContext {
    * again.
    */
   void deleteQuarantined() {
-    if (setAside.isPresent() && !disposing) {
+    if (quarantinePlace.isPresent() && !disposing) {
       disposing = true;
       timers.cancel(ShardReplica.AskDue.class);
       actor.spawnAnonymous(
@@ -137,7 +138,7 @@ final class ReplicaContext {
   }
 
   void disposed(DamagedLog.Disposed told) {
-    String place = setAside.orElse("");
+    String place = quarantinePlace.orElse("");
     if (told.failure().isPresent()) {
       String why = DurableLog.reason(told.failure().get());
       log().warn("shard {}: can't delete the quarantined log {}: {}", shard, place, why);
@@ -147,15 +148,15 @@ final class ReplicaContext {
               "shard {}: deleted the quarantined log {}, which is not needed any more",
               shard,
               place);
-      setAside = Optional.empty();
-      environment.listener().setAside(shard, setAside);
+      quarantinePlace = Optional.empty();
+      environment.listener().quarantined(shard, quarantinePlace);
     }
   }
 
   void viewChanged(ShardReplica.ViewChanged changed) {
     view = changed.view();
     unwanted = changed.unwanted();
-    seats = changed.seats();
+    assignment = changed.assignment();
   }
 
   /** The identity and the address of the node's next replica. */
@@ -164,7 +165,7 @@ final class ReplicaContext {
   }
 
   /** The node has a replica with that identity. */
-  void founded(NodeId identity) {
+  void created(NodeId identity) {
     if (ReplicaIdentity.isOf(nextIdentity, identity)) {
       nextIdentity = ReplicaIdentity.next(identity);
     }

@@ -13,6 +13,12 @@ import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.maintenance.IndexSkips;
+import dev.memdi.raft.maintenance.MaintenancePlan;
+import dev.memdi.raft.storage.InitialState;
+import dev.memdi.raft.storage.LogWriter;
+import dev.memdi.raft.storage.SnapshotNotSavedException;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
 import java.util.List;
@@ -61,10 +67,10 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   /**
    * Requests a copy of the state, at least as new as a linearizable read. The answer is {@link
-   * CopyReader.Opened} or {@link RejectedBurst}.
+   * SnapshotExporter.Opened} or {@link RejectedBurst}.
    */
-  public record OpenCopy(
-      long number, ActorRef<CopyReader.Told> replyTo, ActorRef<RejectedBurst> rejectTo)
+  public record OpenSnapshot(
+      long number, ActorRef<SnapshotExporter.Reply> replyTo, ActorRef<RejectedBurst> rejectTo)
       implements Command, RemoteMessage {}
 
   /** Reads of this replica's current state, which may be old. */
@@ -83,7 +89,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   /** The node is stopping: transfer leadership and accept none. */
   public record StepAside() implements Command {}
 
-  public record ViewChanged(ClusterView view, SortedSet<NodeId> unwanted, Seats seats)
+  public record ViewChanged(ClusterView view, SortedSet<NodeId> unwanted, Seats assignment)
       implements Command {
     ViewChanged(ClusterView view, SortedSet<NodeId> unwanted) {
       this(view, unwanted, Seats.ANYWHERE);
@@ -102,17 +108,17 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   record BeginTerm(long term, boolean transfer) implements Command {}
 
-  record BecomeLeader(long term, List<NodeId> supporters, List<NodeId> forgetful)
+  record BecomeLeader(long term, List<NodeId> supporters, List<NodeId> suspects)
       implements Command {
     public BecomeLeader {
       supporters = List.copyOf(supporters);
-      forgetful = List.copyOf(forgetful);
+      suspects = List.copyOf(suspects);
     }
   }
 
   record TermSeen(long term) implements Command {}
 
-  record TimeTold(long shardTime) implements Command {}
+  record ShardTimeSeen(long shardTime) implements Command {}
 
   /** A snapshot of the applied state, for followers that lack it or for the log. */
   record Captured(ShardSnapshot snapshot) implements Command {}
@@ -133,22 +139,22 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
    */
   record Dismissed(long term, boolean certain, boolean recovered) implements Command {}
 
-  /** Starts a replica; {@code life} tells its log's replies from those to an earlier run. */
-  record Meet(long life, InitialState initialState, ReplicaActors actors) implements Command {}
+  /** Starts a replica; {@code runId} tells its log's replies from those to an earlier run. */
+  record Start(long runId, InitialState initialState, ReplicaActors actors) implements Command {}
 
   /** The node has transferred its leadership: send nothing more, and mark the log as complete. */
   record Settle(ActorRef<ShardReplica.Settled> replyTo) implements Command {}
 
-  /** Stops the replicator until the next {@link Meet}. Its state is void. */
+  /** Stops the replicator until the next {@link Start}. Its state is void. */
   record Suspend() implements Command {}
 
   private final int shard;
   private final long lineage;
-  private final AdmissionStatus gate;
+  private final AdmissionStatus admission;
   private final ReplicaActors actors;
   private final Behavior<Command> idle; // the behavior without a replica
   private final MaintenancePlan maintenance;
-  private final OpenCopies copies;
+  private final OpenCopies exports;
   private final EffectExecutor effects;
   private final Optional<LogWriter> log;
   private final CoreDriver driver;
@@ -160,21 +166,21 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       ReplicaEnvironment environment,
       int shard,
       ReplicaRefs refs,
-      Meet meet) {
+      Start start) {
     super(context);
-    InitialState initialState = meet.initialState();
+    InitialState initialState = start.initialState();
     this.idle = create(environment, shard, refs);
     this.shard = shard;
-    this.gate = AdmissionStatus.of(context.getSystem());
-    this.lineage = initialState.founders().lineage();
-    this.actors = meet.actors();
+    this.admission = AdmissionStatus.of(context.getSystem());
+    this.lineage = initialState.initialVoters().lineage();
+    this.actors = start.actors();
     this.maintenance =
         new MaintenancePlan(
             environment::cluster,
             environment.keyspace().durability(),
             shard,
             environment.self().id());
-    this.copies = new OpenCopies(context, environment, shard);
+    this.exports = new OpenCopies(context, environment, shard);
     var writes = new WriteQueue(shard, environment.raft().pendingBytes(), environment.post());
     var reads = new ReadQueue();
     this.effects =
@@ -196,11 +202,11 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
                 new LogWriter(
                     ref,
                     context.messageAdapter(DurableLog.Reply.class, Logged::new),
-                    environment.heldBack(shard, context.getSystem()),
+                    environment.retainedSegments(shard, context.getSystem()),
                     environment,
                     shard,
                     initialState,
-                    meet.life()));
+                    start.runId()));
     this.driver = new CoreDriver(environment, shard, writes, effects, log, initialState.core());
     this.batcher =
         new RequestBatcher(
@@ -217,7 +223,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         new MaintenanceExecutor(
             maintenance,
             new IndexSkips(environment.revisions(), environment::cluster),
-            initialState.founders(),
+            initialState.initialVoters(),
             environment.clock(),
             effects,
             driver);
@@ -226,14 +232,14 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   }
 
   /**
-   * A replicator without a replica, until it receives {@link Meet}. The same actor serves every
+   * A replicator without a replica, until it receives {@link Start}. The same actor serves every
    * restart of the replica. Other nodes know it by its path, and their transport would not find a
    * new actor with that path.
    */
   static Behavior<Command> create(ReplicaEnvironment environment, int shard, ReplicaRefs refs) {
     return Behaviors.receive((context, message) ->
-        message instanceof Meet meet
-            ? new Replicator(context, environment, shard, refs, meet)
+        message instanceof Start start
+            ? new Replicator(context, environment, shard, refs, start)
             : Behaviors.same());
   }
 
@@ -247,18 +253,18 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case FromPeer m -> receive(m);
       case Write m -> batcher.write(m);
       case Read m -> batcher.read(m);
-      case OpenCopy m -> batcher.read(copies.asked(m));
+      case OpenSnapshot m -> batcher.read(exports.asked(m));
       case ReadLocal m -> batcher.readLocal(m);
       case Propose m when maintenance.isUnderstood(m.burst()) -> batcher.propose(m.burst());
       case Propose m -> {} // the store proposes it again
       case Flush m -> batcher.flush();
-      case Heartbeat m -> maintenanceExecutor.beat();
+      case Heartbeat m -> maintenanceExecutor.heartbeat();
       case ViewChanged m -> maintenanceExecutor.viewChanged(m);
       case TransferLeadership m -> maintenanceExecutor.transferLeadership(m.target());
       case StepAside m -> maintenanceExecutor.stepAside();
       case BlankSeen m -> maintenance.blankSeen(m.node());
       case AskedIfNeeded m -> maintenanceExecutor.askedIfNeeded(m.node());
-      case DescribeCandidate m -> effects.describeStanding(driver.core());
+      case DescribeCandidate m -> effects.describeCandidate(driver.core());
       case ConsiderVote m -> maintenanceExecutor.consider(m);
       case BeginTerm m -> {
         if (!maintenance.isSteppingAside()) {
@@ -268,7 +274,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case BecomeLeader m -> maintenanceExecutor.becomeLeader(m);
       case SkipTo m -> maintenanceExecutor.skipTo(m.index());
       case TermSeen m -> driver.step(new Input.TermSeen(m.term()));
-      case TimeTold m -> driver.step(new Input.TimeTold(m.shardTime()));
+      case ShardTimeSeen m -> driver.step(new Input.ShardTimeSeen(m.shardTime()));
       case Captured m -> driver.captured(m.snapshot());
       case Dismissed m -> {
         if (maintenanceExecutor.isRemoved(m)) {
@@ -276,10 +282,10 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         }
       }
       case Logged m -> {
-        gate.wrote();
+        admission.wrote();
         try {
           driver.logged(m.reply());
-        } catch (SnapshotNotKeptException e) {
+        } catch (SnapshotNotSavedException e) {
           actors.logFailed().accept(e);
           return end();
         }
@@ -288,7 +294,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         actors.reads().close();
         return StoppingReplicator.create(log, m.replyTo(), shard, this::end);
       }
-      case Meet again -> {}
+      case Start again -> {}
       case Suspend suspend -> {
         return end();
       }
@@ -307,7 +313,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     RaftCore core = driver.core();
     if (!core.rules().isMeantFor(m.to(), core.self())
         || m.lineage() != lineage
-        || !gate.mayHear(m.from().address())) {
+        || !admission.mayHear(m.from().address())) {
       return;
     }
     if (m.message() instanceof Message.SnapshotChunk chunk

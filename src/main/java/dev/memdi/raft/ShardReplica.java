@@ -11,6 +11,7 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
@@ -37,7 +38,7 @@ public final class ShardReplica {
       implements Command, RemoteMessage {}
 
   /** The leader of a shard adds this replica. */
-  public record Invite(ShardBootstrap.Founders founders, Peer leader, NodeId to)
+  public record Invite(ShardBootstrap.InitialVoters initialVoters, Peer leader, NodeId to)
       implements Command, RemoteMessage {}
 
   /**
@@ -77,9 +78,9 @@ public final class ShardReplica {
    * The nodes of the cluster.
    *
    * @param unwanted the incarnations that an operator wants to remove
-   * @param seats which of them should hold the shard's replicas
+   * @param assignment which of them should hold the shard's replicas
    */
-  public record ViewChanged(ClusterView view, SortedSet<NodeId> unwanted, Seats seats)
+  public record ViewChanged(ClusterView view, SortedSet<NodeId> unwanted, Seats assignment)
       implements AtAnyTime {
     public ViewChanged(ClusterView view, SortedSet<NodeId> unwanted) {
       this(view, unwanted, Seats.ANYWHERE);
@@ -119,9 +120,9 @@ public final class ShardReplica {
   /** The replicator's state in memory does not match the log on disk. */
   record LogFailed(Throwable why) implements Command {}
 
-  record GivenUp(DurableLog.GivenUp told) implements Command {}
+  record Discarded(DurableLog.Discarded told) implements Command {}
 
-  record BegunAnew(DamagedLog.BegunAnew told) implements Command {}
+  record Replaced(DamagedLog.Replaced told) implements Command {}
 
   /** The snapshot at the start of the log with that state is loaded. */
   record Loaded(DurableState state, ShardSnapshot snapshot) implements Command {}

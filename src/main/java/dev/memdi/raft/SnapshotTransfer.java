@@ -5,6 +5,7 @@ import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.environment.MovePace;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package dev.memdi.raft;
 
+import dev.memdi.raft.storage.LogWriter;
+import dev.memdi.raft.storage.SnapshotNotSavedException;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -39,7 +41,7 @@ final class StoppingReplicator {
       Supplier<Behavior<Replicator.Command>> suspended) {
     StoppingReplicator settling = new StoppingReplicator(log, replyTo, shard, suspended);
     log.ifPresent(LogWriter::settle);
-    settling.goOn();
+    settling.writeNext();
     return Behaviors.receiveMessage(settling::on);
   }
 
@@ -50,18 +52,18 @@ final class StoppingReplicator {
     if (command instanceof Replicator.Logged logged && log.isPresent()) {
       try {
         var _ = log.get().durable(logged.reply());
-      } catch (SnapshotNotKeptException e) {
+      } catch (SnapshotNotSavedException e) {
         tell(); // nothing more is written: this stop is like a crash
         return Behaviors.same();
       }
-      goOn();
+      writeNext();
     }
     return Behaviors.same();
   }
 
-  private void goOn() {
+  private void writeNext() {
     log.ifPresent(writer -> {
-      while (writer.goOn().isPresent()) {
+      while (writer.writeNext().isPresent()) {
         // for batches without a change; the effects that waited are dropped
       }
     });

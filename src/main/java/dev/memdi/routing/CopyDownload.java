@@ -1,10 +1,10 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Refusal;
-import dev.memdi.raft.CopyReader;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
+import dev.memdi.raft.SnapshotExporter;
 import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -40,7 +40,7 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
 
   sealed interface Command {}
 
-  private record Told(CopyReader.Told told) implements Command {}
+  private record Told(SnapshotExporter.Reply told) implements Command {}
 
   private record Rejected(RejectedBurst rejected) implements Command {}
 
@@ -58,11 +58,11 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
   private final ReplicaRefs refs;
   private final Deque<Peer> candidates;
   private final TimerScheduler<Command> timers;
-  private final ActorRef<CopyReader.Told> toldTo;
+  private final ActorRef<SnapshotExporter.Reply> toldTo;
   private final ActorRef<RejectedBurst> rejectionsTo;
   private Optional<Consumer<ShardCopy.Opening>> opening;
   private Optional<Consumer<ShardCopy.Next>> wanted = Optional.empty();
-  private Optional<ActorRef<CopyReader.Command>> reader = Optional.empty();
+  private Optional<ActorRef<SnapshotExporter.Command>> reader = Optional.empty();
   private long from;
   private int attempts;
 
@@ -78,7 +78,7 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
     this.refs = refs;
     this.timers = timers;
     this.candidates = new ArrayDeque<>(candidates);
-    this.toldTo = context.messageAdapter(CopyReader.Told.class, Told::new);
+    this.toldTo = context.messageAdapter(SnapshotExporter.Reply.class, Told::new);
     this.rejectionsTo = context.messageAdapter(RejectedBurst.class, Rejected::new);
     this.opening = Optional.of(whenDone);
     timers.startTimerWithFixedDelay(Again.class, new Again(), AGAIN, AGAIN);
@@ -103,8 +103,8 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
 
   private Behavior<Command> on(Command command) {
     return switch (command) {
-      case Told(CopyReader.Opened opened) -> opened(opened);
-      case Told(CopyReader.Piece piece) -> arrived(piece);
+      case Told(SnapshotExporter.Opened opened) -> opened(opened);
+      case Told(SnapshotExporter.Page piece) -> arrived(piece);
       case Rejected(RejectedBurst rejected) -> rejected(rejected.reason());
       case Want(Consumer<ShardCopy.Next> whenDone) -> {
         wanted = Optional.of(whenDone);
@@ -128,7 +128,7 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
         yield this;
       }
       case Close(), Idle() -> {
-        reader.ifPresent(open -> open.tell(new CopyReader.Close()));
+        reader.ifPresent(open -> open.tell(new SnapshotExporter.Close()));
         wanted.ifPresent(
             whenDone -> whenDone.accept(new ShardCopy.Next.Lost("the copy was closed")));
         yield Behaviors.stopped();
@@ -138,17 +138,19 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
 
   private void ask() {
     if (reader.isPresent()) {
-      reader.get().tell(new CopyReader.Pull(from, toldTo));
+      reader.get().tell(new SnapshotExporter.Pull(from, toldTo));
       return;
     }
     Peer next = candidates.removeFirst();
     candidates.addLast(next);
-    refs.replicator(next).tell(new Replicator.OpenCopy(attempts, toldTo, rejectionsTo));
+    refs.replicator(next).tell(new Replicator.OpenSnapshot(attempts, toldTo, rejectionsTo));
   }
 
-  private Behavior<Command> opened(CopyReader.Opened opened) {
+  private Behavior<Command> opened(SnapshotExporter.Opened opened) {
     if (reader.isPresent() || opening.isEmpty()) {
-      opened.reader().tell(new CopyReader.Close()); // the second answer to a repeated question
+      opened
+          .reader()
+          .tell(new SnapshotExporter.Close()); // the second answer to a repeated question
       return this;
     }
     reader = Optional.of(opened.reader());
@@ -201,7 +203,7 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
     return this;
   }
 
-  private Behavior<Command> arrived(CopyReader.Piece piece) {
+  private Behavior<Command> arrived(SnapshotExporter.Page piece) {
     if (piece.from() != from || wanted.isEmpty()) {
       return this; // the answer to a repeated question
     }

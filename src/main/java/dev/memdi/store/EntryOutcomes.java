@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Passes the outcomes of one entry's commands to their requesters. */
-final class EntryOutcomes implements StateMachine.Witness {
+final class EntryOutcomes implements StateMachine.OutcomeListener {
   private final AnswerBatcher replies;
   private final ExpiryScheduler expiry;
   private List<Optional<ActorRef<Answers>>> requesters = List.of();

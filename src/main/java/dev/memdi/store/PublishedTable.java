@@ -140,6 +140,6 @@ public final class PublishedTable {
 
   private void show(StateMachine state, StoreBounds bounds) {
     wanted = false;
-    view = new View(state.appliedIndex(), state.slots(), bounds);
+    view = new View(state.appliedIndex(), state.view(), bounds);
   }
 }

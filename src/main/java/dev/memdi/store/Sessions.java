@@ -103,7 +103,7 @@ final class Sessions {
       return BELOW_FLOOR;
     }
     Outcome kept = session.kept.get(sequence);
-    if (kept != null && rules.answersRepeatsFromKept(kept)) {
+    if (kept != null && rules.answersRepeatsFromStored(kept)) {
       return kept;
     }
     Outcome outcome = apply.get();

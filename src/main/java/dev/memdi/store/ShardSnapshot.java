@@ -220,8 +220,8 @@ public final class ShardSnapshot {
     out.putRaw(cell, Cell.valueAt(cell), stored.length());
     out.putVarint(stored.revision());
     // Most keys have no deadline, which takes a single byte.
-    out.putBoolean(stored.isMortal());
-    if (stored.isMortal()) {
+    out.putBoolean(stored.hasDeadline());
+    if (stored.hasDeadline()) {
       out.putSigned(stored.deadline());
     }
   }

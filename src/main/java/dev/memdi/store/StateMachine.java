@@ -33,7 +33,7 @@ public final class StateMachine {
   private long stamp;
 
   /** Receives the outcomes of an entry's commands. */
-  public interface Witness {
+  public interface OutcomeListener {
     /** The outcome of one operation of the burst at that position in the entry. */
     void answered(int burst, long sequence, Outcome outcome);
 
@@ -44,8 +44,8 @@ public final class StateMachine {
   }
 
   /** For entries whose outcomes nobody waits for. */
-  public static final Witness NOBODY =
-      new Witness() {
+  public static final OutcomeListener NOBODY =
+      new OutcomeListener() {
         @Override
         public void answered(int burst, long sequence, Outcome outcome) {}
 
@@ -73,7 +73,8 @@ public final class StateMachine {
    * Applies the entry that starts at {@code firstIndex}, as a whole. Skips an entry that the state
    * already includes. Returns whether it was applied.
    */
-  public boolean apply(long firstIndex, long stampMillis, List<Burst> bursts, Witness witness) {
+  public boolean apply(
+      long firstIndex, long stampMillis, List<Burst> bursts, OutcomeListener outcomes) {
     long lastIndex = firstIndex - 1;
     for (Burst burst : bursts) {
       lastIndex += burst.count();
@@ -92,7 +93,7 @@ public final class StateMachine {
     for (int i = 0; i < bursts.size(); i++) {
       BurstDecoder commands = new BurstDecoder(bursts.get(i));
       while (commands.hasNext()) {
-        apply(commands.next(), index, i, witness);
+        apply(commands.next(), index, i, outcomes);
         index++;
       }
     }
@@ -107,7 +108,7 @@ public final class StateMachine {
     appliedIndex = lastIndex;
   }
 
-  private void apply(LoggedCommand command, long index, int burst, Witness witness) {
+  private void apply(LoggedCommand command, long index, int burst, OutcomeListener outcomes) {
     switch (command) {
       case LoggedCommand.Client client -> {
         Outcome outcome =
@@ -117,11 +118,11 @@ public final class StateMachine {
                 client.sequence(),
                 stamp,
                 () -> executor.execute(client.write(), client.bounds(), index, stamp));
-        witness.answered(burst, client.sequence(), outcome);
+        outcomes.answered(burst, client.sequence(), outcome);
       }
       case LoggedCommand.Expire(long untilMillis) -> {
         executor.expire(rules.expiresUntil(untilMillis, stamp), index);
-        witness.expired(untilMillis);
+        outcomes.expired(untilMillis);
       }
       case LoggedCommand.Forget(long incarnation) -> sessions.forget(incarnation);
     }
@@ -209,14 +210,14 @@ public final class StateMachine {
   }
 
   /** An immutable view of the current table. */
-  TableView slots() {
+  TableView view() {
     return table.view();
   }
 
   /** An immutable snapshot of the current state. */
   public ShardSnapshot capture(int chunkBytes) {
     List<ShardSnapshot.Row> sessionRows = new ArrayList<>();
-    if (rules.sessionsTravelInImages()) {
+    if (rules.snapshotsIncludeSessions()) {
       for (long incarnation : sessions.closed()) {
         sessionRows.add(new ShardSnapshot.Closed(incarnation));
       }

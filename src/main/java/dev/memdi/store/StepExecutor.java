@@ -145,11 +145,11 @@ final class StepExecutor {
   private static boolean holds(Step.When when, StoredValue stored, long deadline) {
     return switch (when) {
       case ALWAYS -> true;
-      case NONE -> !stored.isMortal();
-      case SOME -> stored.isMortal();
+      case NONE -> !stored.hasDeadline();
+      case SOME -> stored.hasDeadline();
       case LATER -> deadline > stored.deadline();
       case EARLIER -> deadline < stored.deadline();
-      case SOME_EARLIER -> stored.isMortal() && deadline < stored.deadline();
+      case SOME_EARLIER -> stored.hasDeadline() && deadline < stored.deadline();
     };
   }
 

@@ -92,7 +92,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final ReadExecutor reads;
   private final PendingWatches watches;
   private final ExpiryScheduler expiry;
-  private final EntryOutcomes witness;
+  private final EntryOutcomes outcomes;
   private Optional<Long> leadingSince = Optional.empty();
 
   /**
@@ -151,7 +151,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
         new ExpiryScheduler(
             state, clock, rules, proposer, new ExpiryAlarm<>(timers, new ExpiryTimer()));
     this.reads = new ReadExecutor(state, rules, bounds, replies, expiry);
-    this.witness = new EntryOutcomes(replies, expiry);
+    this.outcomes = new EntryOutcomes(replies, expiry);
   }
 
   @Override
@@ -220,8 +220,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
   }
 
   private void applyEntry(CommittedEntry entry) {
-    witness.begin(entry.requesters());
-    if (state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), witness)
+    outcomes.begin(entry.requesters());
+    if (state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), outcomes)
         && entry.skipped() > 0) {
       state.skipTo(entry.lastIndex());
     }

@@ -12,7 +12,7 @@ public interface StoreRules {
   StoreRules SOUND = new StoreRules() {};
 
   /** A repeated sequence number is answered with its stored outcome and not applied again. */
-  default boolean answersRepeatsFromKept(Outcome kept) {
+  default boolean answersRepeatsFromStored(Outcome kept) {
     return true;
   }
 
@@ -47,7 +47,7 @@ public interface StoreRules {
    * Sessions are part of a snapshot, so a replica that was built from one recognises repeated
    * commands.
    */
-  default boolean sessionsTravelInImages() {
+  default boolean snapshotsIncludeSessions() {
     return true;
   }
 

@@ -17,19 +17,19 @@ import org.jspecify.annotations.Nullable;
  * deadlines in order of time.
  */
 final class Table {
-  private final BPlusTree slots = new BPlusTree();
+  private final BPlusTree tree = new BPlusTree();
   private final Elements elements = new Elements();
   private final Deadlines deadlines = new Deadlines();
   private long footprint;
   private long nextDeadline = StoredValue.NO_DEADLINE; // cached, since every command needs it
 
   long count() {
-    return slots.count();
+    return tree.count();
   }
 
   /** The bytes of all keys, elements and values. */
   long bytes() {
-    return slots.bytes() + elements.bytes();
+    return tree.bytes() + elements.bytes();
   }
 
   /** The approximate heap size of all keys and elements. */
@@ -42,7 +42,7 @@ final class Table {
   }
 
   @Nullable StoredValue get(Key key) {
-    return slots.get(key.bytes().array());
+    return tree.get(key.bytes().array());
   }
 
   /** Returns the previous value. */
@@ -52,12 +52,12 @@ final class Table {
 
   /** Like {@link #put(StoredValue)}, for a caller that has the key of {@code stored} at hand. */
   @Nullable StoredValue put(byte[] key, StoredValue stored) {
-    StoredValue before = slots.put(key, stored);
+    StoredValue before = tree.put(key, stored);
     footprint += HeapUse.of(stored) - (before == null ? 0 : HeapUse.of(before));
     long was = before == null ? StoredValue.NO_DEADLINE : before.deadline();
     if (was != stored.deadline()) {
       unschedule(key, was);
-      if (stored.isMortal()) {
+      if (stored.hasDeadline()) {
         deadlines.add(key, stored.deadline());
         nextDeadline = Math.min(nextDeadline, stored.deadline());
       }
@@ -68,7 +68,7 @@ final class Table {
   /** Returns the previous value. */
   @Nullable StoredValue remove(Key key) {
     byte[] bytes = key.bytes().array();
-    StoredValue before = slots.remove(bytes);
+    StoredValue before = tree.remove(bytes);
     if (before != null) {
       footprint -= HeapUse.of(before);
       unschedule(bytes, before.deadline());
@@ -77,7 +77,7 @@ final class Table {
   }
 
   void clear() {
-    slots.clear();
+    tree.clear();
     elements.clear();
     deadlines.clear();
     footprint = 0;
@@ -86,18 +86,18 @@ final class Table {
 
   /** An immutable view of the current contents. */
   TableView view() {
-    return new TableView(slots.view(), elements.view());
+    return new TableView(tree.view(), elements.view());
   }
 
   /** Replaces the contents by those of a view. */
   void restore(TableView view) {
     clear();
-    slots.restore(view.keys());
+    tree.restore(view.keys());
     elements.restore(view.elements());
     view.keys()
         .scan(stored -> {
           footprint += HeapUse.of(stored);
-          if (stored.isMortal()) {
+          if (stored.hasDeadline()) {
             deadlines.add(stored.key().array(), stored.deadline());
           }
           return true;
@@ -171,11 +171,11 @@ final class Table {
   /** The number of keys that start with {@code prefix}. */
   long count(Bytes prefix) {
     if (prefix.isEmpty()) {
-      return slots.count();
+      return tree.count();
     }
     byte[] behind = behind(prefix);
-    long below = behind == null ? slots.count() : slots.rank(behind);
-    return below - slots.rank(prefix.array());
+    long below = behind == null ? tree.count() : tree.rank(behind);
+    return below - tree.rank(prefix.array());
   }
 
   /**
@@ -185,7 +185,7 @@ final class Table {
   void scan(Bytes prefix, @Nullable Key after, BPlusTree.Visitor visitor) {
     boolean inside = after != null && after.bytes().compareTo(prefix) >= 0;
     byte[] from = after != null && inside ? after.bytes().array() : prefix.array();
-    slots.scan(from, !inside, stored -> stored.startsWith(prefix) && visitor.visit(stored));
+    tree.scan(from, !inside, stored -> stored.startsWith(prefix) && visitor.visit(stored));
   }
 
   private void unschedule(byte[] key, long deadline) {

@@ -196,7 +196,7 @@ final class TableReader {
   }
 
   private static Optional<Duration> ttl(StoredValue stored, long shardTime) {
-    return stored.isMortal()
+    return stored.hasDeadline()
         ? Optional.of(Duration.ofMillis(stored.deadline() - shardTime))
         : Optional.empty();
   }

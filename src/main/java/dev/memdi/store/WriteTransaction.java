@@ -31,7 +31,7 @@ final class WriteTransaction {
 
   private final Table table;
   private final History history;
-  private final ArrayList<Touch> touches = new ArrayList<>();
+  private final ArrayList<Change> changes = new ArrayList<>();
   private final ElementChanges elements;
 
   private WriteBounds bounds = WriteBounds.WIDEST;
@@ -42,7 +42,7 @@ final class WriteTransaction {
   private Outcome.@Nullable Done replaced; // the outcome of each set that replaces a value
   private boolean twice; // whether a key may have been changed more than once
 
-  private record Touch(
+  private record Change(
       Key key, @Nullable StoredValue before, @Nullable StoredValue after, List<Cause> causes) {}
 
   WriteTransaction(Table table, History history) {
@@ -120,7 +120,7 @@ final class WriteTransaction {
   private @Nullable StoredValue put(Key key, StoredValue after, List<Cause> causes) {
     StoredValue before = table.put(key.bytes().array(), after);
     twice |= before != null && before.revision() == index;
-    touches.add(new Touch(key, before, after, causes));
+    changes.add(new Change(key, before, after, causes));
     return before;
   }
 
@@ -132,7 +132,7 @@ final class WriteTransaction {
   /** Removes a key that exists. */
   void remove(Key key, List<Cause> causes) {
     twice = true; // possibly: a later put does not see that the key was removed
-    touches.add(new Touch(key, table.remove(key), null, causes));
+    changes.add(new Change(key, table.remove(key), null, causes));
   }
 
   Outcome outcomeOfSet(boolean created) {
@@ -158,17 +158,17 @@ final class WriteTransaction {
 
   /** The number of changes of keys so far. */
   int size() {
-    return touches.size();
+    return changes.size();
   }
 
   void undoDownTo(int size) {
     elements.undoDownTo(size);
-    while (touches.size() > size) {
-      Touch touch = touches.removeLast();
-      if (touch.before == null) {
-        table.remove(touch.key);
+    while (changes.size() > size) {
+      Change change = changes.removeLast();
+      if (change.before == null) {
+        table.remove(change.key);
       } else {
-        table.put(touch.before);
+        table.put(change.before);
       }
     }
   }
@@ -177,51 +177,51 @@ final class WriteTransaction {
    * Adds one event to the history for each changed key, with all its causes and its final value.
    */
   void publish() {
-    for (Touch touch : touches) {
-      elements.replaced(touch.before, touch.after);
+    for (Change change : changes) {
+      elements.replaced(change.before, change.after);
     }
     elements.publish();
-    if (!twice || touches.size() == 1) {
-      touches.forEach(this::publish);
-    } else if (!touches.isEmpty()) {
-      Map<Key, Told> told = new LinkedHashMap<>();
-      for (Touch touch : touches) {
-        Told before = told.get(touch.key);
+    if (!twice || changes.size() == 1) {
+      changes.forEach(this::publish);
+    } else if (!changes.isEmpty()) {
+      Map<Key, KeyChanges> byKey = new LinkedHashMap<>();
+      for (Change change : changes) {
+        KeyChanges before = byKey.get(change.key);
         if (before == null) {
-          told.put(touch.key, new Told(touch));
+          byKey.put(change.key, new KeyChanges(change));
         } else {
-          before.add(touch);
+          before.add(change);
         }
       }
-      told.values().forEach(whole -> history.add(told(whole.last), whole.causes));
+      byKey.values().forEach(whole -> history.add(event(whole.last), whole.causes));
     }
-    touches.clear();
+    changes.clear();
     twice = false;
   }
 
-  private void publish(Touch touch) {
-    history.add(told(touch), touch.causes);
+  private void publish(Change change) {
+    history.add(event(change), change.causes);
   }
 
   /** The value that is in the table, or a removal. */
-  private StoredValue told(Touch touch) {
-    return touch.after == null ? StoredValue.removal(touch.key.bytes(), index) : touch.after;
+  private StoredValue event(Change change) {
+    return change.after == null ? StoredValue.removal(change.key.bytes(), index) : change.after;
   }
 
   /** All changes of one key. */
-  private static final class Told {
-    Touch last;
+  private static final class KeyChanges {
+    Change last;
     List<Cause> causes;
 
-    Told(Touch first) {
+    KeyChanges(Change first) {
       this.last = first;
       this.causes = first.causes; // shared, since few keys are changed twice
     }
 
-    void add(Touch touch) {
-      last = touch;
+    void add(Change change) {
+      last = change;
       causes = causes instanceof ArrayList<Cause> own ? own : new ArrayList<>(causes);
-      causes.addAll(touch.causes);
+      causes.addAll(change.causes);
     }
   }
 
@@ -247,8 +247,8 @@ final class WriteTransaction {
       return outcome;
     }
     long growth = elements.growth(since);
-    for (Touch touch : touches.subList(since, touches.size())) {
-      growth += weight(touch.after) - weight(touch.before);
+    for (Change change : changes.subList(since, changes.size())) {
+      growth += weight(change.after) - weight(change.before);
     }
     return growth > 0 ? new Outcome.Refused(bounds.lackOfRoom()) : outcome;
   }

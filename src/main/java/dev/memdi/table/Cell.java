@@ -31,14 +31,14 @@ public final class Cell {
 
   private static final int LENGTH_AT = Long.BYTES;
   private static final int DEADLINE_AT = LENGTH_AT + Integer.BYTES;
-  private static final int MORTAL = 1 << 31;
+  private static final int HAS_DEADLINE = 1 << 31;
   private static final int REMOVED = 1 << 30;
   private static final int COLLECTION = 1 << 29;
 
   /** The length of what a key of a collection has as its value. */
   static final int COLLECTION_BYTES = 1 + Long.BYTES;
 
-  private static final int FLAGS = MORTAL | REMOVED | COLLECTION;
+  private static final int FLAGS = HAS_DEADLINE | REMOVED | COLLECTION;
 
   private Cell() {}
 
@@ -56,12 +56,12 @@ public final class Cell {
 
   /** A cell whose key and value are still to be copied in. */
   static byte[] blank(int keyLength, int valueLength, long revision, long deadline) {
-    boolean mortal = deadline != StoredValue.NO_DEADLINE;
-    int keyAt = mortal ? DEADLINE_AT + Long.BYTES : DEADLINE_AT;
+    boolean hasDeadline = deadline != StoredValue.NO_DEADLINE;
+    int keyAt = hasDeadline ? DEADLINE_AT + Long.BYTES : DEADLINE_AT;
     byte[] cell = new byte[Math.addExact(keyAt + keyLength, valueLength)];
     LONG.set(cell, 0, revision);
-    INT.set(cell, LENGTH_AT, mortal ? keyLength | MORTAL : keyLength);
-    if (mortal) {
+    INT.set(cell, LENGTH_AT, hasDeadline ? keyLength | HAS_DEADLINE : keyLength);
+    if (hasDeadline) {
       LONG.set(cell, DEADLINE_AT, deadline);
     }
     return cell;
@@ -123,10 +123,10 @@ public final class Cell {
   }
 
   static long deadline(byte[] cell) {
-    return isMortal(cell) ? (long) LONG.get(cell, DEADLINE_AT) : StoredValue.NO_DEADLINE;
+    return hasDeadline(cell) ? (long) LONG.get(cell, DEADLINE_AT) : StoredValue.NO_DEADLINE;
   }
 
-  static boolean isMortal(byte[] cell) {
+  static boolean hasDeadline(byte[] cell) {
     return (int) INT.get(cell, LENGTH_AT) < 0;
   }
 
@@ -140,7 +140,7 @@ public final class Cell {
   }
 
   public static int keyAt(byte[] cell) {
-    return isMortal(cell) ? DEADLINE_AT + Long.BYTES : DEADLINE_AT;
+    return hasDeadline(cell) ? DEADLINE_AT + Long.BYTES : DEADLINE_AT;
   }
 
   public static int valueAt(byte[] cell) {

@@ -15,9 +15,9 @@ public final class HeapUse {
 
   public static long of(StoredValue stored) {
     int key = Cell.keyLength(stored.cell());
-    boolean mortal = stored.isMortal();
-    long places = mortal ? 2 * PLACE : PLACE;
-    return places + inRegions(Footprint.of(key, stored.length(), mortal), REGION);
+    boolean hasDeadline = stored.hasDeadline();
+    long places = hasDeadline ? 2 * PLACE : PLACE;
+    return places + inRegions(Footprint.of(key, stored.length(), hasDeadline), REGION);
   }
 
   /** G1 gives an array of half a region or more whole regions of its own. */

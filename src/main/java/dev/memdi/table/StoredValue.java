@@ -138,8 +138,8 @@ public final class StoredValue {
     return Cell.deadline(cell);
   }
 
-  public boolean isMortal() {
-    return Cell.isMortal(cell);
+  public boolean hasDeadline() {
+    return Cell.hasDeadline(cell);
   }
 
   public boolean isRemoval() {
@@ -147,7 +147,7 @@ public final class StoredValue {
   }
 
   public boolean isDue(long shardTime) {
-    return isMortal() && deadline() <= shardTime;
+    return hasDeadline() && deadline() <= shardTime;
   }
 
   @Override

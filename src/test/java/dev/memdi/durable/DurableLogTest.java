@@ -59,7 +59,7 @@ class DurableLogTest {
         }
 
         @Override
-        public boolean beginsAnew(String change) {
+        public boolean resetsState(String change) {
           return change.equals("anew");
         }
 
@@ -118,7 +118,8 @@ class DurableLogTest {
           }
         };
     log.tell(
-        new DurableLog.Keep<>(List.of(word), new Chunked(head, chunks), ticket, replies.getRef()));
+        new DurableLog.SaveSnapshot<>(
+            List.of(word), new Chunked(head, chunks), ticket, replies.getRef()));
   }
 
   @Test
@@ -170,7 +171,8 @@ class DurableLogTest {
     append(log, 1, "a", "b");
     keep(log, 2, "mark", List.of("sum of all"));
     assertThat(replies.receiveSeveralMessages(3))
-        .containsExactly(new DurableLog.Done(1), new DurableLog.Done(2), new DurableLog.Kept(2));
+        .containsExactly(
+            new DurableLog.Done(1), new DurableLog.Done(2), new DurableLog.SnapshotSaved(2));
     append(log, 3, "c");
     replies.receiveMessage();
     stop(log);
@@ -270,7 +272,7 @@ class DurableLogTest {
     keep(log, 1, "a", List.of("never"));
 
     assertThat(replies.receiveMessage()).isEqualTo(new DurableLog.Done(1));
-    assertThat(replies.expectMessageClass(DurableLog.NotKept.class).cause())
+    assertThat(replies.expectMessageClass(DurableLog.SnapshotFailed.class).cause())
         .hasMessageContaining("no space left");
   }
 

@@ -193,7 +193,7 @@ class StatusBoardTest {
     lead();
     board.storeListener(1).applied(1, 1, state);
 
-    board.unborn(1);
+    board.blank(1);
 
     Status.Replica replica = board.replica(1).orElseThrow();
     assertThat(replica.role()).isEqualTo(Status.Role.UNBORN);
@@ -204,15 +204,15 @@ class StatusBoardTest {
   @Test
   void aDamagedLogIsToldOfUntilItIsDisposedOf() {
     lead();
-    board.setAside(1, Optional.of("data/damaged-x"));
+    board.quarantined(1, Optional.of("data/damaged-x"));
 
     assertThat(board.replica(1).orElseThrow().recall()).isEqualTo(Status.Recall.DAMAGED);
     assertThat(gauge("memdi.raft.set.aside")).isEqualTo(1);
 
-    board.setAside(0, Optional.of("data/damaged-y"));
+    board.quarantined(0, Optional.of("data/damaged-y"));
     assertThat(board.node().readiness()).endsWith("; its damaged log is in quarantine");
 
-    board.setAside(1, Optional.empty());
+    board.quarantined(1, Optional.empty());
     assertThat(board.replica(1).orElseThrow().recall()).isEqualTo(Status.Recall.COMPLETE);
     assertThat(gauge("memdi.raft.set.aside")).isZero();
   }
@@ -231,7 +231,7 @@ class StatusBoardTest {
   @Test
   void reportsWhyALogCannotBeUsedUntilItsReplicaHasALeader() {
     board.suspended(1, new IllegalStateException(new IOException("No space left on device")));
-    board.unborn(1);
+    board.blank(1);
     step(new Input.BeginTerm(0, false));
 
     assertThat(board.logFailure())
@@ -365,7 +365,7 @@ class StatusBoardTest {
     assertThat(meters.get("memdi.memory.used.bytes").gauge().value())
         .isEqualTo(2 * state.footprint());
 
-    board.unborn(0);
+    board.blank(0);
     assertThat(board.node().memory().used()).isEqualTo(state.footprint());
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class AddressBookTest {
   private static final Peer MOVED = new Peer(Stage.OTHER.id(), "127.0.0.1:99");
 
-  private final AddressBook book = new AddressBook(Stage.founders(Stage.SELF, Stage.OTHER));
+  private final AddressBook book = new AddressBook(Stage.initialVoters(Stage.SELF, Stage.OTHER));
 
   private static Configuration both(Peer other) {
     return Configuration.of(List.of(new Member(Stage.SELF, true), new Member(other, false)));

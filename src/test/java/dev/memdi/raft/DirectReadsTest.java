@@ -69,7 +69,7 @@ class DirectReadsTest {
           Stage.SELF.id(),
           Stage.environment(KIT.system(), clock, 1).parameters(),
           SafetyRules.RAFT,
-          Stage.founders(Stage.SELF, Stage.OTHER, Stage.THIRD).configuration(),
+          Stage.initialVoters(Stage.SELF, Stage.OTHER, Stage.THIRD).configuration(),
           clock.nanos(),
           0);
   private long applied;

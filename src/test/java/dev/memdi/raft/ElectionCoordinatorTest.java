@@ -16,6 +16,10 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.CacheBudget;
+import dev.memdi.raft.environment.MovePace;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.DataMemory;
 import dev.memdi.store.KeyspaceUse;
 import java.time.Duration;
@@ -70,7 +74,7 @@ class ElectionCoordinatorTest {
     coordinator.tell(
         new ElectionCoordinator.Answer(
             OTHER, SELF.id(), 7, voteRequest().term(), true, true, true, 4, OptionalLong.of(12)));
-    replicator.expectMessage(new Replicator.TimeTold(12));
+    replicator.expectMessage(new Replicator.ShardTimeSeen(12));
     replicator.expectMessage(new Replicator.BeginTerm(4, false));
   }
 

@@ -202,7 +202,7 @@ class HeartbeatMonitorTest {
     BehaviorTestKit<HeartbeatMonitor.Command> monitor = monitor(1);
     timer(monitor);
     monitor.run(new HeartbeatMonitor.Lead());
-    for (int i = 0; i < HeartbeatSchedule.CALM_BEATS; i++) {
+    for (int i = 0; i < HeartbeatSchedule.IDLE_AFTER; i++) {
       ring(monitor, timer(monitor));
     }
     ring(monitor, timer(monitor)); // the first at rest comes when the others of the node do

@@ -9,6 +9,8 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class LoneReplica {
   static final String LOG = "memdi/a/default/0";
   private static final long PATIENCE_NANOS = 60_000_000_000L;
-  private static final Duration CANVASS_INTERVAL = Duration.ofMillis(200);
+  private static final Duration ANNOUNCE_INTERVAL = Duration.ofMillis(200);
 
   /** What the listener hears. */
   record Suspended(Throwable cause) {}
@@ -97,7 +99,7 @@ final class LoneReplica {
     }
 
     @Override
-    public void unborn(int shard) {
+    public void blank(int shard) {
       unborn = true;
     }
 
@@ -107,7 +109,7 @@ final class LoneReplica {
     }
 
     @Override
-    public void setAside(int shard, Optional<String> place) {
+    public void quarantined(int shard, Optional<String> place) {
       all.getRef().tell(new Aside(place));
     }
 
@@ -249,20 +251,21 @@ final class LoneReplica {
         said ->
             said instanceof ShardReplica.BootstrapMessage about
                 && about.message() instanceof ShardBootstrap.Message.Blank,
-        CANVASS_INTERVAL);
+        ANNOUNCE_INTERVAL);
   }
 
   /** Goes on until it holds the shard; time passes in such steps meanwhile. */
-  ShardBootstrap.Founders awaitBorn(Duration step) {
-    Object born =
+  ShardBootstrap.InitialVoters awaitCreated(Duration step) {
+    Object bootstrapped =
         await(
             said ->
                 said instanceof ShardReplica.BootstrapMessage about
-                    && about.message() instanceof ShardBootstrap.Message.Born,
+                    && about.message() instanceof ShardBootstrap.Message.Exists,
             step,
             hears(new ShardBootstrap.Message.Blank(Stage.OTHER)));
-    return ((ShardBootstrap.Message.Born) ((ShardReplica.BootstrapMessage) born).message())
-        .founders();
+    return ((ShardBootstrap.Message.Exists)
+            ((ShardReplica.BootstrapMessage) bootstrapped).message())
+        .initialVoters();
   }
 
   static ShardReplica.ViewChanged view(Peer... peers) {
@@ -280,12 +283,14 @@ final class LoneReplica {
     return new ShardReplica.BootstrapMessage(Stage.SELF.id(), message);
   }
 
-  static ShardReplica.BootstrapMessage preVote(long round, ShardBootstrap.Founders founders) {
-    return hears(new ShardBootstrap.Message.Prepare(ballot(round), founders, Stage.OTHER));
+  static ShardReplica.BootstrapMessage preVote(
+      long round, ShardBootstrap.InitialVoters initialVoters) {
+    return hears(new ShardBootstrap.Message.Prepare(ballot(round), initialVoters, Stage.OTHER));
   }
 
-  static ShardReplica.BootstrapMessage declare(long round, ShardBootstrap.Founders founders) {
-    return hears(new ShardBootstrap.Message.Declare(ballot(round), founders));
+  static ShardReplica.BootstrapMessage declare(
+      long round, ShardBootstrap.InitialVoters initialVoters) {
+    return hears(new ShardBootstrap.Message.Declare(ballot(round), initialVoters));
   }
 
   static ShardBootstrap.Ballot ballot(long round) {
@@ -293,7 +298,7 @@ final class LoneReplica {
   }
 
   /** What was said about the birth. */
-  static List<ShardBootstrap.Message> births(List<Object> said) {
+  static List<ShardBootstrap.Message> bootstraps(List<Object> said) {
     return LoneReplicator.only(ShardReplica.BootstrapMessage.class, said).stream()
         .map(ShardReplica.BootstrapMessage::message)
         .toList();

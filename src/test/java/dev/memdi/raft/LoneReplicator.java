@@ -7,6 +7,12 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.CacheBudget;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.environment.ReplicaListener;
+import dev.memdi.raft.storage.InitialState;
+import dev.memdi.raft.storage.LogEvent;
+import dev.memdi.raft.storage.SnapshotNotSavedException;
 import dev.memdi.store.DataMemory;
 import dev.memdi.store.PublishedTable;
 import java.util.ArrayList;
@@ -33,13 +39,13 @@ final class LoneReplicator {
 
   LoneReplicator(
       ActorTestKit kit,
-      ShardBootstrap.Founders founders,
+      ShardBootstrap.InitialVoters initialVoters,
       RaftSettings raft,
       ReplicaListener listener,
       boolean withLog) {
     this.kit = kit;
     this.all = kit.createTestProbe();
-    this.lineage = founders.lineage();
+    this.lineage = initialVoters.lineage();
     // peers are not there: what is sent to them ends as a dead letter
     kit.system()
         .classicSystem()
@@ -53,9 +59,9 @@ final class LoneReplicator {
     Optional<ActorRef<DurableLog.Command<LogEvent>>> log =
         withLog ? Optional.of(all.getRef().narrow()) : Optional.empty();
     ref.tell(
-        new Replicator.Meet(
+        new Replicator.Start(
             0,
-            InitialState.blank(environment, Stage.founded(Stage.SELF, founders)),
+            InitialState.blank(environment, Stage.created(Stage.SELF, initialVoters)),
             new ReplicaActors(
                 log,
                 all.getRef().narrow(),
@@ -82,7 +88,7 @@ final class LoneReplicator {
   /** Waits until it has said that the log has failed it. */
   void expectLogFailed() {
     Object next = all.receiveMessage();
-    while (!(next instanceof SnapshotNotKeptException)) {
+    while (!(next instanceof SnapshotNotSavedException)) {
       next = all.receiveMessage();
     }
   }

@@ -78,7 +78,7 @@ class ReplayHoldbackTest {
   private static RaftCore core(long term, Optional<NodeId> vote) {
     Log log =
         Log.startingAt(
-                new Log.Base(0, 0, 0, Stage.founders(Stage.SELF, Stage.OTHER).configuration()))
+                new Log.Base(0, 0, 0, Stage.initialVoters(Stage.SELF, Stage.OTHER).configuration()))
             .append(new Entry(3, 1, 0, Payload.NO_OP));
     DurableState state = new DurableState(Optional.empty(), false, term, vote, log, false);
     Parameters parameters =

@@ -18,6 +18,8 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Payload;
+import dev.memdi.raft.environment.ReplicaListener;
+import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.store.AnswerDelivery;
 import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.PublishedTable;
@@ -44,10 +46,10 @@ import org.junit.jupiter.api.Test;
 class ReplicatorLogTest {
   private static final ActorTestKit KIT =
       ActorTestKit.create(ConfigFactory.parseString("pekko.loglevel = OFF"));
-  private static final ShardBootstrap.Founders ALL =
-      Stage.founders(Stage.SELF, Stage.OTHER, Stage.THIRD);
+  private static final ShardBootstrap.InitialVoters ALL =
+      Stage.initialVoters(Stage.SELF, Stage.OTHER, Stage.THIRD);
   private static final Log.Base BASE = new Log.Base(5, 1, 0, ALL.configuration());
-  private static final Bytes CHUNK = imageAt(BASE.index()).chunk(0);
+  private static final Bytes CHUNK = snapshotAt(BASE.index()).chunk(0);
 
   private final List<Long> persisted = new CopyOnWriteArrayList<>();
   private final LoneReplicator replicator =
@@ -73,7 +75,7 @@ class ReplicatorLogTest {
     KIT.shutdownTestKit();
   }
 
-  private static ShardSnapshot imageAt(long index) {
+  private static ShardSnapshot snapshotAt(long index) {
     ActorRef<Store.Command> store =
         KIT.spawn(
             Store.create(
@@ -131,8 +133,9 @@ class ReplicatorLogTest {
   }
 
   @SuppressWarnings("unchecked")
-  private static DurableLog.Keep<LogEvent> keep(List<Object> heard) {
-    return (DurableLog.Keep<LogEvent>) only(DurableLog.Keep.class, heard).getFirst();
+  private static DurableLog.SaveSnapshot<LogEvent> keep(List<Object> heard) {
+    return (DurableLog.SaveSnapshot<LogEvent>)
+        only(DurableLog.SaveSnapshot.class, heard).getFirst();
   }
 
   private List<Object> done(DurableLog.Append<LogEvent> append) {
@@ -272,7 +275,7 @@ class ReplicatorLogTest {
     List<Object> heard = replicator.tell(chunk(CHUNK));
 
     assertThat(only(Store.Install.class, heard)).hasSize(1);
-    DurableLog.Keep<LogEvent> keep = keep(heard);
+    DurableLog.SaveSnapshot<LogEvent> keep = keep(heard);
     assertThat(changes(keep.changes()).getLast())
         .isEqualTo(new DurableChange.TermAdvanced(1, Optional.empty()));
     assertThat(((DurableState) keep.snapshot().head()).log().base()).isEqualTo(BASE);
@@ -280,7 +283,7 @@ class ReplicatorLogTest {
     assertThat(sent(heard)).isEmpty();
     keep.replyTo().tell(new DurableLog.Done(keep.ticket()));
     assertThat(sent(replicator.heard())).isEmpty();
-    keep.replyTo().tell(new DurableLog.Kept(keep.ticket()));
+    keep.replyTo().tell(new DurableLog.SnapshotSaved(keep.ticket()));
     assertThat(sent(replicator.heard()))
         .containsExactly(replicator.to(Stage.OTHER, new Message.Appended(1, 5, 50)));
   }
@@ -304,7 +307,7 @@ class ReplicatorLogTest {
     assertThat(rewrite.changes())
         .isEqualTo(
             List.of(
-                LogEvent.of(Stage.founded(Stage.SELF, ALL)),
+                LogEvent.of(Stage.created(Stage.SELF, ALL)),
                 LogEvent.of(new DurableChange.TermAdvanced(1, Optional.empty())),
                 LogEvent.of(new DurableChange.EntriesAppended(List.of(entry(1), entry(2)))),
                 LogEvent.of(new DurableChange.Settled())));
@@ -317,7 +320,7 @@ class ReplicatorLogTest {
 
   @Test
   void anOldLogIsCompactedWhileItsSnapshotOnDiskIsUncertain() {
-    DurableLog.Keep<LogEvent> keep = keep(replicator.tell(chunk(CHUNK)));
+    DurableLog.SaveSnapshot<LogEvent> keep = keep(replicator.tell(chunk(CHUNK)));
     logIsOld();
 
     keep.replyTo().tell(new DurableLog.Done(keep.ticket()));
@@ -341,10 +344,11 @@ class ReplicatorLogTest {
 
   @Test
   void aSnapshotFromTheLeaderThatIsNotKeptEndsIt() {
-    DurableLog.Keep<LogEvent> keep = keep(replicator.tell(chunk(CHUNK)));
+    DurableLog.SaveSnapshot<LogEvent> keep = keep(replicator.tell(chunk(CHUNK)));
 
     keep.replyTo().tell(new DurableLog.Done(keep.ticket()));
-    keep.replyTo().tell(new DurableLog.NotKept(keep.ticket(), new IOException("no space left")));
+    keep.replyTo()
+        .tell(new DurableLog.SnapshotFailed(keep.ticket(), new IOException("no space left")));
 
     replicator.expectLogFailed();
     replicator.expectEnd();

@@ -22,6 +22,8 @@ import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.Store;
 import java.util.List;
@@ -39,8 +41,9 @@ import org.junit.jupiter.api.Test;
 /** A replicator alone, in memory. */
 class ReplicatorTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
-  private static final ShardBootstrap.Founders ALONE = Stage.founders(Stage.SELF);
-  private static final ShardBootstrap.Founders BOTH = Stage.founders(Stage.SELF, Stage.OTHER);
+  private static final ShardBootstrap.InitialVoters ALONE = Stage.initialVoters(Stage.SELF);
+  private static final ShardBootstrap.InitialVoters BOTH =
+      Stage.initialVoters(Stage.SELF, Stage.OTHER);
   private static final Message BEAT = new Message.Append(1, 0, 0, List.of(), 0, 0, 0);
 
   private @Nullable LoneReplicator started;
@@ -57,14 +60,14 @@ class ReplicatorTest {
     KIT.shutdownTestKit();
   }
 
-  private LoneReplicator replicator(ShardBootstrap.Founders founders) {
-    return replicator(founders, Stage.NOBODY_LISTENS, Stage.raft().pendingBytes());
+  private LoneReplicator replicator(ShardBootstrap.InitialVoters initialVoters) {
+    return replicator(initialVoters, Stage.NOBODY_LISTENS, Stage.raft().pendingBytes());
   }
 
   private LoneReplicator replicator(
-      ShardBootstrap.Founders founders, ReplicaListener listener, long limit) {
+      ShardBootstrap.InitialVoters initialVoters, ReplicaListener listener, long limit) {
     LoneReplicator replicator =
-        new LoneReplicator(KIT, founders, Stage.raftWithPending(limit), listener, false);
+        new LoneReplicator(KIT, initialVoters, Stage.raftWithPending(limit), listener, false);
     started = replicator;
     return replicator;
   }
@@ -106,8 +109,8 @@ class ReplicatorTest {
             notLeader(4, Optional.of(Stage.OTHER)));
   }
 
-  private static Replicator.OpenCopy copy(LoneReplicator replicator, long number) {
-    return new Replicator.OpenCopy(number, replicator.anyone(), replicator.anyone());
+  private static Replicator.OpenSnapshot copy(LoneReplicator replicator, long number) {
+    return new Replicator.OpenSnapshot(number, replicator.anyone(), replicator.anyone());
   }
 
   @Test
@@ -349,7 +352,8 @@ class ReplicatorTest {
 
   /** A leader of three, of whom the others have all that it has. */
   private LoneReplicator leaderOfThree() {
-    LoneReplicator replicator = replicator(Stage.founders(Stage.SELF, Stage.OTHER, Stage.THIRD));
+    LoneReplicator replicator =
+        replicator(Stage.initialVoters(Stage.SELF, Stage.OTHER, Stage.THIRD));
     replicator.tell(
         view(),
         new Replicator.BeginTerm(0, false),
@@ -415,7 +419,8 @@ class ReplicatorTest {
 
   @Test
   void aLeaderTellsANodeThatAsksThatItsShardIsWholeWithoutIt() {
-    LoneReplicator replicator = replicator(Stage.founders(Stage.SELF, Stage.OTHER, Stage.THIRD));
+    LoneReplicator replicator =
+        replicator(Stage.initialVoters(Stage.SELF, Stage.OTHER, Stage.THIRD));
     Peer spare = new Peer(new NodeId("spare", 4), "127.0.0.1:4");
     Replicator.AskedIfNeeded asks = new Replicator.AskedIfNeeded(spare);
     replicator.tell(

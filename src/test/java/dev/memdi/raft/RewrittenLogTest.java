@@ -9,6 +9,8 @@ import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Payload;
+import dev.memdi.raft.storage.DurableFold;
+import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.sim.disk.SimDisk;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
@@ -126,8 +128,8 @@ class RewrittenLogTest {
         ActorRef<DurableLog.Command<LogEvent>> log, ActorRef<DurableLog.Reply> self) {
       long last = confirmed.log().lastIndex();
       List<DurableChange> changes =
-          confirmed.founded().isEmpty()
-              ? List.of(Stage.founded(Stage.SELF, Stage.founders(Stage.SELF)))
+          confirmed.created().isEmpty()
+              ? List.of(Stage.created(Stage.SELF, Stage.initialVoters(Stage.SELF)))
               : List.of(
                   new DurableChange.TermAdvanced(last + 1, Optional.empty()),
                   new DurableChange.EntriesAppended(

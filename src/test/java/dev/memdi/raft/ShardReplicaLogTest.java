@@ -1,6 +1,6 @@
 package dev.memdi.raft;
 
-import static dev.memdi.raft.LoneReplica.births;
+import static dev.memdi.raft.LoneReplica.bootstraps;
 import static dev.memdi.raft.LoneReplica.declare;
 import static dev.memdi.raft.LoneReplica.hears;
 import static dev.memdi.raft.LoneReplica.preVote;
@@ -30,15 +30,15 @@ import org.junit.jupiter.api.Test;
 class ShardReplicaLogTest {
   private static final ActorTestKit KIT = ActorTestKit.create(MemoryLog.CONFIG);
   private static final PersistenceTestKit JOURNAL = PersistenceTestKit.create(KIT.system());
-  private static final ShardBootstrap.Founders ALONE = Stage.founders(Stage.SELF);
+  private static final ShardBootstrap.InitialVoters ALONE = Stage.initialVoters(Stage.SELF);
 
   /** An earlier life of this node. */
   private static final Peer EARLIER =
       new Peer(new NodeId(Stage.SELF.id().name(), 99L << 32), "127.0.0.1:99");
 
-  private static final ShardBootstrap.Founders EARLIER_ALL =
-      Stage.founders(EARLIER, Stage.OTHER, Stage.THIRD);
-  private static final DurableChange FOUNDED_EARLIER = Stage.founded(EARLIER, EARLIER_ALL);
+  private static final ShardBootstrap.InitialVoters EARLIER_ALL =
+      Stage.initialVoters(EARLIER, Stage.OTHER, Stage.THIRD);
+  private static final DurableChange CREATED_EARLIER = Stage.created(EARLIER, EARLIER_ALL);
   private static final DurableChange TERM_3 = new DurableChange.TermAdvanced(3, Optional.empty());
   private static final Duration ALMOST_THE_PAUSE = Duration.ofMillis(950);
   private static final Duration A_LITTLE = Duration.ofMillis(100);
@@ -68,11 +68,11 @@ class ShardReplicaLogTest {
   }
 
   /** A shard of this replica alone, founded in this life. */
-  private LoneReplica founded() {
+  private LoneReplica created() {
     LoneReplica replica = replica();
     replica.awaitBlank();
     replica.tell(declare(1, ALONE));
-    replica.awaitBorn(Duration.ZERO);
+    replica.awaitCreated(Duration.ZERO);
     return replica;
   }
 
@@ -84,8 +84,9 @@ class ShardReplicaLogTest {
     MemoryLog.hold(JOURNAL, LoneReplica.LOG, changes);
   }
 
-  private static ShardReplica.Dismiss dismiss(ShardBootstrap.Founders founders, long term) {
-    return new ShardReplica.Dismiss(Stage.SELF.id(), founders.lineage(), term);
+  private static ShardReplica.Dismiss dismiss(
+      ShardBootstrap.InitialVoters initialVoters, long term) {
+    return new ShardReplica.Dismiss(Stage.SELF.id(), initialVoters.lineage(), term);
   }
 
   /** Until a message to its replicator, and whatever that says to the replica, has arrived. */
@@ -100,15 +101,15 @@ class ShardReplicaLogTest {
 
   @Test
   void theOnlyMemberOfItsShardCampaignsAtOnceWhenItComesBack() {
-    earlier(Stage.founded(EARLIER, Stage.founders(EARLIER)), TERM_3);
+    earlier(Stage.created(EARLIER, Stage.initialVoters(EARLIER)), TERM_3);
     replica().awaitCampaign();
   }
 
   @Test
   void aReplicaThatComesBackIsWhatItWas() {
-    earlier(FOUNDED_EARLIER, TERM_3);
+    earlier(CREATED_EARLIER, TERM_3);
     LoneReplica replica = replica();
-    assertThat(replica.awaitBorn(Duration.ZERO)).isEqualTo(EARLIER_ALL);
+    assertThat(replica.awaitCreated(Duration.ZERO)).isEqualTo(EARLIER_ALL);
 
     Message beat = new Message.Append(3, 0, 0, List.of(), 0, 0, 0);
     long lineage = EARLIER_ALL.lineage();
@@ -123,25 +124,25 @@ class ShardReplicaLogTest {
                 Stage.THIRD.id(),
                 lineage,
                 new Message.Appended(3, 0, 0)));
-    assertThat(persisted()).containsExactly(FOUNDED_EARLIER, TERM_3);
+    assertThat(persisted()).containsExactly(CREATED_EARLIER, TERM_3);
   }
 
   @Test
   void aFailingWriteSuspendsItUntilItComesBackWithWhatIsDurable() {
-    LoneReplica replica = founded();
+    LoneReplica replica = created();
     JOURNAL.failNextPersisted(LoneReplica.LOG, new IOException("no space left"));
 
     replica.replicator().tell(new Replicator.BeginTerm(0, true));
 
     replica.await(LeaderChange.noReplica(0)::equals, Duration.ZERO);
     assertThat(LoneReplicator.only(LoneReplica.Suspended.class, replica.said)).hasSize(1);
-    assertThat(births(replica.tell(preVote(9, ALONE)))).isEmpty();
+    assertThat(bootstraps(replica.tell(preVote(9, ALONE)))).isEmpty();
     replica.pass(ALMOST_THE_PAUSE);
-    assertThat(births(replica.tell(preVote(9, ALONE)))).isEmpty();
+    assertThat(bootstraps(replica.tell(preVote(9, ALONE)))).isEmpty();
     replica.pass(A_LITTLE);
-    assertThat(replica.awaitBorn(A_LITTLE)).isEqualTo(ALONE);
+    assertThat(replica.awaitCreated(A_LITTLE)).isEqualTo(ALONE);
     assertThat(persisted())
-        .containsExactly(new DurableChange.Founded(Stage.SELF.id(), ALONE, true));
+        .containsExactly(new DurableChange.Created(Stage.SELF.id(), ALONE, true));
     // it knows nothing of the vote that was not durable, and can begin that term again
     replica.replicator().tell(new Replicator.BeginTerm(0, true));
     replica.await(new LeaderChange(0, 1, Optional.of(Stage.SELF))::equals, Duration.ZERO);
@@ -151,10 +152,10 @@ class ShardReplicaLogTest {
 
   @Test
   void whoHasSteppedAsideBeginsNoTermAfterItsLogHasFailedEither() {
-    LoneReplica replica = founded();
+    LoneReplica replica = created();
     replica.tell(
         new ShardReplica.StepAside(), new ShardReplica.LogFailed(new IOException("no space left")));
-    replica.awaitBorn(A_LITTLE);
+    replica.awaitCreated(A_LITTLE);
 
     replica.replicator().tell(new Replicator.BeginTerm(0, true));
 
@@ -173,7 +174,7 @@ class ShardReplicaLogTest {
 
     replica.await(LoneReplica.Suspended.class);
     replica.awaitBlank();
-    assertThat(births(replica.tell(preVote(2, ALONE))))
+    assertThat(bootstraps(replica.tell(preVote(2, ALONE))))
         .filteredOn(
             said -> !(said instanceof ShardBootstrap.Message.Blank)) // said again from time to time
         .hasOnlyElementsOfType(ShardBootstrap.Message.Promise.class);
@@ -182,22 +183,22 @@ class ShardReplicaLogTest {
 
   @Test
   void aLogThatCannotBeReadForAWhileIsTriedAgain() {
-    earlier(FOUNDED_EARLIER);
+    earlier(CREATED_EARLIER);
     JOURNAL.failNextRead(LoneReplica.LOG, new IOException("a disk that is not there"));
     LoneReplica replica = replica();
 
     replica.await(LoneReplica.Suspended.class);
 
-    assertThat(births(replica.tell(preVote(9, EARLIER_ALL)))).isEmpty();
-    assertThat(replica.awaitBorn(A_LITTLE)).isEqualTo(EARLIER_ALL);
+    assertThat(bootstraps(replica.tell(preVote(9, EARLIER_ALL)))).isEmpty();
+    assertThat(replica.awaitCreated(A_LITTLE)).isEqualTo(EARLIER_ALL);
     assertThat(LoneReplicator.only(LoneReplica.Failed.class, replica.said)).isEmpty();
-    assertThat(persisted()).containsExactly(FOUNDED_EARLIER);
+    assertThat(persisted()).containsExactly(CREATED_EARLIER);
   }
 
   @Test
   void aDamagedLogOfAnEarlierLifeIsGivenUpForTheOthersToHeal() {
     Entry behindAGap = new Entry(3, 5, 0, Payload.NO_OP);
-    earlier(FOUNDED_EARLIER, TERM_3, new DurableChange.EntriesAppended(List.of(behindAGap)));
+    earlier(CREATED_EARLIER, TERM_3, new DurableChange.EntriesAppended(List.of(behindAGap)));
     LoneReplica replica = replica();
 
     replica.awaitBlank();
@@ -206,20 +207,20 @@ class ShardReplicaLogTest {
     assertThat(LoneReplicator.only(LoneReplica.Failed.class, replica.said)).isEmpty();
     assertThat(persisted()).containsExactly(new DurableChange.Discarded());
     // what it promised or voted for is lost: it has no part in a birth, and needs another identity
-    assertThat(births(replica.tell(preVote(9, EARLIER_ALL)))).isEmpty();
+    assertThat(bootstraps(replica.tell(preVote(9, EARLIER_ALL)))).isEmpty();
     replica.tell(
         new ShardReplica.Invite(EARLIER_ALL, Stage.OTHER, EARLIER.id()),
         new ShardReplica.Invite(EARLIER_ALL, Stage.OTHER, Stage.SELF.id()));
-    assertThat(replica.awaitBorn(Duration.ZERO)).isEqualTo(EARLIER_ALL);
+    assertThat(replica.awaitCreated(Duration.ZERO)).isEqualTo(EARLIER_ALL);
     assertThat(persisted())
         .containsExactly(
             new DurableChange.Discarded(),
-            new DurableChange.Founded(Stage.SELF.id(), EARLIER_ALL, false));
+            new DurableChange.Created(Stage.SELF.id(), EARLIER_ALL, false));
   }
 
   @Test
   void aDamagedLogOfThisVeryLifeIsReplacedUnderAnotherIdentity() {
-    LoneReplica replica = founded();
+    LoneReplica replica = created();
     JOURNAL.failNextPersisted(LoneReplica.LOG, new IOException("no space left"));
     replica.replicator().tell(new Replicator.BeginTerm(0, true));
     replica.await(LeaderChange.noReplica(0)::equals, Duration.ZERO);
@@ -233,8 +234,8 @@ class ShardReplicaLogTest {
     replica.tell(
         new ShardReplica.Invite(EARLIER_ALL, Stage.OTHER, Stage.SELF.id()),
         new ShardReplica.Invite(EARLIER_ALL, Stage.OTHER, next));
-    assertThat(replica.awaitBorn(Duration.ZERO)).isEqualTo(EARLIER_ALL);
-    assertThat(persisted()).endsWith(new DurableChange.Founded(next, EARLIER_ALL, false));
+    assertThat(replica.awaitCreated(Duration.ZERO)).isEqualTo(EARLIER_ALL);
+    assertThat(persisted()).endsWith(new DurableChange.Created(next, EARLIER_ALL, false));
   }
 
   /** Later lives of the nodes of this one's fellow founders. */
@@ -250,120 +251,120 @@ class ShardReplicaLogTest {
   private LoneReplica cutShort(DurableChange... changes) {
     earlier(changes);
     LoneReplica replica = replica();
-    replica.awaitBorn(Duration.ZERO);
+    replica.awaitCreated(Duration.ZERO);
     replica.tell(LoneReplica.view(Stage.SELF, OTHER_LATER, THIRD_LATER));
     return replica;
   }
 
   @Test
   void aBirthOfWhichAMinoritysDisksKnowIsTakenBackAndThereIsAnother() {
-    LoneReplica replica = cutShort(FOUNDED_EARLIER);
-    assertThat(births(replica.tell(isBlank(OTHER_LATER))))
+    LoneReplica replica = cutShort(CREATED_EARLIER);
+    assertThat(bootstraps(replica.tell(isBlank(OTHER_LATER))))
         .as("whoever hears of the shard notes that for good")
         .isEmpty();
-    assertThat(persisted()).containsExactly(FOUNDED_EARLIER);
+    assertThat(persisted()).containsExactly(CREATED_EARLIER);
 
     replica.tell(isBlank(THIRD_LATER));
     replica.awaitBlank();
 
     assertThat(persisted()).isEmpty();
-    ShardBootstrap.Founders now = Stage.founders(Stage.SELF, OTHER_LATER, THIRD_LATER);
-    assertThat(births(replica.tell(preVote(9, now))))
+    ShardBootstrap.InitialVoters now = Stage.initialVoters(Stage.SELF, OTHER_LATER, THIRD_LATER);
+    assertThat(bootstraps(replica.tell(preVote(9, now))))
         .filteredOn(said -> !(said instanceof ShardBootstrap.Message.Blank))
         .hasOnlyElementsOfType(ShardBootstrap.Message.Promise.class);
     replica.tell(declare(9, now));
     replica.await(
         said ->
             said instanceof ShardReplica.BootstrapMessage about
-                && about.message() instanceof ShardBootstrap.Message.Born born
-                && born.founders().equals(now),
+                && about.message() instanceof ShardBootstrap.Message.Exists bootstrapped
+                && bootstrapped.initialVoters().equals(now),
         Duration.ZERO,
         isBlank(OTHER_LATER));
-    assertThat(persisted()).containsExactly(Stage.founded(Stage.SELF, now));
+    assertThat(persisted()).containsExactly(Stage.created(Stage.SELF, now));
   }
 
   @Test
   void aMajorityThatMayHaveBeenBornIsWaitedFor() {
-    LoneReplica replica = cutShort(FOUNDED_EARLIER);
+    LoneReplica replica = cutShort(CREATED_EARLIER);
 
     replica.tell(isBlank(OTHER_LATER), isBlank(OTHER_LATER));
     replica.tell(LoneReplica.view(Stage.SELF, OTHER_LATER));
     replica.tell(isBlank(THIRD_LATER)); // of a life that is over, or not seen yet
 
-    assertStaysBorn(replica);
-    assertThat(persisted()).containsExactly(FOUNDED_EARLIER);
+    assertStaysCreated(replica);
+    assertThat(persisted()).containsExactly(CREATED_EARLIER);
   }
 
   @Test
   void whoHasVotedDoesNotTakeItsBirthBack() {
-    LoneReplica replica = cutShort(FOUNDED_EARLIER, TERM_3);
+    LoneReplica replica = cutShort(CREATED_EARLIER, TERM_3);
 
     replica.tell(isBlank(OTHER_LATER), isBlank(THIRD_LATER));
 
-    assertStaysBorn(replica);
-    assertThat(persisted()).containsExactly(FOUNDED_EARLIER, TERM_3);
+    assertStaysCreated(replica);
+    assertThat(persisted()).containsExactly(CREATED_EARLIER, TERM_3);
   }
 
   @Test
   void norDoesWhoHasVotedSinceItCameBack() {
-    LoneReplica replica = cutShort(FOUNDED_EARLIER);
+    LoneReplica replica = cutShort(CREATED_EARLIER);
     replica.replicator().tell(new Replicator.BeginTerm(0, true));
     replica.await(said -> persisted().size() == 2, Duration.ZERO, isBlank(Stage.OTHER));
 
     replica.tell(isBlank(OTHER_LATER), isBlank(THIRD_LATER));
 
-    assertThat(replica.awaitBorn(A_LITTLE)).isEqualTo(EARLIER_ALL);
+    assertThat(replica.awaitCreated(A_LITTLE)).isEqualTo(EARLIER_ALL);
     assertThat(replica.said).as("its log was read again").contains(LeaderChange.noReplica(0));
     assertThat(persisted())
         .containsExactly(
-            FOUNDED_EARLIER, new DurableChange.TermAdvanced(1, Optional.of(EARLIER.id())));
+            CREATED_EARLIER, new DurableChange.TermAdvanced(1, Optional.of(EARLIER.id())));
   }
 
   @Test
   void aMemberOfAnEarlierLifeThatIsDismissedBeginsAnew() {
-    earlier(FOUNDED_EARLIER, TERM_3);
+    earlier(CREATED_EARLIER, TERM_3);
     LoneReplica replica = replica();
-    replica.awaitBorn(Duration.ZERO);
+    replica.awaitCreated(Duration.ZERO);
 
     replica.tell(dismiss(EARLIER_ALL, 3));
 
     replica.awaitBlank();
     assertThat(replica.isKnownToBeUnborn()).isTrue();
-    assertThat(persisted()).containsExactly(FOUNDED_EARLIER, TERM_3, new DurableChange.Discarded());
-    assertThat(births(replica.tell(preVote(9, EARLIER_ALL)))).isEmpty();
+    assertThat(persisted()).containsExactly(CREATED_EARLIER, TERM_3, new DurableChange.Discarded());
+    assertThat(bootstraps(replica.tell(preVote(9, EARLIER_ALL)))).isEmpty();
   }
 
   @Test
   void neitherALeaderOfThePastNorThatOfAnotherShardDismissesIt() {
-    earlier(FOUNDED_EARLIER, TERM_3);
+    earlier(CREATED_EARLIER, TERM_3);
     LoneReplica replica = replica();
-    replica.awaitBorn(Duration.ZERO);
+    replica.awaitCreated(Duration.ZERO);
 
     replica.tell(
         dismiss(EARLIER_ALL, 2),
         dismiss(ALONE, 3),
         new ShardReplica.Dismiss(EARLIER.id(), EARLIER_ALL.lineage(), 3));
 
-    assertStaysBorn(replica);
-    assertThat(persisted()).containsExactly(FOUNDED_EARLIER, TERM_3);
+    assertStaysCreated(replica);
+    assertThat(persisted()).containsExactly(CREATED_EARLIER, TERM_3);
   }
 
   @Test
   void whoWasFoundedInThisLifeIsNotDismissed() {
-    LoneReplica replica = founded();
+    LoneReplica replica = created();
 
     replica.tell(dismiss(ALONE, 9));
 
-    assertStaysBorn(replica);
+    assertStaysCreated(replica);
     assertThat(persisted())
-        .containsExactly(new DurableChange.Founded(Stage.SELF.id(), ALONE, true));
+        .containsExactly(new DurableChange.Created(Stage.SELF.id(), ALONE, true));
   }
 
   @Test
   void theEdgeHearsThatADismissedReplicaIsNoMore() {
-    earlier(FOUNDED_EARLIER, TERM_3);
+    earlier(CREATED_EARLIER, TERM_3);
     LoneReplica replica = replica();
-    replica.awaitBorn(Duration.ZERO);
+    replica.awaitCreated(Duration.ZERO);
     replica
         .replicator()
         .tell(
@@ -379,22 +380,22 @@ class ShardReplicaLogTest {
 
   @Test
   void whatItsReplicatorLearnedBeforeItHeardOfTheEndIsNotTheLastThatTheEdgeHears() {
-    LoneReplica replica = founded();
+    LoneReplica replica = created();
     replica.holdReplicatorInNewTerm(true);
 
     replica.tell(new ShardReplica.LogFailed(new IOException("no space left")));
     replica.letReplicatorGo();
 
-    replica.awaitBorn(A_LITTLE);
+    replica.awaitCreated(A_LITTLE);
     awaitReplicator(replica);
     // the term that it had begun is not on its disk, and those that it will follow may be lower
     assertThat(LoneReplicator.only(LeaderChange.class, replica.said))
         .containsExactly(new LeaderChange(0, 1, Optional.empty()), LeaderChange.noReplica(0));
   }
 
-  private static void assertStaysBorn(LoneReplica replica) {
+  private static void assertStaysCreated(LoneReplica replica) {
     awaitReplicator(replica);
-    assertThat(births(replica.tell(hears(new ShardBootstrap.Message.Blank(Stage.OTHER)))))
-        .hasOnlyElementsOfType(ShardBootstrap.Message.Born.class);
+    assertThat(bootstraps(replica.tell(hears(new ShardBootstrap.Message.Blank(Stage.OTHER)))))
+        .hasOnlyElementsOfType(ShardBootstrap.Message.Exists.class);
   }
 }

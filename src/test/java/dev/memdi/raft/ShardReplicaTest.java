@@ -1,6 +1,6 @@
 package dev.memdi.raft;
 
-import static dev.memdi.raft.LoneReplica.births;
+import static dev.memdi.raft.LoneReplica.bootstraps;
 import static dev.memdi.raft.LoneReplica.declare;
 import static dev.memdi.raft.LoneReplica.hears;
 import static dev.memdi.raft.LoneReplica.preVote;
@@ -13,6 +13,7 @@ import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.ReplicaIdentity;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.storage.LogEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,8 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShardReplicaTest {
   private static final ActorTestKit KIT = ActorTestKit.create(MemoryLog.CONFIG);
   private static final PersistenceTestKit JOURNAL = PersistenceTestKit.create(KIT.system());
-  private static final ShardBootstrap.Founders ALL =
-      Stage.founders(Stage.SELF, Stage.OTHER, Stage.THIRD);
+  private static final ShardBootstrap.InitialVoters ALL =
+      Stage.initialVoters(Stage.SELF, Stage.OTHER, Stage.THIRD);
 
   private static final NodeId FOURTH = new NodeId("d", 4);
 
@@ -89,7 +90,7 @@ class ShardReplicaTest {
     LoneReplica replica = inMemory();
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER));
     replica.pass(Duration.ofSeconds(1));
-    assertThat(births(replica.tell())).isEmpty();
+    assertThat(bootstraps(replica.tell())).isEmpty();
 
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER, Stage.THIRD));
 
@@ -109,7 +110,7 @@ class ShardReplicaTest {
 
   @Test
   void aBlankReplicaPromises() {
-    assertThat(births(inMemory().tell(preVote(1, ALL))))
+    assertThat(bootstraps(inMemory().tell(preVote(1, ALL))))
         .containsExactly(
             new ShardBootstrap.Message.Promise(LoneReplica.ballot(1), Stage.SELF.id(), List.of()));
   }
@@ -118,8 +119,8 @@ class ShardReplicaTest {
   void aDeclaredFounderIsBornAndSaysSo() {
     List<Object> said = inMemory().tell(declare(1, ALL), preVote(2, ALL));
 
-    assertThat(births(said))
-        .containsExactly(new ShardBootstrap.Message.Born(LoneReplica.ballot(2), ALL));
+    assertThat(bootstraps(said))
+        .containsExactly(new ShardBootstrap.Message.Exists(LoneReplica.ballot(2), ALL));
   }
 
   @Test
@@ -131,7 +132,7 @@ class ShardReplicaTest {
         new ShardReplica.BootstrapMessage(another, declare(1, ALL).message()),
         new ShardReplica.Invite(ALL, Stage.OTHER, another));
 
-    assertThat(births(replica.tell(preVote(2, ALL))))
+    assertThat(bootstraps(replica.tell(preVote(2, ALL))))
         .hasOnlyElementsOfType(ShardBootstrap.Message.Promise.class);
   }
 
@@ -142,8 +143,8 @@ class ShardReplicaTest {
 
     replica.tell(declare(1, ALL));
 
-    assertThat(replica.awaitBorn(Duration.ZERO)).isEqualTo(ALL);
-    assertThat(persisted()).containsExactly(new DurableChange.Founded(Stage.SELF.id(), ALL, true));
+    assertThat(replica.awaitCreated(Duration.ZERO)).isEqualTo(ALL);
+    assertThat(persisted()).containsExactly(new DurableChange.Created(Stage.SELF.id(), ALL, true));
   }
 
   @Test
@@ -157,18 +158,19 @@ class ShardReplicaTest {
       }
       return ProcessingSuccess.getInstance();
     });
-    ShardBootstrap.Founders rivals = Stage.founders(Stage.SELF, Stage.OTHER);
+    ShardBootstrap.InitialVoters rivals = Stage.initialVoters(Stage.SELF, Stage.OTHER);
     try {
       List<Object> said =
           replica.tell(declare(1, ALL), preVote(2, rivals), declare(2, rivals), preVote(3, ALL));
 
-      assertThat(births(said)).isEmpty();
+      assertThat(bootstraps(said)).isEmpty();
     } finally {
       disk.countDown();
     }
-    assertThat(replica.awaitBorn(Duration.ZERO)).isEqualTo(ALL);
-    assertThat(births(replica.said)).noneMatch(ShardBootstrap.Message.Promise.class::isInstance);
-    assertThat(persisted()).containsExactly(new DurableChange.Founded(Stage.SELF.id(), ALL, true));
+    assertThat(replica.awaitCreated(Duration.ZERO)).isEqualTo(ALL);
+    assertThat(bootstraps(replica.said))
+        .noneMatch(ShardBootstrap.Message.Promise.class::isInstance);
+    assertThat(persisted()).containsExactly(new DurableChange.Created(Stage.SELF.id(), ALL, true));
   }
 
   private static void await(CountDownLatch latch) {
@@ -186,30 +188,30 @@ class ShardReplicaTest {
 
     replica.tell(new ShardReplica.Invite(ALL, Stage.OTHER, Stage.SELF.id()));
 
-    replica.awaitBorn(Duration.ZERO);
-    assertThat(persisted()).containsExactly(new DurableChange.Founded(Stage.SELF.id(), ALL, true));
+    replica.awaitCreated(Duration.ZERO);
+    assertThat(persisted()).containsExactly(new DurableChange.Created(Stage.SELF.id(), ALL, true));
   }
 
   @Test
   void whoIsTakenInLaterIsNoFounder() {
     LoneReplica replica = onDisk();
     replica.awaitBlank();
-    ShardBootstrap.Founders others = Stage.founders(Stage.OTHER, Stage.THIRD);
+    ShardBootstrap.InitialVoters others = Stage.initialVoters(Stage.OTHER, Stage.THIRD);
 
     replica.tell(new ShardReplica.Invite(others, Stage.OTHER, Stage.SELF.id()));
 
-    assertThat(replica.awaitBorn(Duration.ZERO)).isEqualTo(others);
+    assertThat(replica.awaitCreated(Duration.ZERO)).isEqualTo(others);
     assertThat(persisted())
-        .containsExactly(new DurableChange.Founded(Stage.SELF.id(), others, false));
+        .containsExactly(new DurableChange.Created(Stage.SELF.id(), others, false));
   }
 
   @Test
   void aBlankReplicaThatHearsOfTheShardFoundsNoneEvenAfterARestart() {
     LoneReplica replica = onDisk();
     replica.awaitBlank();
-    ShardBootstrap.Founders others = Stage.founders(Stage.OTHER, Stage.THIRD);
+    ShardBootstrap.InitialVoters others = Stage.initialVoters(Stage.OTHER, Stage.THIRD);
 
-    replica.tell(hears(new ShardBootstrap.Message.Born(LoneReplica.ballot(0), others)));
+    replica.tell(hears(new ShardBootstrap.Message.Exists(LoneReplica.ballot(0), others)));
 
     assertFoundsNone(replica);
     JOURNAL.expectNextPersisted(LoneReplica.LOG, LogEvent.of(new DurableChange.Discarded()));
@@ -219,7 +221,7 @@ class ShardReplicaTest {
     assertThat(persisted()).containsExactly(new DurableChange.Discarded());
     // but it may be taken in
     restarted.tell(new ShardReplica.Invite(others, Stage.OTHER, Stage.SELF.id()));
-    assertThat(restarted.awaitBorn(Duration.ZERO)).isEqualTo(others);
+    assertThat(restarted.awaitCreated(Duration.ZERO)).isEqualTo(others);
   }
 
   @ParameterizedTest
@@ -229,7 +231,7 @@ class ShardReplicaTest {
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER));
     replica.await(said -> replica.isKnownToBeUnborn(), Duration.ZERO, preVote(1, ALL));
     replica.tell(declare(1, ALL));
-    replica.awaitBorn(Duration.ZERO);
+    replica.awaitCreated(Duration.ZERO);
     NodeId first = Stage.SELF.id();
     NodeId second = ReplicaIdentity.next(first);
 
@@ -237,29 +239,29 @@ class ShardReplicaTest {
     replica.awaitBlank();
 
     assertThat(replica.isKnownToBeUnborn()).isTrue();
-    assertThat(births(replica.said))
+    assertThat(bootstraps(replica.said))
         .contains(new ShardBootstrap.Message.Blank(new Peer(second, Stage.SELF.address())));
     // whatever was for the removed replica does not revive it
     replica.tell(declare(2, ALL), new ShardReplica.Invite(ALL, Stage.OTHER, first));
-    List<ShardBootstrap.Message> answers = births(replica.tell(preVote(3, ALL)));
-    assertThat(answers).noneMatch(ShardBootstrap.Message.Born.class::isInstance);
+    List<ShardBootstrap.Message> answers = bootstraps(replica.tell(preVote(3, ALL)));
+    assertThat(answers).noneMatch(ShardBootstrap.Message.Exists.class::isInstance);
     if (!hasLog) { // what all others have forgotten is created again, and that takes its promise
       assertThat(answers)
           .contains(new ShardBootstrap.Message.Promise(LoneReplica.ballot(3), first, List.of()));
     }
 
     replica.tell(new ShardReplica.Invite(ALL, Stage.OTHER, second));
-    assertThat(replica.awaitBorn(Duration.ZERO)).isEqualTo(ALL);
+    assertThat(replica.awaitCreated(Duration.ZERO)).isEqualTo(ALL);
     // and the second one is not the one that was removed
     replica.tell(new ShardReplica.Dismiss(second, ALL.lineage(), 0));
-    assertThat(births(replica.tell(hears(new ShardBootstrap.Message.Blank(Stage.OTHER)))))
-        .hasOnlyElementsOfType(ShardBootstrap.Message.Born.class);
+    assertThat(bootstraps(replica.tell(hears(new ShardBootstrap.Message.Blank(Stage.OTHER)))))
+        .hasOnlyElementsOfType(ShardBootstrap.Message.Exists.class);
     if (hasLog) {
       assertThat(persisted())
           .containsExactly(
-              new DurableChange.Founded(first, ALL, true),
+              new DurableChange.Created(first, ALL, true),
               new DurableChange.Discarded(),
-              new DurableChange.Founded(second, ALL, false));
+              new DurableChange.Created(second, ALL, false));
     }
   }
 
@@ -269,9 +271,9 @@ class ShardReplicaTest {
     LoneReplica replica = hasLog ? onDisk() : inMemory();
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER, Stage.THIRD));
     replica.await(ShardReplica.BootstrapMessage.class::isInstance, Duration.ofMillis(200));
-    ShardBootstrap.Founders others = Stage.founders(Stage.OTHER, Stage.THIRD);
+    ShardBootstrap.InitialVoters others = Stage.initialVoters(Stage.OTHER, Stage.THIRD);
 
-    replica.tell(hears(new ShardBootstrap.Message.Born(LoneReplica.ballot(0), others)));
+    replica.tell(hears(new ShardBootstrap.Message.Exists(LoneReplica.ballot(0), others)));
 
     assertThat(canvassesIn(replica, Duration.ofMinutes(1))).isFalse();
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER, Stage.THIRD));
@@ -280,7 +282,7 @@ class ShardReplicaTest {
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER, new Peer(FOURTH, "127.0.0.1:4")));
     assertThat(canvassesIn(replica, Duration.ofMillis(200))).as("the cluster changed").isTrue();
 
-    replica.tell(hears(new ShardBootstrap.Message.Born(LoneReplica.ballot(0), others)));
+    replica.tell(hears(new ShardBootstrap.Message.Exists(LoneReplica.ballot(0), others)));
     assertThat(canvassesIn(replica, Duration.ofMinutes(1))).isFalse();
     if (hasLog) {
       replica.tell(new ShardReplica.Dismiss(Stage.SELF.id(), others.lineage(), 1));
@@ -291,7 +293,7 @@ class ShardReplicaTest {
   private static boolean canvassesIn(LoneReplica replica, Duration time) {
     replica.tell();
     replica.pass(time);
-    return !births(replica.tell()).isEmpty();
+    return !bootstraps(replica.tell()).isEmpty();
   }
 
   @ParameterizedTest
@@ -305,20 +307,20 @@ class ShardReplicaTest {
     replica.tell(new ShardReplica.Dismiss(second, ALL.lineage(), 0));
 
     replica.awaitBlank();
-    assertThat(births(replica.said))
+    assertThat(bootstraps(replica.said))
         .contains(new ShardBootstrap.Message.Blank(new Peer(second, Stage.SELF.address())));
     replica.tell(new ShardReplica.Invite(ALL, Stage.OTHER, Stage.SELF.id()));
-    assertThat(births(replica.tell(preVote(3, ALL))))
-        .noneMatch(ShardBootstrap.Message.Born.class::isInstance);
+    assertThat(bootstraps(replica.tell(preVote(3, ALL))))
+        .noneMatch(ShardBootstrap.Message.Exists.class::isInstance);
     replica.tell(new ShardReplica.Invite(ALL, Stage.OTHER, second));
-    assertThat(replica.awaitBorn(Duration.ZERO)).isEqualTo(ALL);
+    assertThat(replica.awaitCreated(Duration.ZERO)).isEqualTo(ALL);
   }
 
   @Test
   void theEdgeHearsLastThatAReplicaThatHasFailedIsNoMore() {
     LoneReplica replica = inMemory();
-    replica.tell(declare(1, Stage.founders(Stage.SELF)));
-    replica.awaitBorn(Duration.ZERO);
+    replica.tell(declare(1, Stage.initialVoters(Stage.SELF)));
+    replica.awaitCreated(Duration.ZERO);
     replica.holdReplicatorInNewTerm(false);
 
     replica.failFamily();
@@ -331,11 +333,11 @@ class ShardReplicaTest {
   }
 
   private static void assertFoundsNone(LoneReplica replica) {
-    assertThat(births(replica.tell(preVote(1, ALL)))).isEmpty();
+    assertThat(bootstraps(replica.tell(preVote(1, ALL)))).isEmpty();
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER, Stage.THIRD));
     int before = replica.said.size();
     replica.await(ShardReplica.BootstrapMessage.class::isInstance, Duration.ofMillis(200));
-    assertThat(births(replica.said.subList(before, replica.said.size())))
+    assertThat(bootstraps(replica.said.subList(before, replica.said.size())))
         .hasOnlyElementsOfType(ShardBootstrap.Message.Blank.class);
   }
 }

@@ -15,6 +15,10 @@ import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.CacheBudget;
+import dev.memdi.raft.environment.MovePace;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.DataMemory;
 import dev.memdi.store.KeyspaceUse;
 import java.time.Duration;
@@ -25,14 +29,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** What the actors of a replica are given in their tests. */
-final class Stage {
-  static final Peer SELF = new Peer(new NodeId("a", 1), "127.0.0.1:1");
-  static final Peer OTHER = new Peer(new NodeId("b", 2), "127.0.0.1:2");
-  static final Peer THIRD = new Peer(new NodeId("c", 3), "127.0.0.1:3");
+public final class Stage {
+  public static final Peer SELF = new Peer(new NodeId("a", 1), "127.0.0.1:1");
+  public static final Peer OTHER = new Peer(new NodeId("b", 2), "127.0.0.1:2");
+  public static final Peer THIRD = new Peer(new NodeId("c", 3), "127.0.0.1:3");
 
   static final ReplicaListener NOBODY_LISTENS = (shard, before, input, step) -> {};
 
-  static final Settings SETTINGS = Settings.from(ConfigFactory.empty());
+  public static final Settings SETTINGS = Settings.from(ConfigFactory.empty());
 
   private Stage() {}
 
@@ -119,12 +123,13 @@ final class Stage {
         log);
   }
 
-  static ShardBootstrap.Founders founders(Peer... peers) {
-    return new ShardBootstrap.Founders(List.of(peers));
+  public static ShardBootstrap.InitialVoters initialVoters(Peer... peers) {
+    return new ShardBootstrap.InitialVoters(List.of(peers));
   }
 
-  static DurableChange.Founded founded(Peer self, ShardBootstrap.Founders founders) {
-    return new DurableChange.Founded(self.id(), founders, founders.include(self.id()));
+  public static DurableChange.Created created(
+      Peer self, ShardBootstrap.InitialVoters initialVoters) {
+    return new DurableChange.Created(self.id(), initialVoters, initialVoters.include(self.id()));
   }
 
   /** Has {@code then} done on the replicator's thread when it takes a step for {@code input}. */

@@ -8,10 +8,10 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import dev.memdi.raft.CopyReader;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
+import dev.memdi.raft.SnapshotExporter;
 import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ class CopyDownloadTest {
 
   private final TestProbe<ShardCopy.Opening> openings = HERE.kit.createTestProbe();
   private final TestProbe<ShardCopy.Next> pages = HERE.kit.createTestProbe();
-  private final TestProbe<CopyReader.Command> reader = THERE.kit.createTestProbe();
+  private final TestProbe<SnapshotExporter.Command> reader = THERE.kit.createTestProbe();
 
   @AfterAll
   static void shutDown() {
@@ -51,31 +51,31 @@ class CopyDownloadTest {
   }
 
   /** What the node is asked next by this test's pull; those of others may go on for a while. */
-  private Replicator.OpenCopy asked(OneNode node) {
-    Replicator.OpenCopy asked = node.asked.expectMessageClass(Replicator.OpenCopy.class);
+  private Replicator.OpenSnapshot asked(OneNode node) {
+    Replicator.OpenSnapshot asked = node.asked.expectMessageClass(Replicator.OpenSnapshot.class);
     while (!asked.replyTo().path().parent().name().equals(pull)) {
-      asked = node.asked.expectMessageClass(Replicator.OpenCopy.class);
+      asked = node.asked.expectMessageClass(Replicator.OpenSnapshot.class);
     }
     return asked;
   }
 
   /** The first time that a piece is asked for; who gets no answer at once asks again. */
-  private CopyReader.Pull pulled(long from) {
-    CopyReader.Pull pulled = reader.expectMessageClass(CopyReader.Pull.class);
+  private SnapshotExporter.Pull pulled(long from) {
+    SnapshotExporter.Pull pulled = reader.expectMessageClass(SnapshotExporter.Pull.class);
     while (pulled.from() < from) {
-      pulled = reader.expectMessageClass(CopyReader.Pull.class);
+      pulled = reader.expectMessageClass(SnapshotExporter.Pull.class);
     }
     assertThat(pulled.from()).isEqualTo(from);
     return pulled;
   }
 
-  private static RejectedBurst no(Replicator.OpenCopy asked, RejectedBurst.Reason reason) {
+  private static RejectedBurst no(Replicator.OpenSnapshot asked, RejectedBurst.Reason reason) {
     return new RejectedBurst(0, asked.number(), reason);
   }
 
   private ShardCopy opened() {
     pull(THERE.peer);
-    asked(THERE).replyTo().tell(new CopyReader.Opened(41, reader.getRef()));
+    asked(THERE).replyTo().tell(new SnapshotExporter.Opened(41, reader.getRef()));
     return openings.expectMessageClass(ShardCopy.Opening.Opened.class).copy();
   }
 
@@ -88,9 +88,9 @@ class CopyDownloadTest {
   @Test
   void whoDoesNotLeadNamesWhoDoes() {
     pull(HERE.peer);
-    Replicator.OpenCopy here = asked(HERE);
+    Replicator.OpenSnapshot here = asked(HERE);
     here.rejectTo().tell(no(here, new RejectedBurst.Reason.NotLeader(Optional.of(THERE.peer))));
-    asked(THERE).replyTo().tell(new CopyReader.Opened(41, reader.getRef()));
+    asked(THERE).replyTo().tell(new SnapshotExporter.Opened(41, reader.getRef()));
     assertThat(openings.expectMessageClass(ShardCopy.Opening.Opened.class).copy().revision())
         .isEqualTo(41);
   }
@@ -106,7 +106,7 @@ class CopyDownloadTest {
   @Test
   void aLeaderWithTooManyCopiesSaysSo() {
     pull(THERE.peer);
-    Replicator.OpenCopy there = asked(THERE);
+    Replicator.OpenSnapshot there = asked(THERE);
     there.rejectTo().tell(no(there, new RejectedBurst.Reason.Busy()));
     assertThat(openings.expectMessageClass(ShardCopy.Opening.Refused.class).refusal())
         .isInstanceOf(Refusal.Busy.class);
@@ -116,19 +116,19 @@ class CopyDownloadTest {
   void pagesComeOneByOneAndTheReaderIsToldWhenItIsOver() {
     ShardCopy copy = opened();
     copy.next(pages.getRef()::tell);
-    pulled(0).replyTo().tell(new CopyReader.Piece(0, 2, false, keys("a", "b")));
+    pulled(0).replyTo().tell(new SnapshotExporter.Page(0, 2, false, keys("a", "b")));
     pages.expectMessage(new ShardCopy.Next.Page(keys("a", "b"), false));
 
     copy.next(pages.getRef()::tell);
-    pulled(2).replyTo().tell(new CopyReader.Piece(2, 3, true, keys("c")));
+    pulled(2).replyTo().tell(new SnapshotExporter.Page(2, 3, true, keys("c")));
     pages.expectMessage(new ShardCopy.Next.Page(keys("c"), true));
 
     copy.close();
-    CopyReader.Command last = reader.receiveMessage();
-    while (last instanceof CopyReader.Pull) {
+    SnapshotExporter.Command last = reader.receiveMessage();
+    while (last instanceof SnapshotExporter.Pull) {
       last = reader.receiveMessage();
     }
-    assertThat(last).isEqualTo(new CopyReader.Close());
+    assertThat(last).isEqualTo(new SnapshotExporter.Close());
   }
 
   @Test
@@ -136,24 +136,24 @@ class CopyDownloadTest {
     ShardCopy copy = opened();
     copy.next(pages.getRef()::tell);
     pulled(0); // lost
-    CopyReader.Pull again = pulled(0);
-    again.replyTo().tell(new CopyReader.Piece(0, 1, false, keys("a")));
-    again.replyTo().tell(new CopyReader.Piece(0, 1, false, keys("a")));
+    SnapshotExporter.Pull again = pulled(0);
+    again.replyTo().tell(new SnapshotExporter.Page(0, 1, false, keys("a")));
+    again.replyTo().tell(new SnapshotExporter.Page(0, 1, false, keys("a")));
     pages.expectMessage(new ShardCopy.Next.Page(keys("a"), false));
     copy.next(pages.getRef()::tell);
-    pulled(1).replyTo().tell(new CopyReader.Piece(1, 2, true, keys("b")));
+    pulled(1).replyTo().tell(new SnapshotExporter.Page(1, 2, true, keys("b")));
     pages.expectMessage(new ShardCopy.Next.Page(keys("b"), true));
   }
 
   @Test
   void aCopyThatWasOpenedTwiceIsClosedOnce() {
     pull(HERE.peer, THERE.peer);
-    Replicator.OpenCopy late = asked(HERE);
-    asked(THERE).replyTo().tell(new CopyReader.Opened(41, reader.getRef()));
+    Replicator.OpenSnapshot late = asked(HERE);
+    asked(THERE).replyTo().tell(new SnapshotExporter.Opened(41, reader.getRef()));
     openings.expectMessageClass(ShardCopy.Opening.Opened.class);
-    TestProbe<CopyReader.Command> second = HERE.kit.createTestProbe();
-    late.replyTo().tell(new CopyReader.Opened(40, second.getRef()));
-    second.expectMessage(new CopyReader.Close());
+    TestProbe<SnapshotExporter.Command> second = HERE.kit.createTestProbe();
+    late.replyTo().tell(new SnapshotExporter.Opened(40, second.getRef()));
+    second.expectMessage(new SnapshotExporter.Close());
   }
 
   @Test

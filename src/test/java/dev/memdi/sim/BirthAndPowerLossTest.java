@@ -3,8 +3,8 @@ package dev.memdi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.durable.Inspection;
 import dev.memdi.durable.disk.Disk;
-import dev.memdi.durable.journal.Inspection;
 import dev.memdi.durable.journal.InspectionFinding;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.SafetyRules;
@@ -85,7 +85,7 @@ class BirthAndPowerLossTest {
             "takes its birth back although it has voted",
             new SafetyRules() {
               @Override
-              public boolean mayTakeBirthBack(DurableState state) {
+              public boolean mayRollBackBootstrap(DurableState state) {
                 return true;
               }
             });

@@ -75,7 +75,7 @@ final class Bugs {
               @Override
               public DurableState kept(DurableState state) {
                 return new DurableState(
-                    state.founded(), false, 0, Optional.empty(), state.log(), false);
+                    state.created(), false, 0, Optional.empty(), state.log(), false);
               }
             }),
         Bug.of(
@@ -87,7 +87,7 @@ final class Bugs {
                 Log.Base without =
                     new Log.Base(base.index(), base.term(), base.stamp(), Configuration.NONE);
                 return new DurableState(
-                    state.founded(),
+                    state.created(),
                     false,
                     state.term(),
                     state.vote(),
@@ -109,7 +109,7 @@ final class Bugs {
             "votes although it may have forgotten what it acknowledged",
             new SafetyRules() {
               @Override
-              public boolean remembers(TailState recall) {
+              public boolean logComplete(TailState recall) {
                 return true;
               }
             }));
@@ -233,7 +233,7 @@ final class Bugs {
             "does a repeated operation twice",
             new StoreRules() {
               @Override
-              public boolean answersRepeatsFromKept(Outcome kept) {
+              public boolean answersRepeatsFromStored(Outcome kept) {
                 return false;
               }
             }),
@@ -251,7 +251,7 @@ final class Bugs {
             "leaves kept outcomes out of snapshots",
             new StoreRules() {
               @Override
-              public boolean sessionsTravelInImages() {
+              public boolean snapshotsIncludeSessions() {
                 return false;
               }
             }),

@@ -539,7 +539,7 @@ final class Cluster {
   private boolean othersRemember(int shard, SimNode without) {
     TreeSet<NodeId> remembering = new TreeSet<>();
     for (Invariant.Replica replica : watchers.of(shard)) {
-      if (replica.core().recall() instanceof TailState.Complete
+      if (replica.core().tailState() instanceof TailState.Complete
           && !replica.core().self().name().equals(without.name())) {
         remembering.add(replica.core().self());
       }

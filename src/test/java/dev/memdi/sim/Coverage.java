@@ -40,7 +40,7 @@ final class Coverage {
         .anyMatch(dev.memdi.raft.core.DurableChange.TailRemoved.class::isInstance)) {
       count("log truncated");
     }
-    if (!before.remembers() && step.next().remembers()) {
+    if (!before.logComplete() && step.next().logComplete()) {
       count("regained");
     }
     if (step.next().log().baseIndex() > before.log().baseIndex()

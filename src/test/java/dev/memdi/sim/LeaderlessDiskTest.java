@@ -89,7 +89,7 @@ class LeaderlessDiskTest {
 
   private static boolean hasQuarantinedLog(SimNode node, String number) throws IOException {
     SimDisk disk = node.disks().all().getFirst();
-    boolean has = disk.open().hasAside("damaged-" + node.name() + number);
+    boolean has = disk.open().hasDirectory("damaged-" + node.name() + number);
     disk.release();
     return has;
   }

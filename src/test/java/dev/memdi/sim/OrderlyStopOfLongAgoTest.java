@@ -36,7 +36,7 @@ class OrderlyStopOfLongAgoTest {
             @Override
             public DurableState kept(DurableState state) { // else a snapshot would mend the bug
               return new DurableState(
-                  state.founded(),
+                  state.created(),
                   state.discarded(),
                   state.term(),
                   state.vote(),

@@ -30,7 +30,7 @@ final class StepBugs {
             "does repeated steps twice",
             new StoreRules() {
               @Override
-              public boolean answersRepeatsFromKept(Outcome kept) {
+              public boolean answersRepeatsFromStored(Outcome kept) {
                 return !isOfSteps(kept);
               }
             }),

@@ -2,12 +2,12 @@ package dev.memdi.sim;
 
 import dev.memdi.api.NodeId;
 import dev.memdi.durable.DurableLog;
-import dev.memdi.raft.ReplicaListener;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.loss.RemovedWriteRules;
+import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.sim.engine.World;
 import dev.memdi.sim.invariant.AppliedPrefixesAgree;
 import dev.memdi.sim.invariant.CommitOnlyGrows;
@@ -104,7 +104,7 @@ final class Watchers implements Invariant.Replicas {
       }
 
       @Override
-      public void unborn(int shard) {
+      public void blank(int shard) {
         replicas.remove(new Place(shard, node));
       }
 
@@ -115,7 +115,7 @@ final class Watchers implements Invariant.Replicas {
       }
 
       @Override
-      public void setAside(int shard, Optional<String> place) {
+      public void quarantined(int shard, Optional<String> place) {
         place.ifPresent(there -> coverage.count("log set aside"));
       }
 

@@ -83,7 +83,7 @@ class SessionsTest {
   }
 
   @Test
-  void sessionsTravelInImages() {
+  void snapshotsIncludeSessions() {
     shard.apply(1, 1, 1, PLUS_ONE);
     shard.apply(1, 3, 3, PLUS_ONE);
     shard.apply(2, 1, 1, PLUS_ONE);

@@ -163,7 +163,7 @@ class StateMachinePropertyTest {
         state.appliedIndex() + 1,
         entry.stamp(),
         entry.bursts(),
-        new StateMachine.Witness() {
+        new StateMachine.OutcomeListener() {
           @Override
           public void answered(int burst, long sequence, Outcome outcome) {
             outcomes.add(outcome);

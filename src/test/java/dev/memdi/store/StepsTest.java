@@ -58,10 +58,10 @@ class StepsTest {
 
   @Test
   void whatExpiredIsNotWhatWasDeleted() {
-    Operation.Set mortal =
+    Operation.Set hasDeadline =
         new Operation.Set(
             key("a"), bytes("1"), new Expiry.After(Duration.ofMillis(10)), Condition.ALWAYS);
-    done(new Step.Make(mortal));
+    done(new Step.Make(hasDeadline));
     shard.at(20);
     done(new Step.Make(set("a", "2")));
     done(new Step.Make(Operation.Delete.of(key("a"))));

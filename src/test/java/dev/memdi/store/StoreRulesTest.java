@@ -30,11 +30,11 @@ class StoreRulesTest {
   }
 
   @Test
-  void answersRepeatsFromKept() {
+  void answersRepeatsFromStored() {
     StoreRules bent =
         new StoreRules() {
           @Override
-          public boolean answersRepeatsFromKept(Outcome kept) {
+          public boolean answersRepeatsFromStored(Outcome kept) {
             return false;
           }
         };
@@ -162,11 +162,11 @@ class StoreRulesTest {
   }
 
   @Test
-  void sessionsTravelInImages() {
+  void snapshotsIncludeSessions() {
     StoreRules bent =
         new StoreRules() {
           @Override
-          public boolean sessionsTravelInImages() {
+          public boolean snapshotsIncludeSessions() {
             return false;
           }
         };

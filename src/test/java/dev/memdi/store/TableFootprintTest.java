@@ -36,20 +36,20 @@ class TableFootprintTest {
     System.out.println("all are near");
   }
 
-  private static void measure(int valueBytes, boolean mortal) {
+  private static void measure(int valueBytes, boolean hasDeadline) {
     Table table = new Table();
     long before = usedHeap();
     SplittableRandom random = new SplittableRandom(SEED);
     long keys = 0;
     while (table.footprint() < ENOUGH) {
       keys++;
-      long deadline = mortal ? keys : StoredValue.NO_DEADLINE;
+      long deadline = hasDeadline ? keys : StoredValue.NO_DEADLINE;
       table.put(
           StoredValue.of(key(random).bytes(), Bytes.wrap(new byte[valueBytes]), keys, deadline));
     }
 
     long used = usedHeap() - before;
-    System.out.printf("%d bytes, mortal: %s: %d used%n", valueBytes, mortal, used);
+    System.out.printf("%d bytes, mortal: %s: %d used%n", valueBytes, hasDeadline, used);
     assertThat(used).isCloseTo(table.footprint(), Percentage.withPercentage(10));
 
     SplittableRandom again = new SplittableRandom(SEED);

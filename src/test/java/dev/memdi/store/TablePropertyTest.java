@@ -32,9 +32,9 @@ class TablePropertyTest {
     for (int step = 0; step < steps; step++) {
       Key key = key(random);
       if (random.nextInt(4) > 0) {
-        boolean mortal = random.nextBoolean();
+        boolean hasDeadline = random.nextBoolean();
         long deadline =
-            mortal ? random.nextLong(deadlines) - deadlines / 2 : StoredValue.NO_DEADLINE;
+            hasDeadline ? random.nextLong(deadlines) - deadlines / 2 : StoredValue.NO_DEADLINE;
         StoredValue stored = StoredValue.of(key.bytes(), key.bytes(), step, deadline);
         assertThat(table.put(stored)).isEqualTo(model.put(key, stored));
       } else {

@@ -101,7 +101,7 @@ final class TestShard {
         index,
         stamp,
         List.of(bursts),
-        new StateMachine.Witness() {
+        new StateMachine.OutcomeListener() {
           @Override
           public void answered(int burst, long withSequence, Outcome outcome) {
             outcomes.add(outcome);

@@ -16,8 +16,8 @@ class StoredValuePropertyTest {
       @ForAll @Size(max = 300) byte[] value,
       @ForAll long revision,
       @ForAll long deadline,
-      @ForAll boolean mortal) {
-    long due = mortal ? deadline : StoredValue.NO_DEADLINE;
+      @ForAll boolean hasDeadline) {
+    long due = hasDeadline ? deadline : StoredValue.NO_DEADLINE;
 
     StoredValue stored = StoredValue.of(Bytes.wrap(key), Bytes.wrap(value), revision, due);
 
@@ -26,7 +26,7 @@ class StoredValuePropertyTest {
     assertThat(stored.length()).isEqualTo(value.length);
     assertThat(stored.revision()).isEqualTo(revision);
     assertThat(stored.deadline()).isEqualTo(due);
-    assertThat(stored.isMortal()).isEqualTo(due != StoredValue.NO_DEADLINE);
+    assertThat(stored.hasDeadline()).isEqualTo(due != StoredValue.NO_DEADLINE);
     assertThat(BPlusTree.weight(stored.cell()))
         .isEqualTo(BPlusTree.OVERHEAD + key.length + value.length);
     assertThat(StoredValue.at(Cell.keyOnly(stored.cell())).key()).isEqualTo(stored.key());
@@ -36,15 +36,15 @@ class StoredValuePropertyTest {
   void comparesItsKeyAsBytesDo(
       @ForAll @Size(max = 6) byte[] key,
       @ForAll @Size(max = 6) byte[] other,
-      @ForAll boolean mortal) {
-    StoredValue stored = stored(key, mortal);
+      @ForAll boolean hasDeadline) {
+    StoredValue stored = stored(key, hasDeadline);
     Bytes wrapped = Bytes.wrap(other);
 
     assertThat(Integer.signum(Cell.compare(stored.cell(), other)))
         .isEqualTo(Integer.signum(Bytes.wrap(key).compareTo(wrapped)));
     assertThat(Cell.hasKey(stored.cell(), other)).isEqualTo(Bytes.wrap(key).equals(wrapped));
     assertThat(stored.startsWith(wrapped)).isEqualTo(Bytes.wrap(key).startsWith(wrapped));
-    int common = Cell.common(stored.cell(), stored(other, !mortal).cell());
+    int common = Cell.common(stored.cell(), stored(other, !hasDeadline).cell());
     assertThat(Bytes.wrap(key).startsWith(start(other, common))).isTrue();
     assertThat(common == key.length || common == other.length || key[common] != other[common])
         .isTrue();
@@ -53,9 +53,9 @@ class StoredValuePropertyTest {
     }
   }
 
-  private static StoredValue stored(byte[] key, boolean mortal) {
+  private static StoredValue stored(byte[] key, boolean hasDeadline) {
     return StoredValue.of(
-        Bytes.wrap(key), Bytes.utf8("value"), 7, mortal ? 9 : StoredValue.NO_DEADLINE);
+        Bytes.wrap(key), Bytes.utf8("value"), 7, hasDeadline ? 9 : StoredValue.NO_DEADLINE);
   }
 
   private static Bytes start(byte[] bytes, int length) {

@@ -44,21 +44,21 @@ public interface Disk extends AutoCloseable {
   void delete(String name) throws IOException;
 
   /**
-   * Creates hard links to these files in a subdirectory {@code aside}, where they are neither
-   * listed nor opened: to all of them or none. The links survive the deletion of the original
-   * names, and take no space of their own before. Durable once the {@link #forceNames names} have
-   * been synced.
+   * Creates hard links to these files in a subdirectory {@code subdirectory}, where they are
+   * neither listed nor opened: to all of them or none. The links survive the deletion of the
+   * original names, and take no space of their own before. Durable once the {@link #forceNames
+   * names} have been synced.
    *
    * @throws java.nio.file.FileAlreadyExistsException if there is such a directory
    * @throws java.nio.file.NoSuchFileException if one of the files does not exist
    */
-  void setAside(List<String> names, String aside) throws IOException;
+  void linkInto(List<String> names, String subdirectory) throws IOException;
 
   /** Whether there is such a subdirectory. */
-  boolean hasAside(String aside) throws IOException;
+  boolean hasDirectory(String subdirectory) throws IOException;
 
   /** Deletes such a subdirectory with its contents; does nothing if there is none. */
-  void discardAside(String aside) throws IOException;
+  void deleteDirectory(String subdirectory) throws IOException;
 
   /**
    * Makes all changes of file names durable, like {@code fsync} of a directory. The stage fails

@@ -163,12 +163,12 @@ public final class FileDisk implements Disk {
   }
 
   @Override
-  public void setAside(List<String> names, String aside) throws IOException {
-    Path target = directory.resolve(aside);
+  public void linkInto(List<String> names, String subdirectory) throws IOException {
+    Path target = directory.resolve(subdirectory);
     if (Files.exists(target)) {
       throw new FileAlreadyExistsException(target.toString());
     }
-    Path unfinished = directory.resolve(aside + UNFINISHED);
+    Path unfinished = directory.resolve(subdirectory + UNFINISHED);
     deleteAll(unfinished);
     Files.createDirectory(unfinished);
     for (String name : names) {
@@ -179,16 +179,16 @@ public final class FileDisk implements Disk {
   }
 
   @Override
-  public boolean hasAside(String aside) {
-    return Files.isDirectory(directory.resolve(aside));
+  public boolean hasDirectory(String subdirectory) {
+    return Files.isDirectory(directory.resolve(subdirectory));
   }
 
   @Override
-  public void discardAside(String aside) throws IOException {
-    if (hasAside(aside)) {
-      Path unfinished = directory.resolve(aside + UNFINISHED);
+  public void deleteDirectory(String subdirectory) throws IOException {
+    if (hasDirectory(subdirectory)) {
+      Path unfinished = directory.resolve(subdirectory + UNFINISHED);
       deleteAll(unfinished);
-      Files.move(directory.resolve(aside), unfinished, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(directory.resolve(subdirectory), unfinished, StandardCopyOption.ATOMIC_MOVE);
       deleteAll(unfinished);
     }
   }

@@ -65,18 +65,18 @@ public final class ReadOnlyDisk implements Disk {
   }
 
   @Override
-  public void setAside(List<String> names, String aside) {
+  public void linkInto(List<String> names, String subdirectory) {
     throw new UnsupportedOperationException("set aside " + names);
   }
 
   @Override
-  public boolean hasAside(String aside) {
-    return Files.isDirectory(directory.resolve(aside));
+  public boolean hasDirectory(String subdirectory) {
+    return Files.isDirectory(directory.resolve(subdirectory));
   }
 
   @Override
-  public void discardAside(String aside) {
-    throw new UnsupportedOperationException("discard " + aside);
+  public void deleteDirectory(String subdirectory) {
+    throw new UnsupportedOperationException("discard " + subdirectory);
   }
 
   @Override

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Appender {
   private final SegmentFiles files;
   private final SegmentedLog.Limits limits;
-  private final Supplier<Catalog> catalog;
+  private final Supplier<SegmentCatalog> catalog;
   private final WriteChecks admission;
   private final List<RecordHeader> states = new ArrayList<>();
 
@@ -25,7 +25,7 @@ final class Appender {
   Appender(
       SegmentFiles files,
       SegmentedLog.Limits limits,
-      Supplier<Catalog> catalog,
+      Supplier<SegmentCatalog> catalog,
       WriteChecks admission) {
     this.files = files;
     this.limits = limits;
@@ -190,14 +190,14 @@ final class Appender {
   }
 
   /** Truncates the untrusted segment, if there is one. */
-  void mend(SegmentFiles.Step next, SegmentFiles.Failed failed) {
-    ActiveSegment mended = broken;
-    if (mended == null) {
+  void repair(SegmentFiles.Step next, SegmentFiles.Failed failed) {
+    ActiveSegment repaired = broken;
+    if (repaired == null) {
       SegmentFiles.step(failed, next);
       return;
     }
-    files.mend(
-        mended,
+    files.repair(
+        repaired,
         () -> {
           broken = null;
           next.go();

@@ -1,6 +1,7 @@
 package dev.memdi.durable.journal;
 
 import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.SegmentName;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -29,7 +30,7 @@ final class ColdSegments {
    * Reads from the compressed file from now on, and deletes the original once the new name is
    * durable.
    */
-  void swap(JournalRequest.Swap swap, Catalog catalog, Runnable next) throws IOException {
+  void swap(JournalRequest.Swap swap, SegmentCatalog catalog, Runnable next) throws IOException {
     Segment segment = swap.segment();
     segment.release();
     Source packed = swap.packed();

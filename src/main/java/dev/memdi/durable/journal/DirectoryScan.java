@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
+import dev.memdi.durable.disk.SegmentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class DirectoryScan {
 
   private final Disk disk;
   private final Consumer<String> log;
-  private final Catalog catalog = new Catalog();
+  private final SegmentCatalog catalog = new SegmentCatalog();
   private final List<Damage> damages = new ArrayList<>();
   private @Nullable Tail tail;
   private @Nullable Seal seal;
@@ -42,7 +43,7 @@ final class DirectoryScan {
     return opening;
   }
 
-  Catalog catalog() {
+  SegmentCatalog catalog() {
     return catalog;
   }
 

@@ -26,7 +26,7 @@ import scala.runtime.BoxedUnit;
 public final class EmbeddedJournal extends AsyncWriteJournal {
   /** Queued behind all tasks of this dispatcher that are ready to run. */
   private enum Signal {
-    HAND_OVER
+    SUBMIT
   }
 
   private final JournalSettings settings;
@@ -74,26 +74,26 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
   private void gather(JournalRequest.Write write) {
     if (gathered.isEmpty()) {
       ActorRef self = self();
-      context().dispatcher().execute(() -> self.tell(Signal.HAND_OVER, self));
+      context().dispatcher().execute(() -> self.tell(Signal.SUBMIT, self));
     }
     gathered.add(write);
   }
 
-  private void handOver() {
+  private void submitGathered() {
     gathered.forEach(write -> writer.tell(write, self()));
     gathered.clear();
   }
 
   /** Forwards requests to the writer in the order in which they arrived. */
   private void submit(JournalRequest request) {
-    handOver();
+    submitGathered();
     writer.tell(request, self());
   }
 
   @Override
   public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
     return ReceiveBuilder.create()
-        .matchEquals(Signal.HAND_OVER, _ -> handOver())
+        .matchEquals(Signal.SUBMIT, _ -> submitGathered())
         .build()
         .onMessage();
   }

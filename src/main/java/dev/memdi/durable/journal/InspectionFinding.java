@@ -2,7 +2,7 @@ package dev.memdi.durable.journal;
 
 import java.util.List;
 
-/** A finding of {@link Inspection}. Offsets are those before compression. */
+/** A finding of {@code Inspection}. Offsets are those before compression. */
 public sealed interface InspectionFinding {
   /** A file of the journal; findings about its content follow. */
   record Segment(String file, long bytes, boolean compressed, boolean sealed, int records)

@@ -24,15 +24,15 @@ final class JournalReader extends AbstractActor {
 
   /** Queued behind the replays that have arrived. */
   private enum Signal {
-    GO_ON
+    ADVANCE
   }
 
-  private static final class Going {
+  private static final class Running {
     final Replay replay;
     final ReplayCursor cursor;
     long left;
 
-    Going(Replay replay, SharedWindow window) {
+    Running(Replay replay, SharedWindow window) {
       this.replay = replay;
       this.cursor = new ReplayCursor(replay.plan, window);
       this.left = replay.max;
@@ -42,8 +42,8 @@ final class JournalReader extends AbstractActor {
   private final ActorRef writer;
   private final EventsCodec codec = new EventsCodec((ExtendedActorSystem) getContext().getSystem());
   private final SharedWindow window = new SharedWindow();
-  private final PriorityQueue<Going> replays =
-      new PriorityQueue<>(Comparator.comparing(going -> going.cursor, ReplayCursor.BY_PLACE));
+  private final PriorityQueue<Running> replays =
+      new PriorityQueue<>(Comparator.comparing(running -> running.cursor, ReplayCursor.BY_PLACE));
 
   JournalReader(ActorRef writer) {
     this.writer = writer;
@@ -58,76 +58,76 @@ final class JournalReader extends AbstractActor {
   public Receive createReceive() {
     return receiveBuilder()
         .match(Replay.class, this::begin)
-        .matchEquals(Signal.GO_ON, _ -> goOn())
+        .matchEquals(Signal.ADVANCE, _ -> advance())
         .build();
   }
 
   private void begin(Replay replay) {
     boolean idle = replays.isEmpty();
-    Going going = new Going(replay, window);
-    guarded(going, () -> queue(going));
+    Running running = new Running(replay, window);
+    guarded(running, () -> queue(running));
     if (idle) {
-      tellSelfToGoOn();
+      advanceLater();
     }
   }
 
-  private void tellSelfToGoOn() {
+  private void advanceLater() {
     if (replays.isEmpty()) {
       window.clear();
     } else {
-      getSelf().tell(Signal.GO_ON, getSelf());
+      getSelf().tell(Signal.ADVANCE, getSelf());
     }
   }
 
-  private void goOn() {
+  private void advance() {
     long[] bytes = new long[1];
     for (int i = 0; i < RECORDS && bytes[0] < BYTES && !replays.isEmpty(); i++) {
-      Going going = replays.remove();
+      Running running = replays.remove();
       guarded(
-          going,
+          running,
           () -> {
-            bytes[0] += deliver(going);
-            queue(going);
+            bytes[0] += deliver(running);
+            queue(running);
           });
     }
-    tellSelfToGoOn();
+    advanceLater();
   }
 
-  private void guarded(Going going, SegmentFiles.Step step) {
+  private void guarded(Running running, SegmentFiles.Step step) {
     try {
       step.go();
     } catch (IOException | RuntimeException e) {
-      end(going);
-      going.replay.answer.fail(e);
+      end(running);
+      running.replay.answer.fail(e);
     }
   }
 
   /** It continues when it is its turn, or has ended. */
-  private void queue(Going going) throws IOException {
-    if (going.left > 0 && going.cursor.hasNext()) {
-      replays.add(going);
+  private void queue(Running running) throws IOException {
+    if (running.left > 0 && running.cursor.hasNext()) {
+      replays.add(running);
     } else {
-      end(going);
-      going.replay.answer.succeed(Done.done());
+      end(running);
+      running.replay.answer.succeed(Done.done());
     }
   }
 
-  private void end(Going going) {
-    writer.tell(new JournalRequest.Release(going.replay.plan), getSelf());
+  private void end(Running running) {
+    writer.tell(new JournalRequest.Release(running.replay.plan), getSelf());
   }
 
   /** Delivers the events of the next record, and returns its size. */
-  private int deliver(Going going) throws IOException {
-    ReplayCursor.Found found = going.cursor.next();
+  private int deliver(Running running) throws IOException {
+    ReplayCursor.Found found = running.cursor.next();
     if (found == null) {
       return 0;
     }
-    ReplayPlan plan = going.replay.plan;
+    ReplayPlan plan = running.replay.plan;
     for (PersistentRepr event : codec.decode(plan.id(), found.body().array())) {
       boolean wanted = event.sequenceNr() > plan.after() && event.sequenceNr() <= plan.to();
-      if (wanted && going.left > 0) {
-        going.left--;
-        going.replay.events.accept(event);
+      if (wanted && running.left > 0) {
+        running.left--;
+        running.replay.events.accept(event);
       }
     }
     return found.body().length();

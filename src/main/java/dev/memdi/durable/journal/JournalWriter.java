@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import dev.memdi.compression.Zstandard;
 import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.JournalDirectory;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;

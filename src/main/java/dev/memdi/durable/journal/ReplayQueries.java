@@ -8,11 +8,12 @@ import java.util.function.Supplier;
 
 /** Answers queries for the highest sequence number and the location of events. */
 final class ReplayQueries {
-  private final Supplier<Catalog> catalog;
+  private final Supplier<SegmentCatalog> catalog;
   private final WriteChecks admission;
   private final Consumer<String> warnings;
 
-  ReplayQueries(Supplier<Catalog> catalog, WriteChecks admission, Consumer<String> warnings) {
+  ReplayQueries(
+      Supplier<SegmentCatalog> catalog, WriteChecks admission, Consumer<String> warnings) {
     this.catalog = catalog;
     this.admission = admission;
     this.warnings = warnings;
@@ -23,7 +24,7 @@ final class ReplayQueries {
     switch (request) {
       case JournalRequest.Highest highest -> {
         IOException refusal = admission.refusal(highest.id());
-        catalog.get().mend(highest.id());
+        catalog.get().repair(highest.id());
         if (refusal == null) {
           highest.answer().succeed(catalog.get().highest(highest.id()));
         } else {

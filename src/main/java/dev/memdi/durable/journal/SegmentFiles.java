@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
+import dev.memdi.durable.disk.SegmentName;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -135,7 +136,7 @@ final class SegmentFiles {
    * Repairs a segment after a failed write or fsync, when its file can't be trusted. Reopens the
    * file, reads again what was synced, truncates the rest, and seals it.
    */
-  void mend(ActiveSegment broken, Step next, Failed failed) {
+  void repair(ActiveSegment broken, Step next, Failed failed) {
     step(
         failed,
         () -> {

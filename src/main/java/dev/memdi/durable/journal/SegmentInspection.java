@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.durable.disk.DiskFile;
+import dev.memdi.durable.disk.SegmentName;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Checks the segments of a journal, one after the other, without changing them. */
-final class SegmentInspection {
+public final class SegmentInspection {
   private final boolean contents;
   private final Continuity continuity = new Continuity();
   private final Consumer<InspectionFinding> listener;
@@ -20,7 +21,7 @@ final class SegmentInspection {
   /**
    * @param contents whether to report the events themselves
    */
-  SegmentInspection(boolean contents, Consumer<InspectionFinding> listener) {
+  public SegmentInspection(boolean contents, Consumer<InspectionFinding> listener) {
     this.contents = contents;
     this.listener = listener;
   }
@@ -43,7 +44,7 @@ final class SegmentInspection {
   }
 
   /** Reports the events that are missing in the segments so far, and were not deleted. */
-  void reportGaps() {
+  public void reportGaps() {
     continuity.missing().forEach(damage -> listener.accept(new InspectionFinding.Wrong(damage)));
   }
 
@@ -52,7 +53,7 @@ final class SegmentInspection {
    *
    * @param last whether no segment follows, so that it may be the active one
    */
-  void inspect(DiskFile file, boolean last) throws IOException {
+  public void inspect(DiskFile file, boolean last) throws IOException {
     boolean packed = SegmentName.isPacked(file.name());
     Source source = packed ? PackedSource.open(file) : new PlainSource(file);
     SegmentHeader header = SegmentHeader.read(source);

@@ -25,7 +25,7 @@ final class SegmentedLog {
   private final ColdSegments coldSegments;
   private final RequestQueues queues = new RequestQueues();
 
-  private Catalog catalog = new Catalog();
+  private SegmentCatalog catalog = new SegmentCatalog();
   private boolean opened;
   private boolean busy;
   private boolean closed;
@@ -57,7 +57,7 @@ final class SegmentedLog {
     return appender.unforcedBytes() > 0;
   }
 
-  Catalog catalog() {
+  SegmentCatalog catalog() {
     return catalog;
   }
 
@@ -105,7 +105,7 @@ final class SegmentedLog {
         () -> {
           for (JournalRequest request = queues.peek(); request != null; request = queues.peek()) {
             if (request instanceof Change && appender.isBroken()) {
-              appender.mend(this::proceed, this::fail);
+              appender.repair(this::proceed, this::fail);
               return;
             }
             long needed = admission.needed(request);
@@ -233,7 +233,7 @@ final class SegmentedLog {
       failed(requests, why);
       return;
     }
-    appender.mend(
+    appender.repair(
         () -> failed(requests, why),
         again -> {
           // A disk may throw the same object again, and an exception can't suppress itself.

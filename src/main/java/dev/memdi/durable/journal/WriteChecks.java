@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides whether a request may be written, and how much space it needs. */
 final class WriteChecks {
-  private final Supplier<Catalog> catalog;
+  private final Supplier<SegmentCatalog> catalog;
 
-  WriteChecks(Supplier<Catalog> catalog) {
+  WriteChecks(Supplier<SegmentCatalog> catalog) {
     this.catalog = catalog;
   }
 

@@ -60,7 +60,7 @@
  * before anything else is written. A persistence id whose events were removed or rejected has to
  * recover before it writes again, since its next events would follow events that do not exist.
  * After a failed fsync of the directory, no earlier change of a file name counts as durable, not
- * even one by another user of the disk ({@link dev.memdi.durable.journal.SharedDisk}). Such changes
+ * even one by another user of the disk ({@link dev.memdi.durable.disk.SharedDisk}). Such changes
  * are undone.
  */
 @NullMarked

@@ -1,5 +1,6 @@
 package dev.memdi.durable.snapshot;
 
+import dev.memdi.durable.disk.SnapshotName;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package dev.memdi.durable.snapshot;
 
 import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.SnapshotName;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package dev.memdi.durable.snapshot;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.durable.disk.SnapshotName;
 import java.util.Optional;
 
 /**

@@ -2,7 +2,7 @@ package dev.memdi.durable.snapshot;
 
 import com.typesafe.config.Config;
 import dev.memdi.durable.disk.DiskSetup;
-import dev.memdi.durable.journal.JournalDirectory;
+import dev.memdi.durable.disk.JournalDirectory;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;

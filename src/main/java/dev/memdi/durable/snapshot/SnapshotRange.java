@@ -1,5 +1,7 @@
 package dev.memdi.durable.snapshot;
 
+import dev.memdi.durable.disk.SnapshotName;
+
 /** Selects snapshots of a persistence id; all bounds are inclusive. */
 record SnapshotRange(long minSequenceNr, long maxSequenceNr, long minTimestamp, long maxTimestamp) {
   /**

@@ -5,6 +5,7 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.compression.Zstandard;
 import dev.memdi.durable.disk.DiskFile;
+import dev.memdi.durable.disk.SnapshotName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -2,6 +2,7 @@ package dev.memdi.durable.snapshot;
 
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
+import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.journal.Chunked;
 import java.io.IOException;
 import java.util.Optional;

@@ -69,10 +69,10 @@ public final class VersionTable implements KeyTable {
     StoredValue after = versions.isEmpty() ? null : stored(key, versions);
     StoredValue before = after == null ? tree.remove(raw) : tree.put(after);
     cache.put(key, versions);
-    if (before != null && before.isMortal()) {
+    if (before != null && before.hasDeadline()) {
       deadlines.remove(raw, before.deadline());
     }
-    if (after != null && after.isMortal()) {
+    if (after != null && after.hasDeadline()) {
       deadlines.add(raw, after.deadline());
     }
     if (TableKeys.isElement(key)) {

@@ -76,9 +76,9 @@ public final class LogOpener extends AbstractBehavior<Object> {
         .onMessage(DurableLog.Recovered.class, this::recovered)
         .onMessage(DurableLog.Unreadable.class, unreadable -> unreadable(unreadable.cause()))
         .onMessage(DurableLog.Done.class, marked -> marked())
-        .onMessage(DurableLog.GivenUp.class, this::givenUp)
+        .onMessage(DurableLog.Discarded.class, this::givenUp)
         .onMessage(
-            DamagedLog.BegunAnew.class,
+            DamagedLog.Replaced.class,
             begun -> begun.failure().isPresent() ? failed(begun.failure().get()) : opened())
         .onMessage(UpToDate.class, now -> upToDate())
         .onMessage(DamagedLog.Disposed.class, this::disposed)
@@ -109,7 +109,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
   }
 
   private boolean isBeingGivenUp() throws IOException {
-    return DamagedLog.isBeingGivenUp(getContext().getSystem(), storage.name(), storage.plugins());
+    return DamagedLog.isBeingDiscarded(getContext().getSystem(), storage.name(), storage.plugins());
   }
 
   /**
@@ -137,7 +137,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
       if (isBeingGivenUp()) {
         getContext()
             .spawnAnonymous(
-                DamagedLog.begunAnew(
+                DamagedLog.markReplaced(
                     storage.name(), storage.plugins(), getContext().getSelf().narrow()));
         return this;
       }
@@ -190,12 +190,12 @@ public final class LogOpener extends AbstractBehavior<Object> {
     log = Optional.empty();
     getContext()
         .spawnAnonymous(
-            DurableLog.giveUpBesideEarlier(
+            DurableLog.quarantineBesideEarlier(
                 storage.name(), storage.plugins(), getContext().getSelf().narrow()));
     return this;
   }
 
-  private Behavior<Object> givenUp(DurableLog.GivenUp told) {
+  private Behavior<Object> givenUp(DurableLog.Discarded told) {
     removing = false;
     if (told.failure().isPresent()) {
       return failed(told.failure().get());

@@ -210,7 +210,7 @@ public final class PartitionLog {
     bytes = 0;
     PartitionEvent head = new PartitionEvent.Forced(complete);
     Chunked snapshot = new Chunked(head, new PartitionPages(state));
-    send(new DurableLog.Keep<>(events, snapshot, batch.ticket(), replyTo));
+    send(new DurableLog.SaveSnapshot<>(events, snapshot, batch.ticket(), replyTo));
   }
 
   private void send(DurableLog.Command<PartitionEvent> command) {
@@ -230,7 +230,7 @@ public final class PartitionLog {
           onDisk = written.get().clock();
         }
       }
-      case DurableLog.Kept _ when saved.isPresent() -> {
+      case DurableLog.SnapshotSaved _ when saved.isPresent() -> {
         saving = Optional.empty();
         hasSnapshot = true;
         if (mayLack) {
@@ -238,7 +238,7 @@ public final class PartitionLog {
           onDisk = saved.get().with().clock();
         }
       }
-      case DurableLog.NotKept _ when saved.isPresent() -> {
+      case DurableLog.SnapshotFailed _ when saved.isPresent() -> {
         saving = Optional.empty();
         bytes += saved.get().replaces();
         maySave = false;

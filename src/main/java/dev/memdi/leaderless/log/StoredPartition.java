@@ -18,7 +18,7 @@ public final class StoredPartition {
 
         @Override
         public StoredPartition apply(StoredPartition stored, PartitionEvent event) {
-          if (beginsAnew(event)) {
+          if (resetsState(event)) {
             StoredPartition begun = new StoredPartition();
             begun.hasBegun = true;
             return begun;
@@ -32,7 +32,7 @@ public final class StoredPartition {
         }
 
         @Override
-        public boolean beginsAnew(PartitionEvent event) {
+        public boolean resetsState(PartitionEvent event) {
           return !(event instanceof PartitionEvent.Encoded)
               && event.change() instanceof StoredChange.Begun;
         }

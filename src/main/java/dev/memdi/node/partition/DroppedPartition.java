@@ -32,7 +32,7 @@ final class DroppedPartition {
                 return log.isPresent() ? Behaviors.same() : Behaviors.stopped();
               })
           .onMessage(
-              DurableLog.GivenUp.class,
+              DurableLog.Discarded.class,
               deleted ->
                   deleted.failure().isPresent()
                       ? tryAgain(log.orElseThrow(), deleted.failure().get(), context)
@@ -65,6 +65,7 @@ final class DroppedPartition {
   }
 
   private static void delete(PartitionStorage log, ActorContext<Object> context) {
-    context.spawnAnonymous(DurableLog.empty(log.name(), log.plugins(), context.getSelf().narrow()));
+    context.spawnAnonymous(
+        DurableLog.delete(log.name(), log.plugins(), context.getSelf().narrow()));
   }
 }

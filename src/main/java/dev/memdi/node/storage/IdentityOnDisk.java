@@ -12,7 +12,7 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.JournalNote;
 import dev.memdi.durable.Note;
 import dev.memdi.durable.disk.Disk;
-import dev.memdi.durable.journal.JournalDirectory;
+import dev.memdi.durable.disk.JournalDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,13 +2,13 @@ package dev.memdi.node.storage;
 
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.cli.server.LogCommand;
+import dev.memdi.durable.Inspection;
 import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.durable.journal.Damage;
-import dev.memdi.durable.journal.Inspection;
 import dev.memdi.durable.journal.InspectionFinding;
 import dev.memdi.durable.journal.StoredEvent;
 import dev.memdi.durable.journal.StoredObject;
-import dev.memdi.raft.LogText;
+import dev.memdi.raft.storage.LogText;
 import dev.memdi.raft.wire.LogSerializer;
 import java.io.IOException;
 import java.io.NotSerializableException;

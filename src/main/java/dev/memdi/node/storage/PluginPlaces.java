@@ -3,7 +3,7 @@ package dev.memdi.node.storage;
 import com.typesafe.config.Config;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.durable.Note;
-import dev.memdi.durable.journal.JournalDirectory;
+import dev.memdi.durable.disk.JournalDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

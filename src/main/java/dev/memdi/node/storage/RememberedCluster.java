@@ -12,9 +12,9 @@ import dev.memdi.cluster.discovery.ClusterMemory;
 import dev.memdi.cluster.discovery.FormerCluster;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DurableLog;
-import dev.memdi.raft.StoredLog;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.storage.StoredLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -93,7 +93,7 @@ public final class RememberedCluster implements ClusterMemory {
   }
 
   static CatalogLog log(NodeId self, GenerationNote note, DurableState state) {
-    if (state.founded().isEmpty()) {
+    if (state.created().isEmpty()) {
       return state.discarded()
           ? CatalogLog.without(Content.DISCARDED, self, note.generation())
           : CatalogLog.blank(
@@ -102,7 +102,7 @@ public final class RememberedCluster implements ClusterMemory {
               note.founders().stream().map(CreatedKeyspace.Founder::id).toList());
     }
     return CatalogLog.kept(
-        state.founded().get().self(),
+        state.created().get().self(),
         note.generation(),
         state.log().lastTerm(),
         state.log().lastIndex(),

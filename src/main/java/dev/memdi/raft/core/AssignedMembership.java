@@ -32,13 +32,14 @@ import java.util.stream.Stream;
  * living one after it.
  */
 record AssignedMembership(
-    RaftCore core, Role.Leader leader, long now, ClusterView view, SortedSet<String> seats) {
+    RaftCore core, Role.Leader leader, long now, ClusterView view, SortedSet<String> assigned) {
   Optional<Action> next() {
     return MembershipPlan.removeGone(core, leader, now, view)
-        .or(() -> members(false).filter(member -> !hasSeat(member)).findFirst().map(this::remove))
+        .or(() ->
+            members(false).filter(member -> !isAssigned(member)).findFirst().map(this::remove))
         .or(this::removeDead)
         .or(this::promote)
-        .or(this::fillSeat)
+        .or(this::addAssigned)
         .or(this::removeLiving)
         .or(() ->
             MembershipPlan.unbar(core.log().configuration(), view, Collections.emptySortedSet()));
@@ -64,13 +65,13 @@ record AssignedMembership(
         .flatMap(learner -> MembershipPlan.change(new MembershipChange.Promote(learner.id())));
   }
 
-  private Optional<Action> fillSeat() {
+  private Optional<Action> addAssigned() {
     if (members(false).anyMatch(learner -> !isReady(learner) && !isSilent(learner))) {
       return Optional.empty();
     }
     Configuration configuration = core.log().configuration();
     return view.nodes().stream()
-        .filter(node -> seats.contains(node.id().name()) && view.reaches(node.id()))
+        .filter(node -> assigned.contains(node.id().name()) && view.reaches(node.id()))
         .filter(node -> !configuration.barred().contains(node.id()))
         .filter(node ->
             configuration.members().stream()
@@ -87,10 +88,10 @@ record AssignedMembership(
     if (next.filter(voter -> voter.id().equals(core.self())).isEmpty()) {
       return next.map(this::remove);
     }
-    List<ClusterView.Node> seated =
-        view.nodes().stream().filter(node -> seats.contains(node.id().name())).toList();
-    return MembershipPlan.successor(core, leader, now, new ClusterView(seated))
-        .map(Action.HandOver::new);
+    List<ClusterView.Node> assignedNodes =
+        view.nodes().stream().filter(node -> assigned.contains(node.id().name())).toList();
+    return MembershipPlan.successor(core, leader, now, new ClusterView(assignedNodes))
+        .map(Action.TransferLeadership::new);
   }
 
   /** Its identity is barred, because the node may hold the replica for some time. */
@@ -100,23 +101,23 @@ record AssignedMembership(
 
   private Stream<Member> members(boolean voters) {
     return core.log().configuration().members().stream()
-        .filter(member -> core.rules().isVoter(member, hasSeat(member)) == voters);
+        .filter(member -> core.rules().isVoter(member, isAssigned(member)) == voters);
   }
 
   /** Voters without a seat that the others can do without. */
   private Stream<Member> surplus() {
     return members(true)
-        .filter(voter -> !hasSeat(voter))
+        .filter(voter -> !isAssigned(voter))
         .filter(voter -> MembershipPlan.canGoOnWithout(voter.id(), core, leader, now));
   }
 
   private boolean isComplete() {
-    return seats.stream()
-        .allMatch(seat -> members(true).anyMatch(v -> v.id().name().equals(seat) && answers(v)));
+    return assigned.stream()
+        .allMatch(name -> members(true).anyMatch(v -> v.id().name().equals(name) && answers(v)));
   }
 
-  private boolean hasSeat(Member member) {
-    return seats.contains(member.id().name());
+  private boolean isAssigned(Member member) {
+    return assigned.contains(member.id().name());
   }
 
   private boolean isReady(Member learner) {

@@ -19,35 +19,35 @@ public sealed interface Campaign {
    *
    * @param preVote whether this is a pre-vote
    * @param supporting the voters that agreed and have everything that they acknowledged
-   * @param forgetful the voters that agreed, but have a suspect log
+   * @param suspects the voters that agreed, but have a suspect log
    * @param reported whether the election was reported
    */
   record Asking(
-      VoteRequest standing,
+      VoteRequest request,
       Configuration voters,
       boolean preVote,
       List<NodeId> supporting,
-      List<NodeId> forgetful,
+      List<NodeId> suspects,
       boolean reported)
       implements Campaign {
     public Asking {
       supporting = List.copyOf(supporting);
-      forgetful = List.copyOf(forgetful);
+      suspects = List.copyOf(suspects);
     }
 
     private static Asking begun(
-        VoteRequest voteRequest, boolean remembers, Configuration voters, boolean preVote) {
+        VoteRequest voteRequest, boolean logComplete, Configuration voters, boolean preVote) {
       Asking nobody = new Asking(voteRequest, voters, preVote, List.of(), List.of(), false);
-      return nobody.and(voteRequest.candidate(), remembers);
+      return nobody.and(voteRequest.candidate(), logComplete);
     }
 
-    private Asking and(NodeId voter, boolean remembers) {
+    private Asking and(NodeId voter, boolean logComplete) {
       return new Asking(
-          standing,
+          request,
           voters,
           preVote,
-          remembers ? with(supporting, voter) : supporting,
-          remembers ? forgetful : with(forgetful, voter),
+          logComplete ? with(supporting, voter) : supporting,
+          logComplete ? suspects : with(suspects, voter),
           reported);
     }
 
@@ -58,19 +58,20 @@ public sealed interface Campaign {
     }
 
     boolean isSupportedBy(NodeId voter) {
-      return supporting.contains(voter) || forgetful.contains(voter);
+      return supporting.contains(voter) || suspects.contains(voter);
     }
   }
 
   /**
-   * @param remembers whether the candidate has everything that it acknowledged
+   * @param logComplete whether the candidate has everything that it acknowledged
    */
-  static Campaign preVote(VoteRequest voteRequest, boolean remembers, Configuration configuration) {
-    return Asking.begun(voteRequest, remembers, configuration, true);
+  static Campaign preVote(
+      VoteRequest voteRequest, boolean logComplete, Configuration configuration) {
+    return Asking.begun(voteRequest, logComplete, configuration, true);
   }
 
-  static Campaign poll(VoteRequest voteRequest, boolean remembers, Configuration configuration) {
-    return Asking.begun(voteRequest, remembers, configuration, false);
+  static Campaign vote(VoteRequest voteRequest, boolean logComplete, Configuration configuration) {
+    return Asking.begun(voteRequest, logComplete, configuration, false);
   }
 
   private Optional<Asking> asking() {
@@ -87,7 +88,7 @@ public sealed interface Campaign {
 
   /** The candidate's vote request. Available only while voters are being asked. */
   default VoteRequest voteRequest() {
-    return asking().orElseThrow().standing();
+    return asking().orElseThrow().request();
   }
 
   default Configuration configuration() {
@@ -99,17 +100,17 @@ public sealed interface Campaign {
   }
 
   /** The supporters with a suspect log. */
-  default List<NodeId> forgetfulSupporters() {
-    return asking().map(Asking::forgetful).orElse(List.of());
+  default List<NodeId> suspectSupporters() {
+    return asking().map(Asking::suspects).orElse(List.of());
   }
 
   /** Counts an answer once, and only if it belongs to the current question. */
-  default Campaign supportedBy(NodeId voter, boolean remembers, long inTerm, boolean toPreVote) {
+  default Campaign supportedBy(NodeId voter, boolean logComplete, long inTerm, boolean toPreVote) {
     return this instanceof Asking a
             && a.preVote() == toPreVote
-            && a.standing().term() == inTerm
+            && a.request().term() == inTerm
             && !a.isSupportedBy(voter)
-        ? a.and(voter, remembers)
+        ? a.and(voter, logComplete)
         : this;
   }
 
@@ -127,7 +128,7 @@ public sealed interface Campaign {
 
   default Campaign concluded() {
     return this instanceof Asking a
-        ? new Asking(a.standing(), a.voters(), a.preVote(), a.supporting(), a.forgetful(), true)
+        ? new Asking(a.request(), a.voters(), a.preVote(), a.supporting(), a.suspects(), true)
         : this;
   }
 }

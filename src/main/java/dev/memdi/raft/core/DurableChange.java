@@ -14,9 +14,9 @@ public sealed interface DurableChange {
   /**
    * The replica was created. It keeps this identity for as long as it has its log.
    *
-   * @param founder whether it is one of the shard's initial voters, rather than a later member
+   * @param initialVoter whether it is one of the shard's initial voters, rather than a later member
    */
-  record Founded(NodeId self, ShardBootstrap.Founders founders, boolean founder)
+  record Created(NodeId self, ShardBootstrap.InitialVoters initialVoters, boolean initialVoter)
       implements DurableChange {}
 
   /**
@@ -49,5 +49,5 @@ public sealed interface DurableChange {
   record Settled() implements DurableChange {}
 
   /** A snapshot replaced the whole log. */
-  record ImageInstalled(Log.Base base) implements DurableChange {}
+  record SnapshotInstalled(Log.Base base) implements DurableChange {}
 }

@@ -13,13 +13,13 @@ import java.util.Optional;
  * changes of its steps. Compaction is not one of them: a compacted log and the full one have the
  * same meaning.
  *
- * @param founded empty for a replica that holds no data of its shard
+ * @param created empty for a replica that holds no data of its shard
  * @param discarded whether it once held data: the shard exists then, and the replica must not help
  *     to found another one
  * @param exposed whether the log may lack acknowledged entries
  */
 public record DurableState(
-    Optional<DurableChange.Founded> founded,
+    Optional<DurableChange.Created> created,
     boolean discarded,
     long term,
     Optional<NodeId> vote,
@@ -40,7 +40,7 @@ public record DurableState(
    * entry, so no decision of its shard depends on it.
    */
   public boolean isUntouched() {
-    return founded.filter(DurableChange.Founded::founder).isPresent()
+    return created.filter(DurableChange.Created::initialVoter).isPresent()
         && term == 0
         && log.baseIndex() == 0
         && log.lastIndex() == 0;
@@ -51,9 +51,9 @@ public record DurableState(
    * covers.
    */
   public static DurableState of(
-      DurableChange.Founded founded, RaftCore core, long index, boolean exposed) {
+      DurableChange.Created created, RaftCore core, long index, boolean exposed) {
     return new DurableState(
-        Optional.of(founded),
+        Optional.of(created),
         false,
         core.term(),
         core.vote(),
@@ -70,7 +70,7 @@ public record DurableState(
     List<DurableChange> changes = new ArrayList<>();
     changes.add(
         log.baseIndex() == 0
-            ? founded.orElseThrow()
+            ? created.orElseThrow()
             : new DurableChange.TailRemoved(log.baseIndex() + 1));
     changes.add(new DurableChange.TermAdvanced(term, vote));
     if (log.lastIndex() > log.baseIndex()) {
@@ -87,24 +87,24 @@ public record DurableState(
    */
   public DurableState apply(DurableChange change) {
     return switch (change) {
-      case DurableChange.Founded born ->
+      case DurableChange.Created first ->
           new DurableState(
-              Optional.of(born), false, term, vote, Log.startingAt(originOf(born)), false);
+              Optional.of(first), false, term, vote, Log.startingAt(originOf(first)), false);
       case DurableChange.Discarded over ->
           new DurableState(Optional.empty(), true, 0, Optional.empty(), BLANK.log(), false);
       case DurableChange.TermAdvanced advanced ->
-          new DurableState(founded, discarded, advanced.term(), advanced.vote(), log, exposed);
-      case DurableChange.Exposed now -> new DurableState(founded, discarded, term, vote, log, true);
+          new DurableState(created, discarded, advanced.term(), advanced.vote(), log, exposed);
+      case DurableChange.Exposed now -> new DurableState(created, discarded, term, vote, log, true);
       case DurableChange.Settled now ->
-          new DurableState(founded, discarded, term, vote, log, false);
+          new DurableState(created, discarded, term, vote, log, false);
       case DurableChange.EntriesAppended appended -> with(append(appended));
       case DurableChange.TailRemoved removed -> with(log.truncateFrom(removed.from()));
-      case DurableChange.ImageInstalled installed -> with(Log.startingAt(installed.base()));
+      case DurableChange.SnapshotInstalled installed -> with(Log.startingAt(installed.base()));
     };
   }
 
   private DurableState with(Log next) {
-    return new DurableState(founded, discarded, term, vote, next, exposed);
+    return new DurableState(created, discarded, term, vote, next, exposed);
   }
 
   private Log append(DurableChange.EntriesAppended appended) {
@@ -120,8 +120,11 @@ public record DurableState(
     return next;
   }
 
-  private static Log.Base originOf(DurableChange.Founded founded) {
+  private static Log.Base originOf(DurableChange.Created created) {
     return new Log.Base(
-        0, 0, 0, founded.founder() ? founded.founders().configuration() : Configuration.NONE);
+        0,
+        0,
+        0,
+        created.initialVoter() ? created.initialVoters().configuration() : Configuration.NONE);
   }
 }

@@ -47,8 +47,8 @@ public sealed interface Effect {
   /**
    * Answers an {@link Input.ConsiderVote}.
    *
-   * @param remembers whether this replica has everything that it acknowledged; otherwise the answer
-   *     only means that its log is no longer than the candidate's
+   * @param logComplete whether this replica has everything that it acknowledged; otherwise the
+   *     answer only means that its log is no longer than the candidate's
    * @param term this replica's own term
    * @param shardTime the latest shard time that it has heard, in milliseconds
    */
@@ -56,7 +56,7 @@ public sealed interface Effect {
       VoteRequest voteRequest,
       boolean preVote,
       boolean granted,
-      boolean remembers,
+      boolean logComplete,
       long term,
       OptionalLong shardTime)
       implements Effect {}

@@ -19,7 +19,7 @@ public record ElectionBackoff(long first, long last) {
   private static final int MOST_DOUBLINGS = 5;
 
   /** The replica is a candidate, or would be one, in {@code term}. */
-  public ElectionBackoff standingIn(long term) {
+  public ElectionBackoff candidateIn(long term) {
     return new ElectionBackoff(first == 0 ? term : first, term);
   }
 

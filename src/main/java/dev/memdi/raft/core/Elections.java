@@ -19,91 +19,90 @@ final class Elections {
    * Answers a vote request or a pre-vote. A pre-vote changes no state, so a candidate that can't
    * win disturbs no other replica.
    */
-  static void consider(StepBuilder d, VoteRequest voteRequest, boolean preVote) {
-    boolean refuses = !voteRequest.transfer() && (refusesVotes(d) || leadsForSure(d));
+  static void consider(StepBuilder s, VoteRequest voteRequest, boolean preVote) {
+    boolean refuses = !voteRequest.transfer() && (refusesVotes(s) || leadsForSure(s));
     boolean granted;
-    if (refuses || voteRequest.term() < d.term) {
+    if (refuses || voteRequest.term() < s.term) {
       granted = false;
     } else if (preVote) {
-      granted = voteRequest.term() > d.term && isUpToDate(d, voteRequest);
+      granted = voteRequest.term() > s.term && isUpToDate(s, voteRequest);
     } else {
-      if (d.rules.isSuperseded(d.term, voteRequest.term())) {
-        d.become(voteRequest.term(), Role.Follower.OF_NOBODY);
+      if (s.rules.isSuperseded(s.term, voteRequest.term())) {
+        s.become(voteRequest.term(), Role.Follower.WITHOUT_LEADER);
       }
       granted =
-          voteRequest.term() == d.term
-              && d.rules.mayVoteFor(voteRequest.candidate(), d.vote)
-              && isUpToDate(d, voteRequest);
+          voteRequest.term() == s.term
+              && s.rules.mayVoteFor(voteRequest.candidate(), s.vote)
+              && isUpToDate(s, voteRequest);
       if (granted) {
-        d.vote = Optional.of(voteRequest.candidate());
+        s.vote = Optional.of(voteRequest.candidate());
       }
     }
     OptionalLong shardTime =
-        d.clock.isHeard() ? OptionalLong.of(d.shardTime()) : OptionalLong.empty();
-    d.reply(
+        s.clock.isHeard() ? OptionalLong.of(s.shardTime()) : OptionalLong.empty();
+    s.reply(
         new Effect.Answer(
-            voteRequest, preVote, granted, d.rules.remembers(d.recall), d.term, shardTime));
+            voteRequest, preVote, granted, s.rules.logComplete(s.tailState), s.term, shardTime));
   }
 
-  private static boolean isUpToDate(StepBuilder d, VoteRequest voteRequest) {
-    return d.rules.isUpToDate(voteRequest, d.log.lastTerm(), d.log.lastIndex());
+  private static boolean isUpToDate(StepBuilder s, VoteRequest voteRequest) {
+    return s.rules.isUpToDate(voteRequest, s.log.lastTerm(), s.log.lastIndex());
   }
 
-  private static boolean refusesVotes(StepBuilder d) {
-    return d.rules.refusesVotes(d.now, d.answeredLeaderAt, d.parameters.leaseNanos());
+  private static boolean refusesVotes(StepBuilder s) {
+    return s.rules.refusesVotes(s.now, s.answeredLeaderAt, s.parameters.leaseNanos());
   }
 
   /** Whenever a majority answered a leader, the leader counts as having answered itself. */
-  private static boolean leadsForSure(StepBuilder d) {
-    return d.leads()
-        && d.rules.refusesVotes(d.now, d.majorityConfirmedAt(), d.parameters.leaseNanos());
+  private static boolean leadsForSure(StepBuilder s) {
+    return s.leads()
+        && s.rules.refusesVotes(s.now, s.majorityConfirmedAt(), s.parameters.leaseNanos());
   }
 
   /** Begins the next term and votes for itself, unless the term has changed since the pre-vote. */
-  static void beginTerm(StepBuilder d, long preVoteTerm, boolean transfer) {
-    boolean mayVoteNow = transfer || !refusesVotes(d);
-    if (preVoteTerm != d.term || d.leads() || !d.before.mayCampaign() || !mayVoteNow) {
+  static void beginTerm(StepBuilder s, long preVoteTerm, boolean transfer) {
+    boolean mayVoteNow = transfer || !refusesVotes(s);
+    if (preVoteTerm != s.term || s.leads() || !s.before.mayCampaign() || !mayVoteNow) {
       return;
     }
-    d.become(d.term + 1, new Role.Candidate());
-    d.vote = Optional.of(d.self);
-    d.reply(
+    s.become(s.term + 1, new Role.Candidate());
+    s.vote = Optional.of(s.self);
+    s.reply(
         new Effect.TermBegun(
-            new VoteRequest(d.self, d.term, d.log.lastTerm(), d.log.lastIndex(), transfer)));
+            new VoteRequest(s.self, s.term, s.log.lastTerm(), s.log.lastIndex(), transfer)));
   }
 
   /** Checks the votes against the active configuration, and becomes leader. */
-  static void becomeLeader(StepBuilder d, Input.BecomeLeader claim) {
-    if (!(d.role instanceof Role.Candidate) || claim.term() != d.term) {
+  static void becomeLeader(StepBuilder s, Input.BecomeLeader claim) {
+    if (!(s.role instanceof Role.Candidate) || claim.term() != s.term) {
       return;
     }
-    Set<NodeId> remembering = new TreeSet<>(claim.supporters());
-    if (d.rules.remembers(d.recall)) {
-      remembering.add(d.self);
+    Set<NodeId> complete = new TreeSet<>(claim.supporters());
+    if (s.rules.logComplete(s.tailState)) {
+      complete.add(s.self);
     }
-    Set<NodeId> votes = new TreeSet<>(remembering);
-    votes.addAll(claim.forgetful());
-    votes.add(d.self);
-    Configuration voters = d.configuration();
-    if (!d.rules.isElected(
-        voters, remembering::contains, votes::contains, d.parameters.acceptLoss())) {
+    Set<NodeId> votes = new TreeSet<>(complete);
+    votes.addAll(claim.suspects());
+    votes.add(s.self);
+    Configuration voters = s.configuration();
+    if (!s.rules.isElected(
+        voters, complete::contains, votes::contains, s.parameters.acceptLoss())) {
       return;
     }
     boolean lossy =
-        !voters.majority(remembering::contains)
-            && !voters.meetsEveryMajority(remembering::contains);
-    d.recall = TailState.COMPLETE; // what the log lacks is not committed, or lost
-    long lastIndex = d.log.lastIndex();
+        !voters.majority(complete::contains) && !voters.meetsEveryMajority(complete::contains);
+    s.tailState = TailState.COMPLETE; // what the log lacks is not committed, or lost
+    long lastIndex = s.log.lastIndex();
     TreeMap<NodeId, Progress> peers = new TreeMap<>();
-    for (Member member : d.configuration().members()) {
-      if (!member.id().equals(d.self)) {
-        peers.put(member.id(), LeaderReplication.unknown(d, lastIndex));
+    for (Member member : s.configuration().members()) {
+      if (!member.id().equals(s.self)) {
+        peers.put(member.id(), LeaderReplication.unknown(s, lastIndex));
       }
     }
     // timestamps continue from the newest entry, even if this node's estimate of the shard time is
     // behind
-    d.clock = ShardClock.ofLeader(d.shardTime(), d.term, d.now);
-    d.role =
+    s.clock = ShardClock.ofLeader(s.shardTime(), s.term, s.now);
+    s.role =
         new Role.Leader(
             lastIndex + 1,
             lastIndex,
@@ -112,20 +111,20 @@ final class Elections {
             new Role.SnapshotState.None(),
             Optional.empty(),
             false);
-    d.effect(new Effect.BecameLeader(d.term, d.clock.offsetMillis(), lossy, lastIndex));
-    LeaderReplication.append(d, firstOfTerm(d, claim.floor(), lossy));
+    s.effect(new Effect.BecameLeader(s.term, s.clock.offsetMillis(), lossy, lastIndex));
+    LeaderReplication.append(s, firstOfTerm(s, claim.floor(), lossy));
   }
 
-  private static Payload firstOfTerm(StepBuilder d, long floor, boolean lossy) {
-    long lastIndex = d.log.lastIndex();
-    long silentMillis = lastIndex == 0 ? 0 : d.shardTime() - d.log.lastStamp();
-    long last = floor == 0 ? 0 : d.rules.termSkipsTo(floor, lastIndex, silentMillis, lossy);
+  private static Payload firstOfTerm(StepBuilder s, long floor, boolean lossy) {
+    long lastIndex = s.log.lastIndex();
+    long silentMillis = lastIndex == 0 ? 0 : s.shardTime() - s.log.lastStamp();
+    long last = floor == 0 ? 0 : s.rules.termSkipsTo(floor, lastIndex, silentMillis, lossy);
     return last > lastIndex + 1 ? new Payload.Skip(last - lastIndex) : Payload.NO_OP;
   }
 
-  static void termSeen(StepBuilder d, long term) {
-    if (d.rules.isSuperseded(d.term, term)) {
-      d.become(term, Role.Follower.OF_NOBODY);
+  static void termSeen(StepBuilder s, long term) {
+    if (s.rules.isSuperseded(s.term, term)) {
+      s.become(term, Role.Follower.WITHOUT_LEADER);
     }
   }
 
@@ -134,21 +133,21 @@ final class Elections {
    * the answers are there, but not read yet. So it allows its members twice the usual time: if they
    * can't hear it either, they elect another leader meanwhile.
    */
-  static void checkQuorum(StepBuilder d) {
-    if (!d.configuration().majority(id -> isHeard(d, id, 2 * d.parameters.quorumNanos()))) {
-      d.become(d.term, Role.Follower.OF_NOBODY);
+  static void checkQuorum(StepBuilder s) {
+    if (!s.configuration().majority(id -> isHeard(s, id, 2 * s.parameters.quorumNanos()))) {
+      s.become(s.term, Role.Follower.WITHOUT_LEADER);
     }
   }
 
   /**
    * Whether the leader has heard from that member recently. The member may be the leader itself.
    */
-  static boolean isHeard(StepBuilder d, NodeId id) {
-    return isHeard(d, id, d.parameters.quorumNanos());
+  static boolean isHeard(StepBuilder s, NodeId id) {
+    return isHeard(s, id, s.parameters.quorumNanos());
   }
 
-  private static boolean isHeard(StepBuilder d, NodeId id, long within) {
-    Progress progress = d.leader().peers().get(id);
-    return id.equals(d.self) || (progress != null && d.now - progress.heardAt() < within);
+  private static boolean isHeard(StepBuilder s, NodeId id, long within) {
+    Progress progress = s.leader().peers().get(id);
+    return id.equals(s.self) || (progress != null && s.now - progress.heardAt() < within);
   }
 }

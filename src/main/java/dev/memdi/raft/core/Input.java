@@ -55,18 +55,18 @@ public sealed interface Input {
    * The own election coordinator reports the votes for this replica in {@code term}.
    *
    * @param supporters the voters that have everything they acknowledged
-   * @param forgetful the voters with a suspect log
+   * @param suspects the voters with a suspect log
    * @param floor see {@link RevisionRules#termSkipsTo}; 0 if the term must not skip indices
    */
-  record BecomeLeader(long term, List<NodeId> supporters, List<NodeId> forgetful, long floor)
+  record BecomeLeader(long term, List<NodeId> supporters, List<NodeId> suspects, long floor)
       implements Input {
     public BecomeLeader {
       supporters = List.copyOf(supporters);
-      forgetful = List.copyOf(forgetful);
+      suspects = List.copyOf(suspects);
     }
 
-    public BecomeLeader(long term, List<NodeId> supporters, List<NodeId> forgetful) {
-      this(term, supporters, forgetful, 0);
+    public BecomeLeader(long term, List<NodeId> supporters, List<NodeId> suspects) {
+      this(term, supporters, suspects, 0);
     }
 
     public BecomeLeader(long term, List<NodeId> supporters) {
@@ -78,7 +78,7 @@ public sealed interface Input {
   record TermSeen(long term) implements Input {}
 
   /** Another replica has heard that the shard time is at least this, in milliseconds. */
-  record TimeTold(long shardTime) implements Input {}
+  record ShardTimeSeen(long shardTime) implements Input {}
 
   record Change(MembershipChange change) implements Input {}
 

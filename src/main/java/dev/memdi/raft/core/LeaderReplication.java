@@ -11,13 +11,13 @@ import java.util.List;
 final class LeaderReplication {
   private LeaderReplication() {}
 
-  static Progress unknown(StepBuilder d, long lastIndex) {
+  static Progress unknown(StepBuilder s, long lastIndex) {
     return new Progress(
         0,
         lastIndex + 1,
         new Progress.Mode.Probing(false),
         RaftCore.NEVER,
-        d.now,
+        s.now,
         0,
         RaftCore.NEVER);
   }
@@ -26,46 +26,46 @@ final class LeaderReplication {
    * Appends the bursts in as few entries as the size limit allows. Accepts none during a leadership
    * transfer, because the target might never catch up (thesis §3.10).
    */
-  static void propose(StepBuilder d, List<Burst> bursts) {
-    if (!d.leads() || d.leader().transfer().isPresent() || bursts.isEmpty()) {
+  static void propose(StepBuilder s, List<Burst> bursts) {
+    if (!s.leads() || s.leader().transfer().isPresent() || bursts.isEmpty()) {
       return;
     }
     List<Burst> gathered = new ArrayList<>();
     long bytes = 0;
     for (Burst burst : bursts) {
       int size = burst.bytes().length();
-      if (!gathered.isEmpty() && bytes + size > d.parameters.batchBytes()) {
-        appendEntry(d, new Payload.Commands(gathered));
+      if (!gathered.isEmpty() && bytes + size > s.parameters.batchBytes()) {
+        appendEntry(s, new Payload.Commands(gathered));
         gathered = new ArrayList<>();
         bytes = 0;
       }
       gathered.add(burst);
       bytes += size;
     }
-    append(d, new Payload.Commands(gathered));
+    append(s, new Payload.Commands(gathered));
   }
 
-  static void skipTo(StepBuilder d, long index) {
-    if (d.leads() && d.leader().transfer().isEmpty() && index > d.log.lastIndex()) {
-      append(d, new Payload.Skip(index - d.log.lastIndex()));
+  static void skipTo(StepBuilder s, long index) {
+    if (s.leads() && s.leader().transfer().isEmpty() && index > s.log.lastIndex()) {
+      append(s, new Payload.Skip(index - s.log.lastIndex()));
     }
   }
 
   /** Appends one entry and sends what the followers' windows allow. */
-  static void append(StepBuilder d, Payload payload) {
-    appendEntry(d, payload);
-    sendToAll(d, false);
-    advanceCommit(d);
+  static void append(StepBuilder s, Payload payload) {
+    appendEntry(s, payload);
+    sendToAll(s, false);
+    advanceCommit(s);
   }
 
-  private static void appendEntry(StepBuilder d, Payload payload) {
-    d.append(new Entry(d.term, d.log.lastIndex() + 1, d.shardTime(), payload));
+  private static void appendEntry(StepBuilder s, Payload payload) {
+    s.append(new Entry(s.term, s.log.lastIndex() + 1, s.shardTime(), payload));
   }
 
-  static void persisted(StepBuilder d, long index, long term) {
-    if (d.leads() && d.log.holds(index) && d.log.termAt(index) == term) {
-      d.persistedTo(index);
-      advanceCommit(d);
+  static void persisted(StepBuilder s, long index, long term) {
+    if (s.leads() && s.log.holds(index) && s.log.termAt(index) == term) {
+      s.persistedTo(index);
+      advanceCommit(s);
     }
   }
 
@@ -73,52 +73,52 @@ final class LeaderReplication {
    * Sends a heartbeat to every member, and repeats messages that may be lost. The heartbeat itself
    * repeats an unanswered probe, so a silent member is not sent the same entries again and again.
    */
-  static void beat(StepBuilder d) {
-    if (!d.leads()) {
+  static void heartbeat(StepBuilder s) {
+    if (!s.leads()) {
       return;
     }
-    Snapshotting.repeatUnanswered(d);
-    sendToAll(d, true);
+    Snapshotting.repeatUnanswered(s);
+    sendToAll(s, true);
   }
 
-  static void sendToAll(StepBuilder d, boolean evenIfEmpty) {
-    for (NodeId peer : List.copyOf(d.leader().peers().keySet())) {
-      send(d, peer, evenIfEmpty);
+  static void sendToAll(StepBuilder s, boolean evenIfEmpty) {
+    for (NodeId peer : List.copyOf(s.leader().peers().keySet())) {
+      send(s, peer, evenIfEmpty);
     }
   }
 
   /** Sends the entries that {@code peer} lacks, as far as its window allows. */
-  static void send(StepBuilder d, NodeId peer, boolean evenIfEmpty) {
-    Progress progress = d.leader().peers().get(peer);
+  static void send(StepBuilder s, NodeId peer, boolean evenIfEmpty) {
+    Progress progress = s.leader().peers().get(peer);
     if (progress == null) {
       return;
     }
-    boolean lacksCompacted = progress.next() - 1 < d.log.baseIndex();
+    boolean lacksCompacted = progress.next() - 1 < s.log.baseIndex();
     if (lacksCompacted
-        && Elections.isHeard(d, peer)
+        && Elections.isHeard(s, peer)
         && !(progress.mode() instanceof Progress.Mode.Installing)) {
-      progress = Snapshotting.begin(d, peer, progress);
+      progress = Snapshotting.begin(s, peer, progress);
     }
     boolean sent =
         switch (progress.mode()) {
           case Progress.Mode.Installing installing ->
-              Snapshotting.sendChunks(d, peer, progress, installing);
+              Snapshotting.sendChunks(s, peer, progress, installing);
           case Progress.Mode.Probing probing ->
-              !lacksCompacted && probe(d, peer, progress, probing, evenIfEmpty);
+              !lacksCompacted && probe(s, peer, progress, probing, evenIfEmpty);
           case Progress.Mode.Streaming streaming ->
-              !lacksCompacted && stream(d, peer, progress, streaming);
+              !lacksCompacted && stream(s, peer, progress, streaming);
         };
     if (evenIfEmpty && !sent) {
-      sendAppend(d, peer, previousOfHeartbeat(d, d.progress(peer)), List.of());
+      sendAppend(s, peer, previousOfHeartbeat(s, s.progress(peer)), List.of());
     }
   }
 
   /** Sends what the window allows. If that is nothing, asks whether everything sent has arrived. */
-  static void askAfterAll(StepBuilder d, NodeId peer) {
-    Progress progress = d.progress(peer);
-    send(d, peer, false);
-    if (progress.equals(d.progress(peer))) {
-      sendAppend(d, peer, Math.max(progress.next() - 1, d.log.baseIndex()), List.of());
+  static void askAfterAll(StepBuilder s, NodeId peer) {
+    Progress progress = s.progress(peer);
+    send(s, peer, false);
+    if (progress.equals(s.progress(peer))) {
+      sendAppend(s, peer, Math.max(progress.next() - 1, s.log.baseIndex()), List.of());
     }
   }
 
@@ -127,18 +127,18 @@ final class LeaderReplication {
    * follower notices if they were lost. While they may still be on their way, it is the last index
    * that has certainly arrived.
    */
-  private static long previousOfHeartbeat(StepBuilder d, Progress progress) {
+  private static long previousOfHeartbeat(StepBuilder s, Progress progress) {
     long sent = progress.next() - 1;
-    boolean onTheirWay =
+    boolean inFlight =
         progress.mode() instanceof Progress.Mode.Streaming streaming
-            && d.now - streaming.movedAt()
-                <= d.parameters.overdueNanos(
-                    unacknowledgedBytes(d, progress.match(), progress.next()));
-    return Math.max(onTheirWay ? progress.match() : sent, d.log.baseIndex());
+            && s.now - streaming.movedAt()
+                <= s.parameters.overdueNanos(
+                    unacknowledgedBytes(s, progress.match(), progress.next()));
+    return Math.max(inFlight ? progress.match() : sent, s.log.baseIndex());
   }
 
   private static boolean probe(
-      StepBuilder d,
+      StepBuilder s,
       NodeId peer,
       Progress progress,
       Progress.Mode.Probing probing,
@@ -146,94 +146,94 @@ final class LeaderReplication {
     if (probing.waiting()) {
       return false;
     }
-    List<Entry> entries = d.log.entriesFrom(progress.next(), d.parameters.batchBytes());
+    List<Entry> entries = s.log.entriesFrom(progress.next(), s.parameters.batchBytes());
     if (entries.isEmpty() && !evenIfEmpty) {
       return false;
     }
-    boolean large = !entries.isEmpty() && entries.getFirst().bytes() > d.parameters.windowBytes();
-    sendAppend(d, peer, progress.next() - 1, large ? List.of() : entries);
-    d.progress(peer, progress.in(new Progress.Mode.Probing(true)));
+    boolean large = !entries.isEmpty() && entries.getFirst().bytes() > s.parameters.windowBytes();
+    sendAppend(s, peer, progress.next() - 1, large ? List.of() : entries);
+    s.progress(peer, progress.in(new Progress.Mode.Probing(true)));
     return true;
   }
 
   private static boolean stream(
-      StepBuilder d, NodeId peer, Progress progress, Progress.Mode.Streaming streaming) {
+      StepBuilder s, NodeId peer, Progress progress, Progress.Mode.Streaming streaming) {
     long next = progress.next();
     boolean lackedNone = progress.match() == next - 1;
     boolean sent = false;
-    while (next <= d.log.lastIndex()
-        && unacknowledgedBytes(d, progress.match(), next) < d.parameters.windowBytes()) {
-      List<Entry> entries = d.log.entriesFrom(next, d.parameters.batchBytes());
-      sendAppend(d, peer, next - 1, entries);
+    while (next <= s.log.lastIndex()
+        && unacknowledgedBytes(s, progress.match(), next) < s.parameters.windowBytes()) {
+      List<Entry> entries = s.log.entriesFrom(next, s.parameters.batchBytes());
+      sendAppend(s, peer, next - 1, entries);
       next = entries.getLast().last() + 1;
       sent = true;
     }
     if (sent) {
-      d.progress(
+      s.progress(
           peer,
           progress
               .at(progress.match(), next)
-              .in(lackedNone ? new Progress.Mode.Streaming(d.now) : streaming));
+              .in(lackedNone ? new Progress.Mode.Streaming(s.now) : streaming));
     }
     return sent;
   }
 
-  private static long unacknowledgedBytes(StepBuilder d, long match, long next) {
-    return d.log.bytesAfter(match) - d.log.bytesAfter(next - 1);
+  private static long unacknowledgedBytes(StepBuilder s, long match, long next) {
+    return s.log.bytesAfter(match) - s.log.bytesAfter(next - 1);
   }
 
-  private static void sendAppend(StepBuilder d, NodeId peer, long previous, List<Entry> entries) {
-    d.send(
+  private static void sendAppend(StepBuilder s, NodeId peer, long previous, List<Entry> entries) {
+    s.send(
         peer,
         new Message.Append(
-            d.term, previous, d.log.termAt(previous), entries, d.commit, d.now, d.shardTime()));
+            s.term, previous, s.log.termAt(previous), entries, s.commit, s.now, s.shardTime()));
   }
 
-  static void receive(StepBuilder d, NodeId from, Message.ToLeader message) {
-    if (d.rules.isSuperseded(d.term, message.term())) {
-      d.become(message.term(), Role.Follower.OF_NOBODY);
+  static void receive(StepBuilder s, NodeId from, Message.ToLeader message) {
+    if (s.rules.isSuperseded(s.term, message.term())) {
+      s.become(message.term(), Role.Follower.WITHOUT_LEADER);
       return;
     }
-    if (!d.leads() || message.term() < d.term || !d.leader().peers().containsKey(from)) {
+    if (!s.leads() || message.term() < s.term || !s.leader().peers().containsKey(from)) {
       return;
     }
-    d.progress(from, d.progress(from).heard(message.sentAt(), d.now));
-    if (!d.rules.isOfThisLife(d.progress(from).lifeHeardAt(), message.sentAt())) {
-      LinearizableReads.serveConfirmed(d);
+    s.progress(from, s.progress(from).heard(message.sentAt(), s.now));
+    if (!s.rules.isOfThisRun(s.progress(from).runHeardAt(), message.sentAt())) {
+      LinearizableReads.serveConfirmed(s);
       return;
     }
     switch (message) {
-      case Message.Appended appended -> appended(d, from, appended);
-      case Message.Rejected rejected -> rejected(d, from, rejected);
-      case Message.SnapshotProgress progress -> Snapshotting.progress(d, from, progress);
+      case Message.Appended appended -> appended(s, from, appended);
+      case Message.Rejected rejected -> rejected(s, from, rejected);
+      case Message.SnapshotProgress progress -> Snapshotting.progress(s, from, progress);
     }
-    if (d.leads()) {
-      LinearizableReads.serveConfirmed(d);
+    if (s.leads()) {
+      LinearizableReads.serveConfirmed(s);
     }
   }
 
-  private static void appended(StepBuilder d, NodeId from, Message.Appended appended) {
-    Progress progress = d.progress(from);
+  private static void appended(StepBuilder s, NodeId from, Message.Appended appended) {
+    Progress progress = s.progress(from);
     long match = Math.max(progress.match(), appended.match());
     Progress.Mode mode =
         switch (progress.mode()) {
-          case Progress.Mode.Installing installing when match < d.log.baseIndex() -> installing;
+          case Progress.Mode.Installing installing when match < s.log.baseIndex() -> installing;
           case Progress.Mode.Streaming streaming when match == progress.match() -> streaming;
-          default -> new Progress.Mode.Streaming(d.now);
+          default -> new Progress.Mode.Streaming(s.now);
         };
-    d.progress(from, progress.at(match, Math.max(progress.next(), match + 1)).in(mode));
-    Snapshotting.releaseIfUnused(d);
+    s.progress(from, progress.at(match, Math.max(progress.next(), match + 1)).in(mode));
+    Snapshotting.releaseIfUnused(s);
     if (match > progress.match()) {
-      advanceCommit(d);
+      advanceCommit(s);
     }
-    if (d.leads()) {
-      Membership.campaignIfCaughtUp(d);
-      send(d, from, false);
+    if (s.leads()) {
+      Membership.campaignIfCaughtUp(s);
+      send(s, from, false);
     }
   }
 
-  private static void rejected(StepBuilder d, NodeId from, Message.Rejected rejected) {
-    Progress progress = d.progress(from);
+  private static void rejected(StepBuilder s, NodeId from, Message.Rejected rejected) {
+    Progress progress = s.progress(from);
     boolean stale =
         switch (progress.mode()) {
           case Progress.Mode.Probing probing -> rejected.previousIndex() != progress.next() - 1;
@@ -243,34 +243,34 @@ final class LeaderReplication {
     if (stale) {
       return;
     }
-    long at = d.log.lastIndexWithin(rejected.hintTerm(), rejected.hintIndex());
-    long agreed = at > d.log.baseIndex() ? d.log.floor(at) : at;
+    long at = s.log.lastIndexWithin(rejected.hintTerm(), rejected.hintIndex());
+    long agreed = at > s.log.baseIndex() ? s.log.floor(at) : at;
     long match = progress.match();
     if (progress.mode() instanceof Progress.Mode.Probing && rejected.previousIndex() == match) {
       match = Math.min(match, agreed); // rejected again: acknowledged entries are lost
     }
     long next = Math.max(Math.min(agreed + 1, rejected.previousIndex()), match + 1);
-    d.progress(from, progress.at(match, next).in(new Progress.Mode.Probing(false)));
-    send(d, from, true);
+    s.progress(from, progress.at(match, next).in(new Progress.Mode.Probing(false)));
+    send(s, from, true);
   }
 
   /** Commits the entries that a majority has (Raft paper §5.4.2). */
-  static void advanceCommit(StepBuilder d) {
-    Role.Leader leader = d.leader();
+  static void advanceCommit(StepBuilder s) {
+    Role.Leader leader = s.leader();
     long held =
-        d.rules.heldByMajority(
-            d.configuration(),
+        s.rules.heldByMajority(
+            s.configuration(),
             id -> {
-              if (id.equals(d.self)) {
-                return heldBySelf(d, leader);
+              if (id.equals(s.self)) {
+                return heldBySelf(s, leader);
               }
               Progress progress = leader.peers().get(id);
               return progress == null ? 0 : progress.match();
             });
-    if (held > d.commit && d.rules.mayCommitByCounting(d.log.termAt(held), d.term)) {
-      d.commitTo(held);
-      LinearizableReads.serveConfirmed(d);
-      Membership.leaveIfRemoved(d);
+    if (held > s.commit && s.rules.mayCommitByCounting(s.log.termAt(held), s.term)) {
+      s.commitTo(held);
+      LinearizableReads.serveConfirmed(s);
+      Membership.leaveIfRemoved(s);
     }
   }
 
@@ -279,9 +279,9 @@ final class LeaderReplication {
    * their entry is on its disk. Otherwise a crash could make it forget both, and the earlier voters
    * could elect it without entries that it had committed.
    */
-  private static long heldBySelf(StepBuilder d, Role.Leader leader) {
-    return leader.persisted() < d.log.configurationIndex()
+  private static long heldBySelf(StepBuilder s, Role.Leader leader) {
+    return leader.persisted() < s.log.configurationIndex()
         ? 0
-        : d.rules.heldByLeader(leader.persisted(), d.log.lastIndex());
+        : s.rules.heldByLeader(leader.persisted(), s.log.lastIndex());
   }
 }

@@ -9,26 +9,26 @@ import java.util.List;
 final class LinearizableReads {
   private LinearizableReads() {}
 
-  static void read(StepBuilder d, Input.Read read) {
+  static void read(StepBuilder s, Input.Read read) {
     long token = read.token();
-    if (!d.leads()) {
-      d.effect(new Effect.DropReads(List.of(token)));
+    if (!s.leads()) {
+      s.effect(new Effect.DropReads(List.of(token)));
       return;
     }
-    Role.Leader leader = d.leader();
-    boolean knowsCommit = d.rules.mayServeReads(d.commit, leader.firstIndex());
+    Role.Leader leader = s.leader();
+    boolean knowsCommit = s.rules.mayServeReads(s.commit, leader.firstIndex());
     if (knowsCommit
-        && isCounted(d.majorityConfirmedAt(), read.resumedAt())
-        && d.rules.holdsLease(
-            d.now, d.majorityConfirmedAt(), d.parameters, leader.leaseForfeited())) {
-      d.effect(new Effect.ServeReads(List.of(token)));
+        && isCounted(s.majorityConfirmedAt(), read.resumedAt())
+        && s.rules.holdsLease(
+            s.now, s.majorityConfirmedAt(), s.parameters, leader.leaseForfeited())) {
+      s.effect(new Effect.ServeReads(List.of(token)));
       return;
     }
     List<Role.PendingRead> reads = new ArrayList<>(leader.reads());
-    reads.add(new Role.PendingRead(token, d.now));
-    d.reads(reads);
-    LeaderReplication.sendToAll(d, true);
-    serveConfirmed(d);
+    reads.add(new Role.PendingRead(token, s.now));
+    s.reads(reads);
+    LeaderReplication.sendToAll(s, true);
+    serveConfirmed(s);
   }
 
   /**
@@ -53,24 +53,24 @@ final class LinearizableReads {
   }
 
   /** Serves the reads whose round of heartbeats a majority has answered. */
-  static void serveConfirmed(StepBuilder d) {
-    Role.Leader leader = d.leader();
-    if (leader.reads().isEmpty() || !d.rules.mayServeReads(d.commit, leader.firstIndex())) {
+  static void serveConfirmed(StepBuilder s) {
+    Role.Leader leader = s.leader();
+    if (leader.reads().isEmpty() || !s.rules.mayServeReads(s.commit, leader.firstIndex())) {
       return;
     }
-    long confirmedAt = d.majorityConfirmedAt();
+    long confirmedAt = s.majorityConfirmedAt();
     List<Long> served = new ArrayList<>();
     List<Role.PendingRead> waiting = new ArrayList<>();
     for (Role.PendingRead read : leader.reads()) {
-      if (d.rules.isConfirmed(read.requestedAt(), confirmedAt)) {
+      if (s.rules.isConfirmed(read.requestedAt(), confirmedAt)) {
         served.add(read.token());
       } else {
         waiting.add(read);
       }
     }
     if (!served.isEmpty()) {
-      d.reads(waiting);
-      d.effect(new Effect.ServeReads(served));
+      s.reads(waiting);
+      s.effect(new Effect.ServeReads(served));
     }
   }
 }

@@ -15,44 +15,44 @@ import java.util.TreeMap;
 final class Membership {
   private Membership() {}
 
-  static void change(StepBuilder d, MembershipChange change) {
-    if (!d.leads()) {
+  static void change(StepBuilder s, MembershipChange change) {
+    if (!s.leads()) {
       return;
     }
-    Role.Leader leader = d.leader();
-    Configuration current = d.log.configuration();
+    Role.Leader leader = s.leader();
+    Configuration current = s.log.configuration();
     Configuration next = current.with(change);
     boolean allowed =
-        d.rules.mayChangeMembers(d.commit, leader.firstIndex(), d.log.configurationIndex())
+        s.rules.mayChangeMembers(s.commit, leader.firstIndex(), s.log.configurationIndex())
             && leader.transfer().isEmpty()
-            && isSensible(d, change)
+            && isSensible(s, change)
             && !next.voters().isEmpty()
             && !next.equals(current);
     if (!allowed) {
       return;
     }
-    d.append(
-        new Entry(d.term, d.log.lastIndex() + 1, d.shardTime(), new Payload.Reconfigure(next)));
+    s.append(
+        new Entry(s.term, s.log.lastIndex() + 1, s.shardTime(), new Payload.Reconfigure(next)));
     TreeMap<NodeId, Progress> peers = new TreeMap<>(leader.peers());
     peers.keySet().removeIf(id -> !next.isMember(id));
     for (Member member : next.members()) {
-      if (!member.id().equals(d.self)) {
-        peers.putIfAbsent(member.id(), LeaderReplication.unknown(d, d.log.lastIndex()));
+      if (!member.id().equals(s.self)) {
+        peers.putIfAbsent(member.id(), LeaderReplication.unknown(s, s.log.lastIndex()));
       }
     }
-    d.peers(peers);
-    Snapshotting.releaseIfUnused(d);
-    LeaderReplication.sendToAll(d, false);
-    LeaderReplication.advanceCommit(d);
+    s.peers(peers);
+    Snapshotting.releaseIfUnused(s);
+    LeaderReplication.sendToAll(s, false);
+    LeaderReplication.advanceCommit(s);
   }
 
-  private static boolean isSensible(StepBuilder d, MembershipChange change) {
+  private static boolean isSensible(StepBuilder s, MembershipChange change) {
     return switch (change) {
       case MembershipChange.AddLearner add ->
-          d.log.configuration().barred().stream()
+          s.log.configuration().barred().stream()
               .noneMatch(barred -> ReplicaIdentity.isOf(add.peer().id(), barred));
-      case MembershipChange.Promote promote -> isCaughtUp(d, promote.id());
-      case MembershipChange.Remove remove -> leavesMajority(d, remove);
+      case MembershipChange.Promote promote -> isCaughtUp(s, promote.id());
+      case MembershipChange.Remove remove -> leavesMajority(s, remove);
       case MembershipChange.Unbar unbar -> true;
     };
   }
@@ -61,17 +61,17 @@ final class Membership {
    * A learner is promoted when it is almost up to date, so that the shard does not wait for it
    * (§4.2.1).
    */
-  static boolean isCaughtUp(StepBuilder d, NodeId id) {
-    Progress progress = d.leader().peers().get(id);
+  static boolean isCaughtUp(StepBuilder s, NodeId id) {
+    Progress progress = s.leader().peers().get(id);
     return progress != null
         && progress.mode() instanceof Progress.Mode.Streaming
-        && d.log.lastIndex() - progress.match() <= d.parameters.caughtUpIndices()
+        && s.log.lastIndex() - progress.match() <= s.parameters.caughtUpIndices()
         && progress.confirmedAt() != RaftCore.NEVER;
   }
 
   /** If the remaining voters can't commit the removal, the shard would have no leader. */
-  private static boolean leavesMajority(StepBuilder d, MembershipChange.Remove remove) {
-    return canGoOn(d.log.configuration().with(remove), d.self, d.leader(), d.parameters, d.now);
+  private static boolean leavesMajority(StepBuilder s, MembershipChange.Remove remove) {
+    return canGoOn(s.log.configuration().with(remove), s.self, s.leader(), s.parameters, s.now);
   }
 
   /**
@@ -95,12 +95,12 @@ final class Membership {
    * the change that removed the replica. So it is also before the active configuration, which is
    * committed and which every voter has.
    */
-  static boolean isWholeWithout(
-      RaftCore core, Role.Leader leader, String node, int copies, long until) {
+  static boolean isCompleteWithout(
+      RaftCore core, Role.Leader leader, String node, int replicas, long until) {
     Configuration configuration = core.log().configuration();
     long changed = core.log().configurationIndex();
     return core.commit() >= changed
-        && configuration.voterCount() >= copies
+        && configuration.voterCount() >= replicas
         && configuration.members().stream().noneMatch(m -> m.id().name().equals(node))
         && configuration.voters().stream()
             .allMatch(voter -> {
@@ -112,52 +112,52 @@ final class Membership {
   }
 
   /** A removed leader steps down once its removal is committed (§4.2.2). */
-  static void leaveIfRemoved(StepBuilder d) {
-    Configuration configuration = d.log.configuration();
-    if (d.commit < d.log.configurationIndex() || configuration.isVoter(d.self)) {
+  static void leaveIfRemoved(StepBuilder s) {
+    Configuration configuration = s.log.configuration();
+    if (s.commit < s.log.configurationIndex() || configuration.isVoter(s.self)) {
       return;
     }
-    d.bestFollower()
-        .ifPresent(successor -> d.send(successor, new Message.CampaignNow(d.term, successor)));
-    d.become(d.term, Role.Follower.OF_NOBODY);
-    d.effect(new Effect.Departed());
+    s.bestFollower()
+        .ifPresent(successor -> s.send(successor, new Message.CampaignNow(s.term, successor)));
+    s.become(s.term, Role.Follower.WITHOUT_LEADER);
+    s.effect(new Effect.Departed());
   }
 
-  static void transfer(StepBuilder d, NodeId target) {
-    if (!d.leads()
-        || d.leader().transfer().isPresent()
-        || target.equals(d.self)
-        || !d.configuration().isVoter(target)) {
+  static void transfer(StepBuilder s, NodeId target) {
+    if (!s.leads()
+        || s.leader().transfer().isPresent()
+        || target.equals(s.self)
+        || !s.configuration().isVoter(target)) {
       return;
     }
-    d.transfer(Optional.of(new Role.TransferState(target, d.now, false)));
-    campaignIfCaughtUp(d);
-    if (d.leads() && d.leader().transfer().map(t -> !t.told()).orElse(false)) {
-      LeaderReplication.askAfterAll(d, target);
+    s.transfer(Optional.of(new Role.TransferState(target, s.now, false)));
+    campaignIfCaughtUp(s);
+    if (s.leads() && s.leader().transfer().map(t -> !t.told()).orElse(false)) {
+      LeaderReplication.askAfterAll(s, target);
     }
   }
 
   /** The target campaigns at once when it has the whole log. */
-  static void campaignIfCaughtUp(StepBuilder d) {
-    Optional<Role.TransferState> transfer = d.leader().transfer();
+  static void campaignIfCaughtUp(StepBuilder s) {
+    Optional<Role.TransferState> transfer = s.leader().transfer();
     if (transfer.isEmpty() || transfer.get().told()) {
       return;
     }
     NodeId target = transfer.get().target();
-    Progress progress = d.leader().peers().get(target);
-    if (progress != null && progress.match() == d.log.lastIndex()) {
-      d.transfer(Optional.of(new Role.TransferState(target, transfer.get().startedAt(), true)));
-      d.send(target, new Message.CampaignNow(d.term, target));
+    Progress progress = s.leader().peers().get(target);
+    if (progress != null && progress.match() == s.log.lastIndex()) {
+      s.transfer(Optional.of(new Role.TransferState(target, transfer.get().startedAt(), true)));
+      s.send(target, new Message.CampaignNow(s.term, target));
     }
   }
 
-  static void giveUpOverdueTransfer(StepBuilder d) {
-    if (d.leads()
-        && d.leader()
+  static void giveUpOverdueTransfer(StepBuilder s) {
+    if (s.leads()
+        && s.leader()
             .transfer()
-            .map(t -> d.now - t.startedAt() > d.parameters.transferNanos())
+            .map(t -> s.now - t.startedAt() > s.parameters.transferNanos())
             .orElse(false)) {
-      giveUpTransfer(d);
+      giveUpTransfer(s);
     }
   }
 
@@ -165,19 +165,19 @@ final class Membership {
    * The leader accepts writes again. If the target was already asked to campaign, it may still be
    * elected.
    */
-  static void giveUpTransfer(StepBuilder d) {
-    if (d.leads()) {
-      d.transfer(Optional.empty());
+  static void giveUpTransfer(StepBuilder s) {
+    if (s.leads()) {
+      s.transfer(Optional.empty());
     }
   }
 
-  static void campaignNow(StepBuilder d, NodeId from, Message.CampaignNow message) {
-    if (message.term() == d.term
-        && message.target().equals(d.self)
-        && d.role instanceof Role.Follower
-        && d.rules.remembers(d.recall) // otherwise the shard might be left without a leader
-        && d.configuration().isVoter(d.self)) {
-      d.effect(new Effect.Campaign(d.term));
+  static void campaignNow(StepBuilder s, NodeId from, Message.CampaignNow message) {
+    if (message.term() == s.term
+        && message.target().equals(s.self)
+        && s.role instanceof Role.Follower
+        && s.rules.logComplete(s.tailState) // otherwise the shard might be left without a leader
+        && s.configuration().isVoter(s.self)) {
+      s.effect(new Effect.Campaign(s.term));
     }
   }
 }

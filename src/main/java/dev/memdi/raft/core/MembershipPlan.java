@@ -23,7 +23,7 @@ public final class MembershipPlan {
   public sealed interface Action {
     record ChangeMembers(MembershipChange change) implements Action {}
 
-    record HandOver(NodeId target) implements Action {}
+    record TransferLeadership(NodeId target) implements Action {}
   }
 
   /**
@@ -67,7 +67,7 @@ public final class MembershipPlan {
           continue;
         }
         return member.id().equals(core.self())
-            ? successor(core, leader, now, view).map(Action.HandOver::new)
+            ? successor(core, leader, now, view).map(Action.TransferLeadership::new)
             : change(new MembershipChange.Remove(member.id(), true));
       }
     }
@@ -96,12 +96,12 @@ public final class MembershipPlan {
    * The next action, if any, towards a replica on each node with a seat and on no other: see {@link
    * AssignedMembership}.
    *
-   * @param seats the names of the nodes with a seat
+   * @param assigned the names of the nodes with a seat
    */
   public static Optional<Action> next(
-      RaftCore core, long now, ClusterView view, SortedSet<String> seats) {
-    return core.role() instanceof Role.Leader leader && !seats.isEmpty()
-        ? new AssignedMembership(core, leader, now, view, seats).next()
+      RaftCore core, long now, ClusterView view, SortedSet<String> assigned) {
+    return core.role() instanceof Role.Leader leader && !assigned.isEmpty()
+        ? new AssignedMembership(core, leader, now, view, assigned).next()
         : Optional.empty();
   }
 
@@ -253,8 +253,8 @@ public final class MembershipPlan {
   }
 
   /** The founder that campaigns first. It is the preferred leader, so no transfer has to follow. */
-  public static NodeId firstCandidate(Configuration founders, int shard) {
-    return inTurn(founders.voters().stream().map(Member::id).toList(), shard);
+  public static NodeId firstCandidate(Configuration initialVoters, int shard) {
+    return inTurn(initialVoters.voters().stream().map(Member::id).toList(), shard);
   }
 
   private static NodeId inTurn(List<NodeId> voters, int shard) {

@@ -9,20 +9,20 @@ import dev.memdi.raft.core.log.Member;
  */
 public interface MembershipRules {
   /** Only the shard's own log says who votes. A seat in the catalog says who should. */
-  default boolean isVoter(Member member, boolean hasSeat) {
+  default boolean isVoter(Member member, boolean isAssigned) {
     return member.voter();
   }
 
   /** A living voter without a seat goes last: when every seat is a voter that answers. */
-  default boolean mayRemoveLiving(boolean everySeatAnswers) {
-    return everySeatAnswers;
+  default boolean mayRemoveLiving(boolean allAssignedAnswer) {
+    return allAssignedAnswer;
   }
 
   /**
    * Where the replicas have seats, no other node gets one. Otherwise one plan would add the learner
    * that the other removes.
    */
-  default boolean mayAddAnyNode(boolean hasSeats) {
-    return !hasSeats;
+  default boolean mayAddAnyNode(boolean followsAssignment) {
+    return !followsAssignment;
   }
 }

@@ -73,12 +73,12 @@ public sealed interface Message {
    * Informs a leader that the sender's log is suspect since its restart, and asks up to which index
    * it must catch up.
    *
-   * @param life identifies this run of the replica
+   * @param runId identifies this run of the replica
    */
-  record AskCatchUpIndex(long term, long life) implements Message {}
+  record AskCatchUpIndex(long term, long runId) implements Message {}
 
   /** The answer: up to {@code index} of the leader's log. */
-  record CatchUpIndex(long term, long life, long index) implements Message {}
+  record CatchUpIndex(long term, long runId, long index) implements Message {}
 
   /** Leadership transfer (thesis §3.10): the receiver campaigns at once. */
   record CampaignNow(long term, NodeId target) implements Message {}

@@ -13,7 +13,8 @@ package dev.memdi.raft.core;
  * @param batchBytes the most bytes of entries in one append message, unless a single entry is
  *     larger
  * @param windowBytes the most bytes that are sent to a follower ahead of its answers
- * @param imageWindow the most chunks of a snapshot that are sent to a follower ahead of its answers
+ * @param snapshotWindow the most chunks of a snapshot that are sent to a follower ahead of its
+ *     answers
  * @param caughtUpIndices a learner that lacks no more indices than this may be promoted
  * @param acceptLoss whether the shard continues from the longest remaining log when a majority has
  *     suspect logs, rather than wait
@@ -26,7 +27,7 @@ public record Parameters(
     long transferNanos,
     long batchBytes,
     long windowBytes,
-    int imageWindow,
+    int snapshotWindow,
     long caughtUpIndices,
     boolean acceptLoss) {
   /** 4 MB/s: on slower connections, entries count as lost while they still arrive */

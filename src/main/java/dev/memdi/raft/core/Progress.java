@@ -8,11 +8,11 @@ package dev.memdi.raft.core;
  * @param confirmedAt the leader's time when it sent the newest message that the member has
  *     answered: the member accepted the leader then or later
  * @param heardAt the leader's time when it last heard from the member
- * @param life the member's run, if it has reported a suspect log; else 0
- * @param lifeHeardAt the leader's time when it first heard of that run
+ * @param runId the member's run, if it has reported a suspect log; else 0
+ * @param runHeardAt the leader's time when it first heard of that run
  */
 public record Progress(
-    long match, long next, Mode mode, long confirmedAt, long heardAt, long life, long lifeHeardAt) {
+    long match, long next, Mode mode, long confirmedAt, long heardAt, long runId, long runHeardAt) {
   /** How entries are sent (after etcd's raft). */
   public sealed interface Mode {
     /** It is not known how much of the member's log matches: one message at a time. */
@@ -43,11 +43,11 @@ public record Progress(
   }
 
   public Progress at(long newMatch, long newNext) {
-    return new Progress(newMatch, newNext, mode, confirmedAt, heardAt, life, lifeHeardAt);
+    return new Progress(newMatch, newNext, mode, confirmedAt, heardAt, runId, runHeardAt);
   }
 
   public Progress in(Mode newMode) {
-    return new Progress(match, next, newMode, confirmedAt, heardAt, life, lifeHeardAt);
+    return new Progress(match, next, newMode, confirmedAt, heardAt, runId, runHeardAt);
   }
 
   public Progress heard(long sentAt, long now) {
@@ -57,15 +57,15 @@ public record Progress(
         mode,
         Math.max(confirmedAt, sentAt),
         Math.max(heardAt, now),
-        life,
-        lifeHeardAt);
+        runId,
+        runHeardAt);
   }
 
   /**
    * Starts over after a restart that left the member with a suspect log: it is not known how much
    * of it matches. Its earlier confirmations of the leadership stay valid.
    */
-  Progress inLife(long newLife, long newNext, long now) {
-    return new Progress(0, newNext, new Mode.Probing(false), confirmedAt, now, newLife, now);
+  Progress inRun(long newRunId, long newNext, long now) {
+    return new Progress(0, newNext, new Mode.Probing(false), confirmedAt, now, newRunId, now);
   }
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
  *     its vote for a lease from then on
  * @param clock the shard time as heard from leaders. A new leader continues from it, so that a
  *     change of leader neither extends nor shortens TTLs
- * @param recall whether the log has everything that this replica ever acknowledged
+ * @param tailState whether the log has everything that this replica ever acknowledged
  */
 public record RaftCore(
     NodeId self,
@@ -27,7 +27,7 @@ public record RaftCore(
     Role role,
     long answeredLeaderAt,
     ShardClock clock,
-    TailState recall) {
+    TailState tailState) {
 
   /** A time that no monotonic clock shows. */
   public static final long NEVER = Long.MIN_VALUE;
@@ -35,7 +35,7 @@ public record RaftCore(
   /** The same state with other settings. */
   public RaftCore with(Parameters others) {
     return new RaftCore(
-        self, others, rules, term, vote, log, commit, role, answeredLeaderAt, clock, recall);
+        self, others, rules, term, vote, log, commit, role, answeredLeaderAt, clock, tailState);
   }
 
   /** A replica of a new shard, or (with {@link Configuration#NONE}) one that a leader will add. */
@@ -54,7 +54,7 @@ public record RaftCore(
         Optional.empty(),
         Log.startingAt(new Log.Base(0, 0, 0, configuration)),
         0,
-        Role.Follower.OF_NOBODY,
+        Role.Follower.WITHOUT_LEADER,
         NEVER,
         ShardClock.ofWall(epochMillis, now),
         TailState.COMPLETE);
@@ -64,14 +64,14 @@ public record RaftCore(
    * A replica that was recovered from its durable state. It may have answered a leader just before
    * it stopped, so it refuses its vote for a lease.
    *
-   * @param life identifies this run of the replica; not 0
+   * @param runId identifies this run of the replica; not 0
    */
   public static RaftCore recovered(
       NodeId self,
       Parameters parameters,
       SafetyRules rules,
       DurableState state,
-      long life,
+      long runId,
       long now,
       long epochMillis) {
     return new RaftCore(
@@ -82,10 +82,10 @@ public record RaftCore(
         state.vote(),
         state.log(),
         state.log().baseIndex(),
-        Role.Follower.OF_NOBODY,
+        Role.Follower.WITHOUT_LEADER,
         rules.answeredBeforeRecovery(now),
         ShardClock.ofWall(epochMillis, now),
-        state.exposed() ? new TailState.Partial(life, Optional.empty()) : TailState.COMPLETE);
+        state.exposed() ? new TailState.Partial(runId, Optional.empty()) : TailState.COMPLETE);
   }
 
   public Configuration configuration() {
@@ -103,8 +103,8 @@ public record RaftCore(
   }
 
   /** Whether its log counts in an election: false while the log is suspect. */
-  public boolean remembers() {
-    return rules.remembers(recall);
+  public boolean logComplete() {
+    return rules.logComplete(tailState);
   }
 
   public boolean isLeader() {
@@ -158,10 +158,10 @@ public record RaftCore(
    *
    * @param until before this time
    */
-  public boolean isWholeWithout(String node, int copies, long until) {
+  public boolean isCompleteWithout(String node, int replicas, long until) {
     return role instanceof Role.Leader leader
         && rules.mayServeReads(commit, leader.firstIndex())
-        && Membership.isWholeWithout(this, leader, node, copies, until);
+        && Membership.isCompleteWithout(this, leader, node, replicas, until);
   }
 
   /**
@@ -223,7 +223,7 @@ public record RaftCore(
       case Input.Propose propose -> LeaderReplication.propose(builder, propose.bursts());
       case Input.SkipTo skip -> LeaderReplication.skipTo(builder, skip.index());
       case Input.Read read -> LinearizableReads.read(builder, read);
-      case Input.Heartbeat beat -> beat(builder);
+      case Input.Heartbeat heartbeat -> heartbeat(builder);
       case Input.Persisted persisted -> {
         LeaderReplication.persisted(builder, persisted.index(), persisted.entryTerm());
         FollowerReplication.persisted(builder, persisted.index(), persisted.term());
@@ -232,7 +232,7 @@ public record RaftCore(
           Elections.consider(builder, consider.voteRequest(), consider.preVote());
       case Input.BeginTerm begin -> Elections.beginTerm(builder, begin.term(), begin.transfer());
       case Input.BecomeLeader take -> Elections.becomeLeader(builder, take);
-      case Input.TimeTold told -> builder.clock = builder.clock.told(told.shardTime(), now);
+      case Input.ShardTimeSeen told -> builder.clock = builder.clock.told(told.shardTime(), now);
       case Input.TermSeen seen -> Elections.termSeen(builder, seen.term());
       case Input.Change change -> Membership.change(builder, change.change());
       case Input.Transfer transfer -> Membership.transfer(builder, transfer.target());
@@ -254,11 +254,11 @@ public record RaftCore(
     }
   }
 
-  private static void beat(StepBuilder builder) {
+  private static void heartbeat(StepBuilder builder) {
     if (builder.role instanceof Role.Leader) {
       Elections.checkQuorum(builder);
       Membership.giveUpOverdueTransfer(builder);
-      LeaderReplication.beat(builder);
+      LeaderReplication.heartbeat(builder);
     }
   }
 }

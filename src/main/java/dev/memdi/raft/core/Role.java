@@ -18,7 +18,7 @@ public sealed interface Role {
    */
   record Follower(Optional<NodeId> leader, Optional<Arriving> arriving, OptionalLong persisted)
       implements Role {
-    public static final Follower OF_NOBODY =
+    public static final Follower WITHOUT_LEADER =
         new Follower(Optional.empty(), Optional.empty(), OptionalLong.empty());
 
     Follower of(NodeId other) {

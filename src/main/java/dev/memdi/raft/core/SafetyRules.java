@@ -56,15 +56,15 @@ public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRu
    */
   default boolean isElected(
       Configuration configuration,
-      Predicate<NodeId> remembering,
+      Predicate<NodeId> complete,
       Predicate<NodeId> supports,
       boolean acceptLoss) {
-    return configuration.elects(remembering, supports, acceptLoss);
+    return configuration.elects(complete, supports, acceptLoss);
   }
 
   /** A replica with a suspect log does not count for what it may have acknowledged. */
-  default boolean remembers(TailState recall) {
-    return recall instanceof TailState.Complete;
+  default boolean logComplete(TailState tailState) {
+    return tailState instanceof TailState.Complete;
   }
 
   /**
@@ -72,7 +72,7 @@ public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRu
    * to the end of its leader's log. The commit index is not enough, because a later entry may still
    * be committed by an acknowledgement that the replica gave before.
    */
-  default long regainGoal(long lastIndex, long commit) {
+  default long catchUpIndex(long lastIndex, long commit) {
     return lastIndex;
   }
 
@@ -80,8 +80,8 @@ public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRu
    * Whether an answer belongs to the member's current run, and not to an earlier one. If so, it
    * answers a message that was sent since the leader heard of this run.
    */
-  default boolean isOfThisLife(long lifeHeardAt, long sentAt) {
-    return sentAt >= lifeHeardAt;
+  default boolean isOfThisRun(long runHeardAt, long sentAt) {
+    return sentAt >= runHeardAt;
   }
 
   /**
@@ -183,7 +183,7 @@ public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRu
   }
 
   /** Only a founder that has neither voted nor accepted an entry may roll back its creation. */
-  default boolean mayTakeBirthBack(DurableState state) {
+  default boolean mayRollBackBootstrap(DurableState state) {
     return state.isUntouched();
   }
 
@@ -196,7 +196,7 @@ public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRu
    * A follower that waits for its disk answers a heartbeat at once, so that the leader keeps its
    * leadership. That answer acknowledges no entries.
    */
-  default long toldAtOnce(long agreed) {
+  default long acknowledgedAtOnce(long agreed) {
     return 0;
   }
 

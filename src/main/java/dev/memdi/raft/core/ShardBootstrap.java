@@ -47,7 +47,7 @@ import java.util.TreeSet;
  * @param attempt the own proposal in progress
  */
 public record ShardBootstrap(
-    Peer self, Ballot promised, List<Founders> earlier, Optional<Attempt> attempt) {
+    Peer self, Ballot promised, List<InitialVoters> earlier, Optional<Attempt> attempt) {
 
   public static ShardBootstrap blank(Peer self) {
     return new ShardBootstrap(self, new Ballot(0, self.id()), List.of(), Optional.empty());
@@ -64,8 +64,8 @@ public record ShardBootstrap(
   }
 
   /** A shard's initial voters. Their identities determine the shard's lineage. */
-  public record Founders(List<Peer> peers) {
-    public Founders {
+  public record InitialVoters(List<Peer> peers) {
+    public InitialVoters {
       peers = peers.stream().sorted(Comparator.comparing(Peer::id)).toList();
     }
 
@@ -97,9 +97,9 @@ public record ShardBootstrap(
    */
   public record Attempt(
       Ballot ballot,
-      Founders founders,
+      InitialVoters initialVoters,
       List<Peer> asked,
-      SortedMap<NodeId, List<Founders>> promises,
+      SortedMap<NodeId, List<InitialVoters>> promises,
       boolean exist) {
 
     private boolean promisedByEveryone() {
@@ -107,28 +107,28 @@ public record ShardBootstrap(
     }
 
     private Attempt existing() {
-      return new Attempt(ballot, founders, asked, promises, true);
+      return new Attempt(ballot, initialVoters, asked, promises, true);
     }
 
-    private Attempt promisedBy(NodeId from, List<Founders> earlier) {
-      SortedMap<NodeId, List<Founders>> more = new TreeMap<>(promises);
+    private Attempt promisedBy(NodeId from, List<InitialVoters> earlier) {
+      SortedMap<NodeId, List<InitialVoters>> more = new TreeMap<>(promises);
       more.put(from, earlier);
-      return new Attempt(ballot, founders, asked, more, exist);
+      return new Attempt(ballot, initialVoters, asked, more, exist);
     }
   }
 
   public sealed interface Message {
-    record Prepare(Ballot ballot, Founders founders, Peer from) implements Message {}
+    record Prepare(Ballot ballot, InitialVoters initialVoters, Peer from) implements Message {}
 
-    record Promise(Ballot ballot, NodeId from, List<Founders> earlier) implements Message {}
+    record Promise(Ballot ballot, NodeId from, List<InitialVoters> earlier) implements Message {}
 
     /** The ballot was too low. The next one must be higher than {@code promised}. */
     record Outbid(Ballot ballot, Ballot promised) implements Message {}
 
     /** The sender holds data of the shard with these founders. */
-    record Born(Ballot ballot, Founders founders) implements Message {}
+    record Exists(Ballot ballot, InitialVoters initialVoters) implements Message {}
 
-    record Declare(Ballot ballot, Founders founders) implements Message {}
+    record Declare(Ballot ballot, InitialVoters initialVoters) implements Message {}
 
     /**
      * The sender holds no data of the shard, and would become a member if the shard has members. If
@@ -138,10 +138,10 @@ public record ShardBootstrap(
   }
 
   /** The reaction of a blank replica. */
-  public record Reaction(ShardBootstrap next, List<Send> sends, Optional<Founders> born) {
-    /** It sends nothing, and its state is {@code birth}. */
-    public static Reaction nothing(ShardBootstrap birth) {
-      return new Reaction(birth, List.of(), Optional.empty());
+  public record Reaction(ShardBootstrap next, List<Send> sends, Optional<InitialVoters> declared) {
+    /** It sends nothing, and its state is {@code bootstrap}. */
+    public static Reaction nothing(ShardBootstrap bootstrap) {
+      return new Reaction(bootstrap, List.of(), Optional.empty());
     }
   }
 
@@ -162,26 +162,26 @@ public record ShardBootstrap(
       return Reaction.nothing(this);
     }
     List<Peer> seen = view.nodes().stream().map(n -> new Peer(n.id(), n.address())).toList();
-    Founders founders = new Founders(seen.subList(0, expect));
+    InitialVoters initialVoters = new InitialVoters(seen.subList(0, expect));
     // A new ballot would void the promises on their way. On a slow machine, none would ever count.
     return current(promised)
         .filter(open -> !open.exist() && !open.promisedByEveryone())
-        .filter(open -> open.founders().equals(founders) && open.asked().equals(seen))
+        .filter(open -> open.initialVoters().equals(initialVoters) && open.asked().equals(seen))
         .map(this::send)
-        .orElseGet(() -> ask(founders, seen, false));
+        .orElseGet(() -> ask(initialVoters, seen, false));
   }
 
   /**
    * Uses a new ballot for each set. A ballot never stands for two sets, so it binds the proposer at
    * once.
    */
-  private Reaction ask(Founders founders, List<Peer> asked, boolean exist) {
+  private Reaction ask(InitialVoters initialVoters, List<Peer> asked, boolean exist) {
     Ballot ballot = new Ballot(promised.round() + 1, self.id());
-    return send(new Attempt(ballot, founders, asked, new TreeMap<>(), exist));
+    return send(new Attempt(ballot, initialVoters, asked, new TreeMap<>(), exist));
   }
 
   private Reaction send(Attempt next) {
-    Message prepare = new Message.Prepare(next.ballot(), next.founders(), self);
+    Message prepare = new Message.Prepare(next.ballot(), next.initialVoters(), self);
     return new Reaction(
         new ShardBootstrap(self, next.ballot(), earlier, Optional.of(next)),
         next.asked().stream().map(peer -> new Send(peer, prepare)).toList(),
@@ -193,7 +193,7 @@ public record ShardBootstrap(
       case Message.Prepare prepare -> promise(prepare);
       case Message.Promise promise -> collect(promise, view);
       case Message.Outbid outbid -> outbid(outbid);
-      case Message.Born born -> adopt(born, view);
+      case Message.Exists exists -> adopt(exists, view);
       case Message.Declare declare -> declared(declare);
       case Message.Blank blank -> Reaction.nothing(this);
     };
@@ -206,9 +206,9 @@ public record ShardBootstrap(
           List.of(new Send(prepare.from(), new Message.Outbid(prepare.ballot(), promised))),
           Optional.empty());
     }
-    List<Founders> known = new ArrayList<>(earlier);
-    if (!known.contains(prepare.founders())) {
-      known.add(prepare.founders());
+    List<InitialVoters> known = new ArrayList<>(earlier);
+    if (!known.contains(prepare.initialVoters())) {
+      known.add(prepare.initialVoters());
     }
     Message promise = new Message.Promise(prepare.ballot(), self.id(), earlier);
     return new Reaction(
@@ -232,9 +232,10 @@ public record ShardBootstrap(
     List<Send> sends = new ArrayList<>();
     boolean answered = next.exist() || next.promisedByEveryone();
     if (answered && supersedesAllEarlier(next, view)) {
-      for (Peer founder : next.founders().peers()) {
-        if (next.promises().containsKey(founder.id())) {
-          sends.add(new Send(founder, new Message.Declare(next.ballot(), next.founders())));
+      for (Peer initialVoter : next.initialVoters().peers()) {
+        if (next.promises().containsKey(initialVoter.id())) {
+          sends.add(
+              new Send(initialVoter, new Message.Declare(next.ballot(), next.initialVoters())));
         }
       }
     }
@@ -244,16 +245,17 @@ public record ShardBootstrap(
 
   /** Whether no earlier set can still get a majority. */
   private static boolean supersedesAllEarlier(Attempt attempt, ClusterView view) {
-    for (List<Founders> known : attempt.promises().values()) {
-      for (Founders founders : known) {
+    for (List<InitialVoters> known : attempt.promises().values()) {
+      for (InitialVoters initialVoters : known) {
         SortedSet<NodeId> out = new TreeSet<>();
-        for (Peer peer : founders.peers()) {
+        for (Peer peer : initialVoters.peers()) {
           boolean dead = view.node(peer.id()).isEmpty() && view.named(peer.id().name()).isPresent();
           if (dead || attempt.promises().containsKey(peer.id())) {
             out.add(peer.id());
           }
         }
-        if (!founders.equals(attempt.founders()) && out.size() <= founders.peers().size() / 2) {
+        if (!initialVoters.equals(attempt.initialVoters())
+            && out.size() <= initialVoters.peers().size() / 2) {
           return false;
         }
       }
@@ -273,21 +275,21 @@ public record ShardBootstrap(
   }
 
   /** The shard exists. Its founders are asked again, because some may not know of it. */
-  private Reaction adopt(Message.Born born, ClusterView view) {
-    Optional<Attempt> asking = current(born.ballot());
-    if (asking.isPresent() && asking.get().founders().equals(born.founders())) {
+  private Reaction adopt(Message.Exists exists, ClusterView view) {
+    Optional<Attempt> asking = current(exists.ballot());
+    if (asking.isPresent() && asking.get().initialVoters().equals(exists.initialVoters())) {
       return declare(asking.get().existing(), view);
     }
     return asking.isPresent() && !asking.get().exist()
-        ? ask(born.founders(), asking.get().asked(), true)
+        ? ask(exists.initialVoters(), asking.get().asked(), true)
         : Reaction.nothing(this);
   }
 
   private Reaction declared(Message.Declare declare) {
     boolean mine =
-        declare.founders().include(self.id()) && declare.ballot().compareTo(promised) >= 0;
+        declare.initialVoters().include(self.id()) && declare.ballot().compareTo(promised) >= 0;
     return mine
-        ? new Reaction(this, List.of(), Optional.of(declare.founders()))
+        ? new Reaction(this, List.of(), Optional.of(declare.initialVoters()))
         : Reaction.nothing(this);
   }
 }

@@ -28,7 +28,7 @@ final class StepBuilder {
   Role role;
   long answeredLeaderAt;
   ShardClock clock;
-  TailState recall;
+  TailState tailState;
 
   private final List<DurableChange> persist = new ArrayList<>();
   private final List<Entry> appended = new ArrayList<>(); // the latest ones, not in persist yet
@@ -48,7 +48,7 @@ final class StepBuilder {
     role = before.role();
     answeredLeaderAt = before.answeredLeaderAt();
     clock = before.clock();
-    recall = before.recall();
+    tailState = before.tailState();
   }
 
   Configuration configuration() {
@@ -105,7 +105,7 @@ final class StepBuilder {
 
   void replaceLog(Log.Base base) {
     log = Log.startingAt(base);
-    persist(new DurableChange.ImageInstalled(base));
+    persist(new DurableChange.SnapshotInstalled(base));
   }
 
   void commitTo(long index) {
@@ -186,7 +186,7 @@ final class StepBuilder {
             role,
             answeredLeaderAt,
             clock,
-            recall);
+            tailState);
     if (!next.configuration().equals(before.configuration())) {
       effects.add(new Effect.Reconfigured(next.configuration()));
     }

@@ -24,53 +24,53 @@ final class TailRecovery {
   private TailRecovery() {}
 
   /** Asks the leader for a goal, at each of its messages until there is one. */
-  static void ask(StepBuilder d, NodeId leader) {
-    if (d.recall instanceof TailState.Partial partial && goal(d, partial).isEmpty()) {
-      d.reply(new Effect.Send(leader, new Message.AskCatchUpIndex(d.term, partial.life())));
+  static void ask(StepBuilder s, NodeId leader) {
+    if (s.tailState instanceof TailState.Partial partial && goal(s, partial).isEmpty()) {
+      s.reply(new Effect.Send(leader, new Message.AskCatchUpIndex(s.term, partial.runId())));
     }
   }
 
-  private static Optional<TailState.Goal> goal(StepBuilder d, TailState.Partial partial) {
-    return partial.goal().filter(goal -> goal.term() == d.term);
+  private static Optional<TailState.Goal> goal(StepBuilder s, TailState.Partial partial) {
+    return partial.goal().filter(goal -> goal.term() == s.term);
   }
 
   /** The leader learns of a new run, and ignores what earlier ones acknowledged. */
-  static void asked(StepBuilder d, NodeId from, Message.AskCatchUpIndex message) {
-    if (d.rules.isSuperseded(d.term, message.term())) {
-      d.become(message.term(), Role.Follower.OF_NOBODY);
+  static void asked(StepBuilder s, NodeId from, Message.AskCatchUpIndex message) {
+    if (s.rules.isSuperseded(s.term, message.term())) {
+      s.become(message.term(), Role.Follower.WITHOUT_LEADER);
       return;
     }
-    if (!d.leads() || message.term() < d.term || !d.leader().peers().containsKey(from)) {
+    if (!s.leads() || message.term() < s.term || !s.leader().peers().containsKey(from)) {
       return;
     }
-    Progress known = d.progress(from);
-    if (known.life() != message.life()) {
-      d.progress(from, known.inLife(message.life(), d.log.lastIndex() + 1, d.now));
-      Snapshotting.releaseIfUnused(d);
+    Progress known = s.progress(from);
+    if (known.runId() != message.runId()) {
+      s.progress(from, known.inRun(message.runId(), s.log.lastIndex() + 1, s.now));
+      Snapshotting.releaseIfUnused(s);
     }
-    d.send(
+    s.send(
         from,
         new Message.CatchUpIndex(
-            d.term, message.life(), d.rules.regainGoal(d.log.lastIndex(), d.commit)));
-    LeaderReplication.send(d, from, true);
+            s.term, message.runId(), s.rules.catchUpIndex(s.log.lastIndex(), s.commit)));
+    LeaderReplication.send(s, from, true);
   }
 
-  static void told(StepBuilder d, NodeId from, Message.CatchUpIndex message) {
-    if (message.term() == d.term
-        && d.role instanceof Role.Follower follower
+  static void told(StepBuilder s, NodeId from, Message.CatchUpIndex message) {
+    if (message.term() == s.term
+        && s.role instanceof Role.Follower follower
         && follower.leader().filter(from::equals).isPresent()
-        && d.recall instanceof TailState.Partial partial
-        && partial.life() == message.life()) {
-      TailState.Goal goal = new TailState.Goal(d.term, message.index());
-      d.recall = new TailState.Partial(partial.life(), Optional.of(goal));
+        && s.tailState instanceof TailState.Partial partial
+        && partial.runId() == message.runId()) {
+      TailState.Goal goal = new TailState.Goal(s.term, message.index());
+      s.tailState = new TailState.Partial(partial.runId(), Optional.of(goal));
     }
   }
 
   /** This log matches the leader's up to {@code agreed}. */
-  static void agreed(StepBuilder d, long agreed) {
-    if (d.recall instanceof TailState.Partial partial
-        && goal(d, partial).filter(goal -> agreed >= goal.index()).isPresent()) {
-      d.recall = TailState.COMPLETE;
+  static void agreed(StepBuilder s, long agreed) {
+    if (s.tailState instanceof TailState.Partial partial
+        && goal(s, partial).filter(goal -> agreed >= goal.index()).isPresent()) {
+      s.tailState = TailState.COMPLETE;
     }
   }
 }

@@ -16,10 +16,10 @@ public sealed interface TailState {
   /**
    * The log is suspect: it may lack entries that were acknowledged before the restart.
    *
-   * @param life identifies this run of the replica
+   * @param runId identifies this run of the replica
    * @param goal when the log matches the leader's up to here, it is complete
    */
-  record Partial(long life, Optional<Goal> goal) implements TailState {}
+  record Partial(long runId, Optional<Goal> goal) implements TailState {}
 
   /**
    * The end of the log of the leader of {@code term} when it heard of the replica's restart. Every

@@ -7,7 +7,7 @@ import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.ShardBootstrap.Ballot;
-import dev.memdi.raft.core.ShardBootstrap.Founders;
+import dev.memdi.raft.core.ShardBootstrap.InitialVoters;
 import dev.memdi.raft.core.log.Peer;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class BootstrapCodec {
   private static final int PREPARE = 1;
   private static final int PROMISE = 2;
   private static final int OUTBID = 3;
-  private static final int BORN = 4;
+  private static final int EXISTS = 4;
   private static final int DECLARE = 5;
   private static final int BLANK = 6;
 
@@ -36,13 +36,14 @@ public final class BootstrapCodec {
   }
 
   static void writeInvite(ShardReplica.Invite invite, ByteWriter out) {
-    writeFounders(invite.founders(), out);
+    writeInitialVoters(invite.initialVoters(), out);
     PeerCodec.write(invite.leader(), out);
     PeerCodec.writeNode(invite.to(), out);
   }
 
   static ShardReplica.Invite readInvite(ByteReader in) {
-    return new ShardReplica.Invite(readFounders(in), PeerCodec.read(in), PeerCodec.readNode(in));
+    return new ShardReplica.Invite(
+        readInitialVoters(in), PeerCodec.read(in), PeerCodec.readNode(in));
   }
 
   static void writeDismiss(ShardReplica.Dismiss dismiss, ByteWriter out) {
@@ -57,19 +58,25 @@ public final class BootstrapCodec {
 
   public static void write(ShardBootstrap.Message message, ByteWriter out) {
     switch (message) {
-      case ShardBootstrap.Message.Prepare(Ballot ballot, Founders founders, Peer from) -> {
+      case ShardBootstrap.Message.Prepare(
+              Ballot ballot,
+              InitialVoters initialVoters,
+              Peer from) -> {
         out.putByte(PREPARE);
         writeBallot(ballot, out);
-        writeFounders(founders, out);
+        writeInitialVoters(initialVoters, out);
         PeerCodec.write(from, out);
       }
-      case ShardBootstrap.Message.Promise(Ballot ballot, NodeId from, List<Founders> earlier) -> {
+      case ShardBootstrap.Message.Promise(
+              Ballot ballot,
+              NodeId from,
+              List<InitialVoters> earlier) -> {
         out.putByte(PROMISE);
         writeBallot(ballot, out);
         PeerCodec.writeNode(from, out);
         out.putVarint(earlier.size());
-        for (Founders founders : earlier) {
-          writeFounders(founders, out);
+        for (InitialVoters initialVoters : earlier) {
+          writeInitialVoters(initialVoters, out);
         }
       }
       case ShardBootstrap.Message.Outbid(Ballot ballot, Ballot promised) -> {
@@ -77,15 +84,15 @@ public final class BootstrapCodec {
         writeBallot(ballot, out);
         writeBallot(promised, out);
       }
-      case ShardBootstrap.Message.Born(Ballot ballot, Founders founders) -> {
-        out.putByte(BORN);
+      case ShardBootstrap.Message.Exists(Ballot ballot, InitialVoters initialVoters) -> {
+        out.putByte(EXISTS);
         writeBallot(ballot, out);
-        writeFounders(founders, out);
+        writeInitialVoters(initialVoters, out);
       }
-      case ShardBootstrap.Message.Declare(Ballot ballot, Founders founders) -> {
+      case ShardBootstrap.Message.Declare(Ballot ballot, InitialVoters initialVoters) -> {
         out.putByte(DECLARE);
         writeBallot(ballot, out);
-        writeFounders(founders, out);
+        writeInitialVoters(initialVoters, out);
       }
       case ShardBootstrap.Message.Blank(Peer from) -> {
         out.putByte(BLANK);
@@ -98,31 +105,32 @@ public final class BootstrapCodec {
     int tag = in.takeByte();
     return switch (tag) {
       case PREPARE ->
-          new ShardBootstrap.Message.Prepare(readBallot(in), readFounders(in), PeerCodec.read(in));
+          new ShardBootstrap.Message.Prepare(
+              readBallot(in), readInitialVoters(in), PeerCodec.read(in));
       case PROMISE -> {
         Ballot ballot = readBallot(in);
         NodeId from = PeerCodec.readNode(in);
         int count = in.takeCount("sets of founders");
-        List<Founders> earlier = new ArrayList<>(count);
+        List<InitialVoters> earlier = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-          earlier.add(readFounders(in));
+          earlier.add(readInitialVoters(in));
         }
         yield new ShardBootstrap.Message.Promise(ballot, from, earlier);
       }
       case OUTBID -> new ShardBootstrap.Message.Outbid(readBallot(in), readBallot(in));
-      case BORN -> new ShardBootstrap.Message.Born(readBallot(in), readFounders(in));
-      case DECLARE -> new ShardBootstrap.Message.Declare(readBallot(in), readFounders(in));
+      case EXISTS -> new ShardBootstrap.Message.Exists(readBallot(in), readInitialVoters(in));
+      case DECLARE -> new ShardBootstrap.Message.Declare(readBallot(in), readInitialVoters(in));
       case BLANK -> new ShardBootstrap.Message.Blank(PeerCodec.read(in));
       default -> throw new MalformedBytesException("no word about a birth has the tag " + tag);
     };
   }
 
-  public static void writeFounders(Founders founders, ByteWriter out) {
-    PeerCodec.writeAll(founders.peers(), out);
+  public static void writeInitialVoters(InitialVoters initialVoters, ByteWriter out) {
+    PeerCodec.writeAll(initialVoters.peers(), out);
   }
 
-  public static Founders readFounders(ByteReader in) {
-    return new Founders(PeerCodec.readAll(in));
+  public static InitialVoters readInitialVoters(ByteReader in) {
+    return new InitialVoters(PeerCodec.readAll(in));
   }
 
   private static void writeBallot(Ballot ballot, ByteWriter out) {

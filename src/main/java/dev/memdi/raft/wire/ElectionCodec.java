@@ -17,7 +17,7 @@ final class ElectionCodec {
     PeerCodec.write(ask.from(), out);
     PeerCodec.writeNode(ask.to(), out);
     out.putLong(ask.lineage());
-    writeCandidacy(ask.voteRequest(), out);
+    writeVoteRequest(ask.voteRequest(), out);
     out.putBoolean(ask.preVote());
   }
 
@@ -25,7 +25,7 @@ final class ElectionCodec {
     Peer from = PeerCodec.read(in);
     NodeId to = PeerCodec.readNode(in);
     long lineage = in.takeLong();
-    return new Ask(from, to, lineage, readCandidacy(in), in.takeBoolean());
+    return new Ask(from, to, lineage, readVoteRequest(in), in.takeBoolean());
   }
 
   static void writeAnswer(Answer answer, ByteWriter out) {
@@ -41,9 +41,9 @@ final class ElectionCodec {
   }
 
   /**
-   * @param remembers whether the voter has everything that it acknowledged, from the frame's kind
+   * @param logComplete whether the voter has everything that it acknowledged, from the frame's kind
    */
-  static Answer readAnswer(ByteReader in, boolean remembers) {
+  static Answer readAnswer(ByteReader in, boolean logComplete) {
     Peer from = PeerCodec.read(in);
     NodeId to = PeerCodec.readNode(in);
     long lineage = in.takeLong();
@@ -53,10 +53,10 @@ final class ElectionCodec {
     long term = EntryCodec.takeTerm(in);
     OptionalLong shardTime =
         in.takeBoolean() ? OptionalLong.of(in.takeSigned()) : OptionalLong.empty();
-    return new Answer(from, to, lineage, inTerm, preVote, granted, remembers, term, shardTime);
+    return new Answer(from, to, lineage, inTerm, preVote, granted, logComplete, term, shardTime);
   }
 
-  private static void writeCandidacy(VoteRequest voteRequest, ByteWriter out) {
+  private static void writeVoteRequest(VoteRequest voteRequest, ByteWriter out) {
     PeerCodec.writeNode(voteRequest.candidate(), out);
     out.putVarint(voteRequest.term());
     out.putVarint(voteRequest.lastTerm());
@@ -64,7 +64,7 @@ final class ElectionCodec {
     out.putBoolean(voteRequest.transfer());
   }
 
-  private static VoteRequest readCandidacy(ByteReader in) {
+  private static VoteRequest readVoteRequest(ByteReader in) {
     return new VoteRequest(
         PeerCodec.readNode(in),
         EntryCodec.takeTerm(in),

@@ -18,11 +18,11 @@ import java.util.Optional;
  * Encodes a replica's durable changes: a tag, then the fields. Entries are encoded as in messages.
  */
 final class LogCodec {
-  private static final int FOUNDED = 1;
+  private static final int CREATED = 1;
   private static final int TERM_ADVANCED = 2;
   private static final int ENTRIES_APPENDED = 3;
   private static final int TAIL_REMOVED = 4;
-  private static final int IMAGE_INSTALLED = 5;
+  private static final int SNAPSHOT_INSTALLED = 5;
   private static final int DISCARDED = 6;
   private static final int EXPOSED = 7;
   private static final int SETTLED = 8;
@@ -32,9 +32,9 @@ final class LogCodec {
   static void write(DurableChange change, FrameWriter out) {
     ByteWriter head = out.head();
     switch (change) {
-      case DurableChange.Founded founded -> {
-        head.putByte(FOUNDED);
-        writeFounded(founded, head);
+      case DurableChange.Created created -> {
+        head.putByte(CREATED);
+        writeCreated(created, head);
       }
       case DurableChange.TermAdvanced(long term, Optional<NodeId> vote) -> {
         head.putByte(TERM_ADVANCED);
@@ -48,8 +48,8 @@ final class LogCodec {
         head.putByte(TAIL_REMOVED);
         head.putVarint(from);
       }
-      case DurableChange.ImageInstalled(Log.Base base) -> {
-        head.putByte(IMAGE_INSTALLED);
+      case DurableChange.SnapshotInstalled(Log.Base base) -> {
+        head.putByte(SNAPSHOT_INSTALLED);
         ConfigurationCodec.writeBase(base, head);
       }
       case DurableChange.Discarded() -> head.putByte(DISCARDED);
@@ -62,12 +62,13 @@ final class LogCodec {
     ByteReader head = in.head();
     int tag = head.takeByte();
     return switch (tag) {
-      case FOUNDED -> readFounded(head);
+      case CREATED -> readCreated(head);
       case TERM_ADVANCED ->
           new DurableChange.TermAdvanced(EntryCodec.takeTerm(head), readVote(head));
       case ENTRIES_APPENDED -> new DurableChange.EntriesAppended(EntryCodec.readAll(in));
       case TAIL_REMOVED -> new DurableChange.TailRemoved(EntryCodec.takeIndex(head));
-      case IMAGE_INSTALLED -> new DurableChange.ImageInstalled(ConfigurationCodec.readBase(head));
+      case SNAPSHOT_INSTALLED ->
+          new DurableChange.SnapshotInstalled(ConfigurationCodec.readBase(head));
       case DISCARDED -> new DurableChange.Discarded();
       case EXPOSED -> new DurableChange.Exposed();
       case SETTLED -> new DurableChange.Settled();
@@ -77,8 +78,8 @@ final class LogCodec {
 
   static void writeState(DurableState state, FrameWriter out) {
     ByteWriter head = out.head();
-    head.putBoolean(state.founded().isPresent());
-    state.founded().ifPresent(founded -> writeFounded(founded, head));
+    head.putBoolean(state.created().isPresent());
+    state.created().ifPresent(created -> writeCreated(created, head));
     head.putBoolean(state.discarded());
     writeTerm(state.term(), state.vote(), head);
     ConfigurationCodec.writeBase(state.log().base(), head);
@@ -90,8 +91,8 @@ final class LogCodec {
    */
   static DurableState readState(FrameReader in, boolean exposed) {
     ByteReader head = in.head();
-    Optional<DurableChange.Founded> founded =
-        head.takeBoolean() ? Optional.of(readFounded(head)) : Optional.empty();
+    Optional<DurableChange.Created> created =
+        head.takeBoolean() ? Optional.of(readCreated(head)) : Optional.empty();
     boolean discarded = head.takeBoolean();
     long term = EntryCodec.takeTerm(head);
     Optional<NodeId> vote = readVote(head);
@@ -103,19 +104,19 @@ final class LogCodec {
       }
       log = log.append(entry);
     }
-    return new DurableState(founded, discarded, term, vote, log, exposed);
+    return new DurableState(created, discarded, term, vote, log, exposed);
   }
 
-  private static void writeFounded(DurableChange.Founded founded, ByteWriter out) {
-    PeerCodec.writeNode(founded.self(), out);
-    BootstrapCodec.writeFounders(founded.founders(), out);
-    out.putBoolean(founded.founder());
+  private static void writeCreated(DurableChange.Created created, ByteWriter out) {
+    PeerCodec.writeNode(created.self(), out);
+    BootstrapCodec.writeInitialVoters(created.initialVoters(), out);
+    out.putBoolean(created.initialVoter());
   }
 
-  private static DurableChange.Founded readFounded(ByteReader in) {
+  private static DurableChange.Created readCreated(ByteReader in) {
     NodeId self = PeerCodec.readNode(in);
-    ShardBootstrap.Founders founders = BootstrapCodec.readFounders(in);
-    return new DurableChange.Founded(self, founders, in.takeBoolean());
+    ShardBootstrap.InitialVoters initialVoters = BootstrapCodec.readInitialVoters(in);
+    return new DurableChange.Created(self, initialVoters, in.takeBoolean());
   }
 
   private static void writeTerm(long term, Optional<NodeId> vote, ByteWriter out) {

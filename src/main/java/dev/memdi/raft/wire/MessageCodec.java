@@ -22,8 +22,8 @@ public final class MessageCodec {
   private static final int SNAPSHOT_CHUNK = 4;
   private static final int SNAPSHOT_PROGRESS = 5;
   private static final int CAMPAIGN_NOW = 6;
-  private static final int ASK_GOAL = 7;
-  private static final int TELL_GOAL = 8;
+  private static final int ASK_CATCH_UP_INDEX = 7;
+  private static final int CATCH_UP_INDEX = 8;
 
   private MessageCodec() {}
 
@@ -68,9 +68,9 @@ public final class MessageCodec {
         head.putVarint(nextChunk);
         head.putLong(sentAt);
       }
-      case Message.AskCatchUpIndex(long _, long life) -> head.putLong(life);
-      case Message.CatchUpIndex(long _, long life, long index) -> {
-        head.putLong(life);
+      case Message.AskCatchUpIndex(long _, long runId) -> head.putLong(runId);
+      case Message.CatchUpIndex(long _, long runId, long index) -> {
+        head.putLong(runId);
         head.putVarint(index);
       }
       case Message.CampaignNow(long _, NodeId target) -> PeerCodec.writeNode(target, head);
@@ -84,8 +84,8 @@ public final class MessageCodec {
       case Message.Rejected _ -> REJECTED;
       case Message.SnapshotChunk _ -> SNAPSHOT_CHUNK;
       case Message.SnapshotProgress _ -> SNAPSHOT_PROGRESS;
-      case Message.AskCatchUpIndex _ -> ASK_GOAL;
-      case Message.CatchUpIndex _ -> TELL_GOAL;
+      case Message.AskCatchUpIndex _ -> ASK_CATCH_UP_INDEX;
+      case Message.CatchUpIndex _ -> CATCH_UP_INDEX;
       case Message.CampaignNow _ -> CAMPAIGN_NOW;
     };
   }
@@ -108,8 +108,9 @@ public final class MessageCodec {
       case SNAPSHOT_PROGRESS ->
           new Message.SnapshotProgress(
               term, EntryCodec.takeIndex(head), takeChunkNumber(head), head.takeLong());
-      case ASK_GOAL -> new Message.AskCatchUpIndex(term, head.takeLong());
-      case TELL_GOAL -> new Message.CatchUpIndex(term, head.takeLong(), EntryCodec.takeIndex(head));
+      case ASK_CATCH_UP_INDEX -> new Message.AskCatchUpIndex(term, head.takeLong());
+      case CATCH_UP_INDEX ->
+          new Message.CatchUpIndex(term, head.takeLong(), EntryCodec.takeIndex(head));
       case CAMPAIGN_NOW -> new Message.CampaignNow(term, PeerCodec.readNode(head));
       default -> throw new MalformedBytesException("no message has the tag " + tag);
     };

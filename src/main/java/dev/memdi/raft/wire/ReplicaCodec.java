@@ -18,12 +18,12 @@ final class ReplicaCodec {
 
   private ReplicaCodec() {}
 
-  static void writeHandOver(TransferLeadership transferLeadership, ByteWriter out) {
+  static void writeTransfer(TransferLeadership transferLeadership, ByteWriter out) {
     out.putBoolean(transferLeadership.target().isPresent());
     transferLeadership.target().ifPresent(node -> PeerCodec.writeNode(node, out));
   }
 
-  static TransferLeadership readHandOver(ByteReader in) {
+  static TransferLeadership readTransfer(ByteReader in) {
     Optional<NodeId> target =
         in.takeBoolean() ? Optional.of(PeerCodec.readNode(in)) : Optional.empty();
     return new TransferLeadership(target);

@@ -10,12 +10,12 @@ import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.cluster.transport.RefCodec;
-import dev.memdi.raft.CopyReader;
 import dev.memdi.raft.ElectionCoordinator;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.RemoteMessage;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
+import dev.memdi.raft.SnapshotExporter;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -32,12 +32,12 @@ public final class WireSerializer extends SerializerWithStringManifest
   public static final int IDENTIFIER = 4100;
 
   private final RequestCodec requests;
-  private final CopyCodec copies;
+  private final ExportCodec exports;
 
   public WireSerializer(ExtendedActorSystem system) {
     RefCodec refs = new RefCodec(system);
     this.requests = new RequestCodec(refs);
-    this.copies = new CopyCodec(refs);
+    this.exports = new ExportCodec(refs);
   }
 
   @Override
@@ -99,12 +99,12 @@ public final class WireSerializer extends SerializerWithStringManifest
       case Replicator.Write _ -> FrameKind.WRITE;
       case Replicator.Read _ -> FrameKind.READ;
       case Replicator.ReadLocal _ -> FrameKind.READ_LOCAL;
-      case Replicator.OpenCopy _ -> FrameKind.OPEN_COPY;
-      case CopyReader.Pull _ -> FrameKind.PULL_COPY;
-      case CopyReader.Close _ -> FrameKind.CLOSE_COPY;
-      case CopyReader.Opened _ -> FrameKind.COPY_OPENED;
-      case CopyReader.Piece _ -> FrameKind.COPY_PIECE;
-      case Replicator.TransferLeadership _ -> FrameKind.HAND_OVER;
+      case Replicator.OpenSnapshot _ -> FrameKind.OPEN_SNAPSHOT;
+      case SnapshotExporter.Pull _ -> FrameKind.PULL_PAGE;
+      case SnapshotExporter.Close _ -> FrameKind.CLOSE_SNAPSHOT;
+      case SnapshotExporter.Opened _ -> FrameKind.SNAPSHOT_OPENED;
+      case SnapshotExporter.Page _ -> FrameKind.SNAPSHOT_PAGE;
+      case Replicator.TransferLeadership _ -> FrameKind.TRANSFER_LEADERSHIP;
       case Replicator.SkipTo _ -> FrameKind.SKIP_TO;
       case ShardReplica.BootstrapMessage _ -> FrameKind.BOOTSTRAP;
       case ShardReplica.Invite _ -> FrameKind.INVITE;
@@ -114,7 +114,7 @@ public final class WireSerializer extends SerializerWithStringManifest
       case ShardReplica.ReadChanges _ -> FrameKind.READ_CHANGES;
       case ElectionCoordinator.Ask _ -> FrameKind.ASK;
       case ElectionCoordinator.Answer answer ->
-          answer.remembers() ? FrameKind.ANSWER : FrameKind.SUSPECT_LOG_ANSWER;
+          answer.logComplete() ? FrameKind.ANSWER : FrameKind.SUSPECT_LOG_ANSWER;
       case RejectedBurst _ -> FrameKind.REJECTED_BURST;
     };
   }
@@ -137,12 +137,12 @@ public final class WireSerializer extends SerializerWithStringManifest
       case Replicator.Write m -> requests.writeWrite(m, out);
       case Replicator.Read m -> requests.writeRead(m, head);
       case Replicator.ReadLocal m -> requests.writeReadLocal(m, head);
-      case Replicator.OpenCopy m -> copies.writeOpen(m, head);
-      case CopyReader.Pull m -> copies.writePull(m, head);
-      case CopyReader.Close _ -> {}
-      case CopyReader.Opened m -> copies.writeOpened(m, head);
-      case CopyReader.Piece m -> CopyCodec.writePiece(m, head);
-      case Replicator.TransferLeadership m -> ReplicaCodec.writeHandOver(m, head);
+      case Replicator.OpenSnapshot m -> exports.writeOpen(m, head);
+      case SnapshotExporter.Pull m -> exports.writePull(m, head);
+      case SnapshotExporter.Close _ -> {}
+      case SnapshotExporter.Opened m -> exports.writeOpened(m, head);
+      case SnapshotExporter.Page m -> ExportCodec.writePage(m, head);
+      case Replicator.TransferLeadership m -> ReplicaCodec.writeTransfer(m, head);
       case Replicator.SkipTo m -> head.putVarint(m.index());
       case ShardReplica.BootstrapMessage m -> BootstrapCodec.writeBootstrap(m, head);
       case ShardReplica.Invite m -> BootstrapCodec.writeInvite(m, head);
@@ -167,12 +167,12 @@ public final class WireSerializer extends SerializerWithStringManifest
       case READ -> requests.readRead(head);
       case READ_LOCAL -> requests.readReadLocal(head);
       case READ_CHANGES -> requests.readReadChanges(head);
-      case OPEN_COPY -> copies.readOpen(head);
-      case PULL_COPY -> copies.readPull(head);
-      case CLOSE_COPY -> new CopyReader.Close();
-      case COPY_OPENED -> copies.readOpened(head);
-      case COPY_PIECE -> CopyCodec.readPiece(head);
-      case HAND_OVER -> ReplicaCodec.readHandOver(head);
+      case OPEN_SNAPSHOT -> exports.readOpen(head);
+      case PULL_PAGE -> exports.readPull(head);
+      case CLOSE_SNAPSHOT -> new SnapshotExporter.Close();
+      case SNAPSHOT_OPENED -> exports.readOpened(head);
+      case SNAPSHOT_PAGE -> ExportCodec.readPage(head);
+      case TRANSFER_LEADERSHIP -> ReplicaCodec.readTransfer(head);
       case SKIP_TO -> new Replicator.SkipTo(EntryCodec.takeFloor(head));
       case BOOTSTRAP -> BootstrapCodec.readBootstrap(head);
       case INVITE -> BootstrapCodec.readInvite(head);

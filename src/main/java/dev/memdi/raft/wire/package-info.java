@@ -11,7 +11,7 @@
  *   r1        Replicator.Read              RequestCodec     number, reads, two actors
  *   l1        Replicator.ReadLocal         RequestCodec     reads, an actor
  *   c1        ShardReplica.ReadChanges     RequestCodec     prefix, from, an actor
- *   h1        Replicator.HandOver          ReplicaCodec     perhaps a node
+ *   h1        Replicator.TransferLeadership          ReplicaCodec     perhaps a node
  *   b1        ShardReplica.BootstrapMessage BootstrapCodec  to, tag, its fields
  *   i1        ShardReplica.Invite          BootstrapCodec   founders, leader, to
  *   q1        ElectionCoordinator.Ask      ElectionCodec    from, to, lineage, request, pre-vote

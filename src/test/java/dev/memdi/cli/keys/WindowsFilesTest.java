@@ -38,7 +38,7 @@ class WindowsFilesTest {
   void dataDirectoryIsCreatedAndWritten() throws IOException {
     try (Disk disk = FileDisk.open(onWindows("new/data"))) {
       new SmallFile(disk, "file").write("kept".getBytes(UTF_8));
-      disk.setAside(List.of("file"), "aside");
+      disk.linkInto(List.of("file"), "aside");
     }
 
     assertThat(folder.resolve("new/data/aside/file")).hasContent("kept");

@@ -185,7 +185,8 @@ class JdbcJournalTest {
         .with(life -> {
           life.found();
           Chunked snapshot = new Chunked("sum ", of(List.of()));
-          life.log.tell(new DurableLog.Keep<>(List.of("a"), snapshot, 1, life.replies.getRef()));
+          life.log.tell(
+              new DurableLog.SaveSnapshot<>(List.of("a"), snapshot, 1, life.replies.getRef()));
           life.replies.receiveSeveralMessages(2, PATIENCE);
           life.append("b");
         });
@@ -194,8 +195,8 @@ class JdbcJournalTest {
         .with(life -> {
           assertThat(life.unreadable.receiveMessage(PATIENCE).cause())
               .matches(DurableLog::isDamage);
-          assertThat(life.<DurableLog.GivenUp>ask(to -> DurableLog.giveUp(name, PLUGINS, to)))
-              .isEqualTo(new DurableLog.GivenUp(Optional.empty()));
+          assertThat(life.<DurableLog.Discarded>ask(to -> DurableLog.quarantine(name, PLUGINS, to)))
+              .isEqualTo(new DurableLog.Discarded(Optional.empty()));
         });
     assertThat(database.ask(rows("snapshot", name))).isEqualTo("1");
     assertThat(database.ask(rows("event_journal", name))).isNotEqualTo("0");
@@ -203,18 +204,18 @@ class JdbcJournalTest {
     new Life(config, name)
         .with(life -> {
           ActorSystem<?> system = life.kit.system();
-          assertThat(DamagedLog.isBeingGivenUp(system, name, PLUGINS)).isTrue();
+          assertThat(DamagedLog.isBeingDiscarded(system, name, PLUGINS)).isTrue();
           assertThat(DamagedLog.place(system, name, PLUGINS).orElseThrow()).contains(name);
           assertThat(life.found().state()).isEmpty();
           life.append("new");
-          life.<DamagedLog.BegunAnew>ask(to -> DamagedLog.begunAnew(name, PLUGINS, to));
+          life.<DamagedLog.Replaced>ask(to -> DamagedLog.markReplaced(name, PLUGINS, to));
           life.<DamagedLog.Disposed>ask(to -> DamagedLog.dispose(name, PLUGINS, to));
         });
     assertThat(database.ask(rows("snapshot", name))).isEqualTo("0");
     assertThat(database.ask(rows("event_journal", name))).isEqualTo("0");
     new Life(config, name)
         .with(life -> {
-          assertThat(DamagedLog.isBeingGivenUp(life.kit.system(), name, PLUGINS)).isFalse();
+          assertThat(DamagedLog.isBeingDiscarded(life.kit.system(), name, PLUGINS)).isFalse();
           assertThat(DamagedLog.place(life.kit.system(), name, PLUGINS)).isEmpty();
           assertThat(life.found().state()).isEqualTo("new ");
         });
@@ -285,18 +286,18 @@ class JdbcJournalTest {
           assertThat(life.found().state()).isEmpty();
           life.log.tell(new DurableLog.Append<>(List.of("a", "b"), 1, life.replies.getRef()));
           life.log.tell(
-              new DurableLog.Keep<>(
+              new DurableLog.SaveSnapshot<>(
                   List.of("mark"), new Chunked("sum ", of(chunks)), 2, life.replies.getRef()));
           assertThat(life.replies.receiveSeveralMessages(3))
               .containsExactly(
-                  new DurableLog.Done(1), new DurableLog.Done(2), new DurableLog.Kept(2));
+                  new DurableLog.Done(1), new DurableLog.Done(2), new DurableLog.SnapshotSaved(2));
           life.log.tell(new DurableLog.Append<>(List.of("c"), 3, life.replies.getRef()));
           assertThat(life.replies.receiveMessage()).isEqualTo(new DurableLog.Done(3));
           life.log.tell(
-              new DurableLog.Keep<>(
+              new DurableLog.SaveSnapshot<>(
                   List.of("mark"), new Chunked("more ", of(chunks)), 4, life.replies.getRef()));
           assertThat(life.replies.receiveSeveralMessages(2))
-              .containsExactly(new DurableLog.Done(4), new DurableLog.Kept(4));
+              .containsExactly(new DurableLog.Done(4), new DurableLog.SnapshotSaved(4));
           life.log.tell(new DurableLog.Append<>(List.of("d"), 5, life.replies.getRef()));
           assertThat(life.replies.receiveMessage()).isEqualTo(new DurableLog.Done(5));
 

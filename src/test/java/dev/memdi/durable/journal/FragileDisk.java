@@ -39,7 +39,7 @@ public final class FragileDisk implements Disk {
   /** Operations that change something, until this many have been done; then all fail. */
   public int operationsLeft = Integer.MAX_VALUE;
 
-  boolean forcesFail;
+  public boolean forcesFail;
   boolean writesFail;
   boolean full;
   boolean slow;
@@ -157,30 +157,30 @@ public final class FragileDisk implements Disk {
   }
 
   @Override
-  public void setAside(List<String> files, String aside) throws IOException {
+  public void linkInto(List<String> files, String subdirectory) throws IOException {
     change();
-    if (hasAside(aside)) {
-      throw new FileAlreadyExistsException(aside);
+    if (hasDirectory(subdirectory)) {
+      throw new FileAlreadyExistsException(subdirectory);
     }
     for (String name : files) {
       Content content = names.get(name);
       if (content == null) {
         throw new NoSuchFileException(name);
       }
-      names.put(aside + "/" + name, content);
+      names.put(subdirectory + "/" + name, content);
     }
     namesChanged();
   }
 
   @Override
-  public boolean hasAside(String aside) {
-    return names.keySet().stream().anyMatch(name -> name.startsWith(aside + "/"));
+  public boolean hasDirectory(String subdirectory) {
+    return names.keySet().stream().anyMatch(name -> name.startsWith(subdirectory + "/"));
   }
 
   @Override
-  public void discardAside(String aside) throws IOException {
+  public void deleteDirectory(String subdirectory) throws IOException {
     change();
-    names.keySet().removeIf(name -> name.startsWith(aside + "/"));
+    names.keySet().removeIf(name -> name.startsWith(subdirectory + "/"));
     namesChanged();
   }
 

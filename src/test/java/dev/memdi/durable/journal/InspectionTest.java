@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.durable.Inspection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.durable.disk.SegmentName;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

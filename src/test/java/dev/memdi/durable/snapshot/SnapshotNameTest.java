@@ -2,6 +2,7 @@ package dev.memdi.durable.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

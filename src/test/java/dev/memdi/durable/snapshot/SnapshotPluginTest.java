@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.snapshot.SnapshotRun.Sample;
 import dev.memdi.sim.disk.SimDisk;

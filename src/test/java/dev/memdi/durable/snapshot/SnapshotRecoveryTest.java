@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
+import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.sim.disk.SimDisk;
 import dev.memdi.sim.engine.RunTrace;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.snapshot.SnapshotRun.Heard;
 import dev.memdi.durable.snapshot.SnapshotRun.Sample;

@@ -40,9 +40,9 @@ class RememberedClusterTest {
 
   @Test
   void logSaysWhoVotes() {
-    ShardBootstrap.Founders founders =
-        new ShardBootstrap.Founders(List.of(new Peer(EARLIER, "a:1"), new Peer(OTHER, "b:1")));
-    DurableChange founded = new DurableChange.Founded(EARLIER, founders, true);
+    ShardBootstrap.InitialVoters founders =
+        new ShardBootstrap.InitialVoters(List.of(new Peer(EARLIER, "a:1"), new Peer(OTHER, "b:1")));
+    DurableChange founded = new DurableChange.Created(EARLIER, founders, true);
     DurableChange appended =
         new DurableChange.EntriesAppended(List.of(new Entry(2, 1, 0, Payload.NO_OP)));
 

@@ -202,7 +202,8 @@ class AssignedMembershipTest {
     assertThat(next("c", "d"))
         .get()
         .isInstanceOfSatisfying(
-            Action.HandOver.class, transfer -> assertThat(transfer.target().name()).isIn("c", "d"));
+            Action.TransferLeadership.class,
+            transfer -> assertThat(transfer.target().name()).isIn("c", "d"));
   }
 
   @Test

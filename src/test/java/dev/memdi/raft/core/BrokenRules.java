@@ -39,7 +39,7 @@ final class BrokenRules {
     broken.put("heldByLeader", new CountsWhatItsOwnDiskLacks());
     broken.put("remembers", new SpeaksForWhatItMayHaveForgotten());
     broken.put("regainGoal", new CountsAgainTooEarly());
-    broken.put("isOfThisLife", new CountsWhatAnEarlierLifeSaid());
+    broken.put("isOfThisLife", new CountsAnswersOfAnEarlierRun());
     broken.put("mustForce", new ForgetsItsTerm());
     broken.put("answeredBeforeRecovery", new ComesBackWithoutRegardForLeases());
     return broken;
@@ -47,21 +47,21 @@ final class BrokenRules {
 
   private record SpeaksForWhatItMayHaveForgotten() implements SafetyRules {
     @Override
-    public boolean remembers(TailState recall) {
+    public boolean logComplete(TailState tailState) {
       return true;
     }
   }
 
   private record CountsAgainTooEarly() implements SafetyRules {
     @Override
-    public long regainGoal(long lastIndex, long commit) {
+    public long catchUpIndex(long lastIndex, long commit) {
       return 0;
     }
   }
 
-  private record CountsWhatAnEarlierLifeSaid() implements SafetyRules {
+  private record CountsAnswersOfAnEarlierRun() implements SafetyRules {
     @Override
-    public boolean isOfThisLife(long lifeHeardAt, long sentAt) {
+    public boolean isOfThisRun(long runHeardAt, long sentAt) {
       return true;
     }
   }
@@ -89,7 +89,7 @@ final class BrokenRules {
 
   private record AcknowledgesAtOnce() implements SafetyRules {
     @Override
-    public long toldAtOnce(long agreed) {
+    public long acknowledgedAtOnce(long agreed) {
       return agreed;
     }
   }
@@ -133,7 +133,7 @@ final class BrokenRules {
     @Override
     public boolean isElected(
         Configuration configuration,
-        Predicate<NodeId> remembering,
+        Predicate<NodeId> complete,
         Predicate<NodeId> supports,
         boolean acceptLoss) {
       long votes = configuration.voters().stream().map(Member::id).filter(supports).count();

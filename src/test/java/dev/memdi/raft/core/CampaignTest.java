@@ -10,7 +10,7 @@ class CampaignTest {
   private static final VoteRequest CANDIDACY = new VoteRequest(Given.id("a"), 4, 2, 7, false);
 
   private final Campaign poll =
-      Campaign.poll(CANDIDACY, true, Given.voters("a", "b", "c", "d", "e"));
+      Campaign.vote(CANDIDACY, true, Given.voters("a", "b", "c", "d", "e"));
 
   private static Campaign yes(Campaign campaign, String voter) {
     return campaign.supportedBy(Given.id(voter), true, 4, campaign.isPreVote());
@@ -55,6 +55,6 @@ class CampaignTest {
 
   @Test
   void theOnlyVoterWinsAtOnce() {
-    assertThat(Campaign.poll(CANDIDACY, true, Given.voters("a")).isWon(false)).isTrue();
+    assertThat(Campaign.vote(CANDIDACY, true, Given.voters("a")).isWon(false)).isTrue();
   }
 }

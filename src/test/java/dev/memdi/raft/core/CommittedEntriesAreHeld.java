@@ -39,8 +39,8 @@ final class CommittedEntriesAreHeld implements CoreInvariant {
     }
     Progress known = leader.peers().get(id);
     boolean unheardOf =
-        voter.get().recall() instanceof TailState.Partial partial
-            && (known == null || known.life() != partial.life());
+        voter.get().tailState() instanceof TailState.Partial partial
+            && (known == null || known.runId() != partial.runId());
     Log log = voter.get().log();
     return unheardOf
         || log.baseIndex() >= core.commit()

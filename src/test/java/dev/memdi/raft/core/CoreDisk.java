@@ -59,7 +59,7 @@ final class CoreDisk {
   /** An orderly end of a life. */
   void settle(RaftCore core) {
     sync();
-    if (lagging && core.remembers()) {
+    if (lagging && core.logComplete()) {
       state = state.apply(new DurableChange.Settled());
     }
   }

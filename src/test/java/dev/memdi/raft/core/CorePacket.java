@@ -23,7 +23,7 @@ sealed interface CorePacket {
       long inTerm,
       boolean preVote,
       boolean granted,
-      boolean remembers,
+      boolean logComplete,
       long term,
       OptionalLong shardTime)
       implements CorePacket {}

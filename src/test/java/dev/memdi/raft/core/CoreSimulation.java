@@ -87,10 +87,10 @@ final class CoreSimulation implements Host.World {
     this.ticksPerCompaction = random.nextBoolean() ? 200 : 5;
     int nodes = acceptLoss ? REPLICAS : REPLICAS + random.nextInt(3);
     List<String> names = List.of("a", "b", "c", "d", "e").subList(0, nodes);
-    String[] founders = names.subList(0, REPLICAS).toArray(String[]::new);
+    String[] initialVoters = names.subList(0, REPLICAS).toArray(String[]::new);
     for (String name : names) {
       boolean founds = names.indexOf(name) < REPLICAS;
-      start(new NodeId(name, 1), founds ? Given.voters(founders) : Configuration.NONE);
+      start(new NodeId(name, 1), founds ? Given.voters(initialVoters) : Configuration.NONE);
     }
   }
 
@@ -268,7 +268,7 @@ final class CoreSimulation implements Host.World {
                 switch (action) {
                   case MembershipPlan.Action.ChangeMembers change ->
                       new Input.Change(change.change());
-                  case MembershipPlan.Action.HandOver transferLeadership ->
+                  case MembershipPlan.Action.TransferLeadership transferLeadership ->
                       new Input.Transfer(transferLeadership.target());
                 }));
   }
@@ -383,7 +383,7 @@ final class CoreSimulation implements Host.World {
                   core.commit(),
                   host.machine.state().index(),
                   core.configuration(),
-                  core.recall()));
+                  core.tailState()));
     }
     return text.toString();
   }

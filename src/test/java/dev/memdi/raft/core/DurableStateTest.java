@@ -15,14 +15,14 @@ import net.jqwik.api.Property;
 /** The few changes that are written again in place of all since a snapshot. */
 class DurableStateTest {
   private static final NodeId SELF = Given.id("a");
-  private static final DurableChange.Founded FOUNDED =
-      new DurableChange.Founded(
-          SELF, new ShardBootstrap.Founders(List.of(new Peer(SELF, "a"))), true);
+  private static final DurableChange.Created CREATED =
+      new DurableChange.Created(
+          SELF, new ShardBootstrap.InitialVoters(List.of(new Peer(SELF, "a"))), true);
 
   @Property(tries = 60)
   void rewrittenChangesLeadToTheSameState(@ForAll long seed) {
     Random random = new Random(seed);
-    DurableState state = DurableState.BLANK.apply(FOUNDED);
+    DurableState state = DurableState.BLANK.apply(CREATED);
     List<DurableState> sinceSnapshot = new ArrayList<>(List.of(DurableState.BLANK, state));
     for (int i = 0; i < 40; i++) {
       if (random.nextInt(15) == 0 && state.log().lastIndex() > state.log().baseIndex()) {
@@ -47,7 +47,7 @@ class DurableStateTest {
     Log log = state.log();
     long length = log.lastIndex() - log.baseIndex();
     return new DurableState(
-        state.founded(),
+        state.created(),
         false,
         state.term(),
         state.vote(),

@@ -12,23 +12,23 @@ class ElectionBackoffTest {
   void everyTermThatEndedWithoutALeaderDoublesIt() {
     ElectionBackoff backoff = ElectionBackoff.FRESH;
     assertThat(backoff.of(USUAL)).isEqualTo(USUAL);
-    backoff = backoff.standingIn(7);
+    backoff = backoff.candidateIn(7);
     assertThat(backoff.of(USUAL)).isEqualTo(USUAL);
-    backoff = backoff.standingIn(8);
+    backoff = backoff.candidateIn(8);
     assertThat(backoff.of(USUAL)).isEqualTo(USUAL.multipliedBy(2));
-    backoff = backoff.standingIn(10);
+    backoff = backoff.candidateIn(10);
     assertThat(backoff.of(USUAL)).isEqualTo(USUAL.multipliedBy(8));
   }
 
   @Test
   void toAskAgainWhetherOthersWouldVoteIsNoTerm() {
-    ElectionBackoff backoff = ElectionBackoff.FRESH.standingIn(7).standingIn(7).standingIn(7);
+    ElectionBackoff backoff = ElectionBackoff.FRESH.candidateIn(7).candidateIn(7).candidateIn(7);
     assertThat(backoff.of(USUAL)).isEqualTo(USUAL);
   }
 
   @Test
   void itHasAnEnd() {
-    ElectionBackoff backoff = ElectionBackoff.FRESH.standingIn(1).standingIn(1_000_000);
+    ElectionBackoff backoff = ElectionBackoff.FRESH.candidateIn(1).candidateIn(1_000_000);
     assertThat(backoff.of(USUAL)).isLessThan(Duration.ofSeconds(2));
   }
 }

@@ -334,10 +334,10 @@ class FollowerReplicationTest {
     Subject a = Subject.follower(2, 1);
     a.hear("b", saying(2, 1_000));
 
-    a.tell(new Input.TimeTold(3_000));
+    a.tell(new Input.ShardTimeSeen(3_000));
     assertThat(a.core.shardTime(a.now)).isEqualTo(3_000);
 
-    a.tell(new Input.TimeTold(2_000));
+    a.tell(new Input.ShardTimeSeen(2_000));
     assertThat(a.core.shardTime(a.now)).isEqualTo(3_000);
   }
 
@@ -346,7 +346,7 @@ class FollowerReplicationTest {
     Subject a = Subject.follower(2, 1);
     long wall = a.core.shardTime(a.now);
 
-    a.tell(new Input.TimeTold(wall - 500));
+    a.tell(new Input.ShardTimeSeen(wall - 500));
 
     assertThat(a.core.shardTime(a.now)).isEqualTo(wall - 500);
   }

@@ -43,7 +43,7 @@ public final class Given {
         p.transferNanos(),
         p.batchBytes(),
         p.windowBytes(),
-        p.imageWindow(),
+        p.snapshotWindow(),
         p.caughtUpIndices(),
         true);
   }

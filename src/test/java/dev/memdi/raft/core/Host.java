@@ -44,10 +44,10 @@ final class Host {
       boolean preVote,
       Configuration voters,
       Set<NodeId> yes,
-      Set<NodeId> forgetful) {
+      Set<NodeId> suspects) {
     boolean isWon(boolean acceptLoss) {
       return voters.elects(
-          yes::contains, id -> yes.contains(id) || forgetful.contains(id), acceptLoss);
+          yes::contains, id -> yes.contains(id) || suspects.contains(id), acceptLoss);
     }
   }
 
@@ -96,7 +96,7 @@ final class Host {
       case CorePacket.Raft raft -> tell(new Input.Received(raft.from(), raft.message()));
       case CorePacket.Ask ask -> tell(new Input.ConsiderVote(ask.voteRequest(), ask.preVote()));
       case CorePacket.Answer answer -> {
-        answer.shardTime().ifPresent(time -> tell(new Input.TimeTold(time)));
+        answer.shardTime().ifPresent(time -> tell(new Input.ShardTimeSeen(time)));
         if (answer.granted()) {
           count(answer);
         } else {
@@ -208,7 +208,7 @@ final class Host {
                   a.voteRequest().term(),
                   a.preVote(),
                   a.granted(),
-                  a.remembers(),
+                  a.logComplete(),
                   a.term(),
                   a.shardTime()));
       case Effect.TermBegun begun -> ask(begun.voteRequest(), false);
@@ -235,7 +235,7 @@ final class Host {
 
   private void ask(VoteRequest voteRequest, boolean preVote) {
     tally = new Tally(voteRequest, preVote, core.configuration(), new TreeSet<>(), new TreeSet<>());
-    (core.remembers() ? tally.yes() : tally.forgetful()).add(id);
+    (core.logComplete() ? tally.yes() : tally.suspects()).add(id);
     for (Member voter : core.configuration().members()) {
       if (!voter.id().equals(id)) {
         world.send(new CorePacket.Ask(id, voter.id(), voteRequest, preVote));
@@ -248,7 +248,7 @@ final class Host {
     if (tally != null
         && tally.preVote() == answer.preVote()
         && tally.voteRequest().term() == answer.inTerm()) {
-      (answer.remembers() ? tally.yes() : tally.forgetful()).add(answer.from());
+      (answer.logComplete() ? tally.yes() : tally.suspects()).add(answer.from());
       conclude();
     }
   }
@@ -259,7 +259,7 @@ final class Host {
     if (!t.preVote()) {
       todo.add(
           new Input.BecomeLeader(
-              t.voteRequest().term(), List.copyOf(t.yes()), List.copyOf(t.forgetful())));
+              t.voteRequest().term(), List.copyOf(t.yes()), List.copyOf(t.suspects())));
     } else if (t.isWon(core.parameters().acceptLoss())) {
       todo.add(new Input.BeginTerm(t.voteRequest().term() - 1, false));
       tally = null;

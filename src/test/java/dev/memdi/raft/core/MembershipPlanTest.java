@@ -71,7 +71,7 @@ class MembershipPlanTest {
   }
 
   private static Optional<Action> transferLeadership(String text) {
-    return Optional.of(new Action.HandOver(Given.id(text)));
+    return Optional.of(new Action.TransferLeadership(Given.id(text)));
   }
 
   /** Carries out the change that is planned, with the answers of these. */

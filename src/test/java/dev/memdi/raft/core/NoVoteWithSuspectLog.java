@@ -19,7 +19,7 @@ final class NoVoteWithSuspectLog implements CoreInvariant {
         step.persist().stream()
             .anyMatch(change ->
                 change instanceof DurableChange.TailRemoved
-                    || change instanceof DurableChange.ImageInstalled);
+                    || change instanceof DurableChange.SnapshotInstalled);
     if (replaced) {
       told.remove(host.id); // by a leader who has all that is committed
     }
@@ -35,7 +35,7 @@ final class NoVoteWithSuspectLog implements CoreInvariant {
     } else if (effect instanceof Effect.Answer answer
         && answer.granted()
         && !answer.preVote()
-        && answer.remembers()) {
+        && answer.logComplete()) {
       Told last = told.getOrDefault(host.id, new Told(0, 0));
       CoreInvariant.require(
           host.core().log().lastIndex() >= last.match(),

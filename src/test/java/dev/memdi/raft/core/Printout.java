@@ -89,7 +89,7 @@ final class Printout {
                   .map(Printout::name)
                   .collect(Collectors.joining(", "));
       case Input.TermSeen seen -> "sees term " + seen.term();
-      case Input.TimeTold told -> "is told that it is " + told.shardTime();
+      case Input.ShardTimeSeen told -> "is told that it is " + told.shardTime();
       case Input.Change change -> "is asked to " + change(change.change());
       case Input.Transfer transfer -> "is asked to hand over to " + name(transfer.target());
       case Input.GiveUpTransfer giveUp -> "gives up to hand over";
@@ -142,7 +142,7 @@ final class Printout {
 
   private static String durable(DurableChange durable) {
     return switch (durable) {
-      case DurableChange.Founded founded -> "founded by " + founded.founders();
+      case DurableChange.Created created -> "founded by " + created.initialVoters();
       case DurableChange.Discarded discarded -> "discarded";
       case DurableChange.Exposed exposed -> "what is acknowledged may not be on disk";
       case DurableChange.Settled settled -> "what was acknowledged is on disk";
@@ -151,7 +151,7 @@ final class Printout {
               .formatted(term.term(), term.vote().map(v -> ", voted for " + name(v)).orElse(""));
       case DurableChange.EntriesAppended appended -> entries(appended.entries());
       case DurableChange.TailRemoved removed -> "nothing from %d on".formatted(removed.from());
-      case DurableChange.ImageInstalled installed ->
+      case DurableChange.SnapshotInstalled installed ->
           "a snapshot at %d in place of its log".formatted(installed.base().index());
     };
   }

@@ -55,14 +55,14 @@ final class Scene implements Host.World {
             p.transferNanos(),
             1,
             p.windowBytes(),
-            p.imageWindow(),
+            p.snapshotWindow(),
             p.caughtUpIndices(),
             p.acceptLoss());
   }
 
-  void found(String... founders) {
-    for (String founder : founders) {
-      start(founder, Given.voters(founders));
+  void found(String... initialVoters) {
+    for (String initialVoter : initialVoters) {
+      start(initialVoter, Given.voters(initialVoters));
     }
   }
 

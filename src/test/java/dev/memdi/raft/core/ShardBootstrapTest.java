@@ -10,120 +10,121 @@ import org.junit.jupiter.api.Test;
 
 /** A shard is born once. */
 class ShardBootstrapTest {
-  private final Nursery nursery = new Nursery();
+  private final BlankReplicas blanks = new BlankReplicas();
 
-  private static ShardBootstrap.Founders founders(String... nodes) {
-    return new ShardBootstrap.Founders(List.of(Given.peers(nodes)));
+  private static ShardBootstrap.InitialVoters initialVoters(String... nodes) {
+    return new ShardBootstrap.InitialVoters(List.of(Given.peers(nodes)));
   }
 
   @Test
   void theFirstThreeByNameFound() {
-    nursery.start("d", "b", "c", "a");
+    blanks.start("d", "b", "c", "a");
 
-    nursery.preVote("a");
-    nursery.deliverAll();
+    blanks.preVote("a");
+    blanks.deliverAll();
 
-    assertThat(nursery.born.keySet()).containsExactly(Given.id("a"), Given.id("b"), Given.id("c"));
-    assertThat(nursery.born.values()).containsOnly(founders("a", "b", "c"));
+    assertThat(blanks.bootstrapped.keySet())
+        .containsExactly(Given.id("a"), Given.id("b"), Given.id("c"));
+    assertThat(blanks.bootstrapped.values()).containsOnly(initialVoters("a", "b", "c"));
   }
 
   @Test
   void nobodyFoundsWhoSeesFewerThanExpected() {
-    nursery.start("a", "b");
+    blanks.start("a", "b");
 
-    nursery.preVote("a");
+    blanks.preVote("a");
 
-    assertThat(nursery.network).isEmpty();
+    assertThat(blanks.network).isEmpty();
   }
 
   @Test
   void nobodyFoundsWhoDoesNotReachEveryone() {
-    nursery.start("a", "b", "c");
-    nursery.see("a", "b", "c");
-    nursery.view =
+    blanks.start("a", "b", "c");
+    blanks.see("a", "b", "c");
+    blanks.view =
         new ClusterView(
             Stream.concat(
-                    nursery.view.nodes().stream(),
+                    blanks.view.nodes().stream(),
                     Stream.of(
                         new ClusterView.Node(Given.id("d"), "d:1", Optional.empty(), false, false)))
                 .toList());
 
-    nursery.preVote("a");
+    blanks.preVote("a");
 
-    assertThat(nursery.network).isEmpty();
+    assertThat(blanks.network).isEmpty();
   }
 
   @Test
   void onlyTheFirstByNameBegins() {
-    nursery.start("a", "b", "c");
+    blanks.start("a", "b", "c");
 
-    nursery.preVote("b");
+    blanks.preVote("b");
 
-    assertThat(nursery.network).isEmpty();
+    assertThat(blanks.network).isEmpty();
   }
 
   @Test
   void whoeverHoldsStateVetoesAnotherBirth() {
-    nursery.start("a", "b", "c");
-    nursery.preVote("a");
-    nursery.deliverAll();
-    nursery.restart("a", "a2");
-    nursery.see("a2", "b", "c");
+    blanks.start("a", "b", "c");
+    blanks.preVote("a");
+    blanks.deliverAll();
+    blanks.restart("a", "a2");
+    blanks.see("a2", "b", "c");
 
-    nursery.preVote("a2");
-    nursery.deliverAll();
+    blanks.preVote("a2");
+    blanks.deliverAll();
 
-    assertThat(nursery.born.keySet()).containsExactly(Given.id("b"), Given.id("c"));
-    assertThat(nursery.born.values()).containsOnly(founders("a", "b", "c"));
+    assertThat(blanks.bootstrapped.keySet()).containsExactly(Given.id("b"), Given.id("c"));
+    assertThat(blanks.bootstrapped.values()).containsOnly(initialVoters("a", "b", "c"));
   }
 
   @Test
   void foundersWhoMissedTheirDeclarationAreToldAgain() {
-    nursery.start("a", "b", "c");
-    nursery.preVote("a");
-    nursery.deliverAllButDeclarationsTo("b", "c");
-    assertThat(nursery.born.keySet()).containsExactly(Given.id("a"));
+    blanks.start("a", "b", "c");
+    blanks.preVote("a");
+    blanks.deliverAllButDeclarationsTo("b", "c");
+    assertThat(blanks.bootstrapped.keySet()).containsExactly(Given.id("a"));
 
-    nursery.preVote("c");
-    nursery.deliverAll();
+    blanks.preVote("c");
+    blanks.deliverAll();
 
-    assertThat(nursery.born.keySet()).hasSize(3);
-    assertThat(nursery.born.values()).containsOnly(founders("a", "b", "c"));
+    assertThat(blanks.bootstrapped.keySet()).hasSize(3);
+    assertThat(blanks.bootstrapped.values()).containsOnly(initialVoters("a", "b", "c"));
   }
 
   @Test
   void aBirthThatNobodyHeardOfIsFollowedByAnother() {
-    nursery.start("a", "b", "c");
-    nursery.preVote("a");
-    nursery.deliverAllButDeclarationsTo("a", "b", "c");
-    nursery.restart("b", "b2");
-    nursery.see("a", "b2", "c");
+    blanks.start("a", "b", "c");
+    blanks.preVote("a");
+    blanks.deliverAllButDeclarationsTo("a", "b", "c");
+    blanks.restart("b", "b2");
+    blanks.see("a", "b2", "c");
 
-    nursery.preVote("a");
-    nursery.deliverAll();
+    blanks.preVote("a");
+    blanks.deliverAll();
 
-    assertThat(nursery.born.values()).hasSize(3).containsOnly(founders("a", "b2", "c"));
+    assertThat(blanks.bootstrapped.values()).hasSize(3).containsOnly(initialVoters("a", "b2", "c"));
   }
 
   @Test
   void proposerRepeatsItsBallotWhilePromisesAreMissing() {
-    nursery.start("a", "b", "c");
-    nursery.see("a", "b", "c");
+    blanks.start("a", "b", "c");
+    blanks.see("a", "b", "c");
     ShardBootstrap.Reaction first =
-        nursery.blank.get(Given.id("a")).prepare(nursery.view, Nursery.EXPECT);
+        blanks.blank.get(Given.id("a")).prepare(blanks.view, BlankReplicas.EXPECT);
 
-    assertThat(first.next().prepare(nursery.view, Nursery.EXPECT)).isEqualTo(first);
+    assertThat(first.next().prepare(blanks.view, BlankReplicas.EXPECT)).isEqualTo(first);
   }
 
   @Test
   void aBallotIsNeverUsedForTwoSets() {
-    nursery.start("a", "b", "c", "d");
-    nursery.see("a", "b", "c");
+    blanks.start("a", "b", "c", "d");
+    blanks.see("a", "b", "c");
     ShardBootstrap.Reaction first =
-        nursery.blank.get(Given.id("a")).prepare(nursery.view, Nursery.EXPECT);
-    nursery.see("a", "b", "d");
+        blanks.blank.get(Given.id("a")).prepare(blanks.view, BlankReplicas.EXPECT);
+    blanks.see("a", "b", "d");
 
-    ShardBootstrap.Reaction second = first.next().prepare(nursery.view, Nursery.EXPECT);
+    ShardBootstrap.Reaction second = first.next().prepare(blanks.view, BlankReplicas.EXPECT);
 
     assertThat(second.next().attempt().orElseThrow().ballot())
         .isGreaterThan(first.next().attempt().orElseThrow().ballot());
@@ -135,64 +136,74 @@ class ShardBootstrapTest {
    */
   @Test
   void aBirthThatWasSupersededIsNotBroughtBack() {
-    nursery.start("v", "w", "x", "y", "z");
-    nursery.see("x", "y", "z");
-    nursery.preVote("x");
-    nursery.deliverAllButDeclarationsTo("x", "y");
-    nursery.see("w", "x", "y");
-    nursery.preVote("w"); // outbid
-    nursery.deliverAll();
-    nursery.preVote("w");
-    nursery.deliverAllButDeclarationsTo("y");
-    assertThat(nursery.born.get(Given.id("w"))).isEqualTo(founders("w", "x", "y"));
-    assertThat(nursery.born.get(Given.id("x"))).isEqualTo(founders("w", "x", "y"));
+    blanks.start("v", "w", "x", "y", "z");
+    blanks.see("x", "y", "z");
+    blanks.preVote("x");
+    blanks.deliverAllButDeclarationsTo("x", "y");
+    blanks.see("w", "x", "y");
+    blanks.preVote("w"); // outbid
+    blanks.deliverAll();
+    blanks.preVote("w");
+    blanks.deliverAllButDeclarationsTo("y");
+    assertThat(blanks.bootstrapped.get(Given.id("w"))).isEqualTo(initialVoters("w", "x", "y"));
+    assertThat(blanks.bootstrapped.get(Given.id("x"))).isEqualTo(initialVoters("w", "x", "y"));
 
-    nursery.see("v", "y", "z");
+    blanks.see("v", "y", "z");
     for (int i = 0; i < 4; i++) {
-      nursery.preVote("v");
-      nursery.deliverAll();
+      blanks.preVote("v");
+      blanks.deliverAll();
     }
 
-    assertThat(nursery.born.get(Given.id("z"))).isEqualTo(founders("x", "y", "z"));
-    assertThat(nursery.born).doesNotContainKey(Given.id("y"));
+    assertThat(blanks.bootstrapped.get(Given.id("z"))).isEqualTo(initialVoters("x", "y", "z"));
+    assertThat(blanks.bootstrapped).doesNotContainKey(Given.id("y"));
   }
 
   @Test
   void anIncarnationsDeathCountsAsItsPromise() {
-    nursery.start("a", "b", "c");
-    nursery.preVote("a");
-    nursery.deliverAllButDeclarationsTo("a", "b", "c");
-    nursery.restart("a", "a2");
-    nursery.restart("b", "b2");
-    nursery.see("a2", "b2", "c");
+    blanks.start("a", "b", "c");
+    blanks.preVote("a");
+    blanks.deliverAllButDeclarationsTo("a", "b", "c");
+    blanks.restart("a", "a2");
+    blanks.restart("b", "b2");
+    blanks.see("a2", "b2", "c");
 
-    nursery.preVote("a2");
-    nursery.deliverAll();
+    blanks.preVote("a2");
+    blanks.deliverAll();
 
-    assertThat(nursery.born.values()).hasSize(3).containsOnly(founders("a2", "b2", "c"));
+    assertThat(blanks.bootstrapped.values())
+        .hasSize(3)
+        .containsOnly(initialVoters("a2", "b2", "c"));
   }
 
   @Test
   void aLowerBallotIsOutbidAndTheNextOneIsHigher() {
-    nursery.start("a", "b", "c");
-    nursery.see("b", "c", "a");
-    nursery.preVote("a");
-    ShardBootstrap a = nursery.blank.get(Given.id("a"));
+    blanks.start("a", "b", "c");
+    blanks.see("b", "c", "a");
+    blanks.preVote("a");
+    ShardBootstrap a = blanks.blank.get(Given.id("a"));
     ShardBootstrap.Ballot high = new ShardBootstrap.Ballot(7, Given.id("c"));
     ShardBootstrap.Ballot own = a.attempt().orElseThrow().ballot();
 
     ShardBootstrap outbid =
-        a.receive(new ShardBootstrap.Message.Outbid(own, high), nursery.view).next();
+        a.receive(new ShardBootstrap.Message.Outbid(own, high), blanks.view).next();
 
     assertThat(outbid.attempt()).isEmpty();
-    assertThat(outbid.prepare(nursery.view, Nursery.EXPECT).next().attempt().orElseThrow().ballot())
+    assertThat(
+            outbid
+                .prepare(blanks.view, BlankReplicas.EXPECT)
+                .next()
+                .attempt()
+                .orElseThrow()
+                .ballot())
         .isGreaterThan(high);
   }
 
   @Test
   void foundersAreKnownByTheirLineage() {
-    assertThat(founders("c", "a", "b").lineage()).isEqualTo(founders("a", "b", "c").lineage());
-    assertThat(founders("a", "b", "c").lineage()).isNotEqualTo(founders("a", "b", "c2").lineage());
-    assertThat(founders("a", "b", "c").configuration()).isEqualTo(Given.voters("a", "b", "c"));
+    assertThat(initialVoters("c", "a", "b").lineage())
+        .isEqualTo(initialVoters("a", "b", "c").lineage());
+    assertThat(initialVoters("a", "b", "c").lineage())
+        .isNotEqualTo(initialVoters("a", "b", "c2").lineage());
+    assertThat(initialVoters("a", "b", "c").configuration()).isEqualTo(Given.voters("a", "b", "c"));
   }
 }

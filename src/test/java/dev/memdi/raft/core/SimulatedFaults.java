@@ -114,7 +114,7 @@ final class SimulatedFaults {
             || world.hosts.values().stream()
                 .map(h -> h.core().configuration())
                 .filter(c -> !c.voters().isEmpty())
-                .allMatch(c -> isEnough(c, id -> !id.equals(host.id) && remembers(id))));
+                .allMatch(c -> isEnough(c, id -> !id.equals(host.id) && logComplete(id))));
   }
 
   /** Those who crash come back with what they have on disk: it takes fewer who remember. */
@@ -124,8 +124,8 @@ final class SimulatedFaults {
         : voters.meetsEveryMajority(left);
   }
 
-  private boolean remembers(NodeId id) {
-    return lives(id) && world.hosts.get(id.name()).core().recall() instanceof TailState.Complete;
+  private boolean logComplete(NodeId id) {
+    return lives(id) && world.hosts.get(id.name()).core().tailState() instanceof TailState.Complete;
   }
 
   private boolean lives(NodeId id) {

@@ -37,7 +37,7 @@ public final class Subject {
   }
 
   Subject in(long term) {
-    return with(term, Optional.empty(), core.log(), core.commit(), Role.Follower.OF_NOBODY);
+    return with(term, Optional.empty(), core.log(), core.commit(), Role.Follower.WITHOUT_LEADER);
   }
 
   Subject with(List<Entry> entries) {
@@ -70,7 +70,7 @@ public final class Subject {
             core.role(),
             core.answeredLeaderAt(),
             core.clock(),
-            core.recall());
+            core.tailState());
     return this;
   }
 
@@ -87,7 +87,7 @@ public final class Subject {
             core.role(),
             core.answeredLeaderAt(),
             core.clock(),
-            core.recall());
+            core.tailState());
     return this;
   }
 
@@ -104,7 +104,7 @@ public final class Subject {
             role,
             core.answeredLeaderAt(),
             core.clock(),
-            core.recall());
+            core.tailState());
     return this;
   }
 

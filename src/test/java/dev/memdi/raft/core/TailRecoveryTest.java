@@ -14,15 +14,15 @@ import org.junit.jupiter.api.Test;
 
 /** A replica that may have forgotten what it acknowledged, and its leader. */
 class TailRecoveryTest {
-  private static final long LIFE = 77;
+  private static final long RUN_ID = 77;
   private static final long NOW = Given.ms(1_000);
   private static final NodeId B = Given.id("b");
 
-  private RaftCore core = forgetful(Given.PARAMETERS, "a", "b", "c");
+  private RaftCore core = suspects(Given.PARAMETERS, "a", "b", "c");
   private StepResult last = new StepResult(core, List.of(), List.of(), List.of());
 
   /** {@code a}, in term 3, with three entries of terms 1, 1 and 3. */
-  private static RaftCore forgetful(Parameters parameters, String... voters) {
+  private static RaftCore suspects(Parameters parameters, String... voters) {
     Log.Base base = new Log.Base(0, 0, 0, Given.voters(voters));
     DurableState state =
         new DurableState(
@@ -33,7 +33,7 @@ class TailRecoveryTest {
             Given.logOf(base, Given.entries(1, 1, 1, 3)),
             true);
     return RaftCore.recovered(
-        Given.id("a"), parameters, SafetyRules.RAFT, state, LIFE, NOW - Given.ms(500), 0);
+        Given.id("a"), parameters, SafetyRules.RAFT, state, RUN_ID, NOW - Given.ms(500), 0);
   }
 
   private void tell(Input input) {
@@ -71,44 +71,44 @@ class TailRecoveryTest {
   @Test
   void itAsksItsLeaderHowFarItMustBeCaughtUpAndThenCounts() {
     beat(3, 3, 3);
-    assertThat(sent()).contains(new Message.AskCatchUpIndex(3, LIFE));
+    assertThat(sent()).contains(new Message.AskCatchUpIndex(3, RUN_ID));
 
-    hear(new Message.CatchUpIndex(3, LIFE, 4));
+    hear(new Message.CatchUpIndex(3, RUN_ID, 4));
     beat(3, 3, 3);
     assertThat(sent()).doesNotHaveAnyElementsOfTypes(Message.AskCatchUpIndex.class);
-    assertThat(core.remembers()).isFalse();
+    assertThat(core.logComplete()).isFalse();
 
     hear(new Message.Append(3, 3, 3, Given.entries(4, 3), 0, 2, 2));
-    assertThat(core.remembers()).isTrue();
+    assertThat(core.logComplete()).isTrue();
   }
 
   @Test
   void aGoalThatAnEarlierLifeWasGivenIsNone() {
     beat(3, 3, 3);
-    hear(new Message.CatchUpIndex(3, LIFE - 1, 1));
+    hear(new Message.CatchUpIndex(3, RUN_ID - 1, 1));
     beat(3, 3, 3);
 
-    assertThat(core.remembers()).isFalse();
-    assertThat(sent()).contains(new Message.AskCatchUpIndex(3, LIFE));
+    assertThat(core.logComplete()).isFalse();
+    assertThat(sent()).contains(new Message.AskCatchUpIndex(3, RUN_ID));
   }
 
   @Test
   void aGoalIsGoodForItsTermAlone() {
     beat(3, 3, 3);
-    hear(new Message.CatchUpIndex(3, LIFE, 3));
+    hear(new Message.CatchUpIndex(3, RUN_ID, 3));
     beat(4, 3, 3);
 
-    assertThat(core.remembers()).isFalse();
-    assertThat(sent()).contains(new Message.AskCatchUpIndex(4, LIFE));
+    assertThat(core.logComplete()).isFalse();
+    assertThat(sent()).contains(new Message.AskCatchUpIndex(4, RUN_ID));
   }
 
   @Test
   void aGoalOfSomebodyWhoDoesNotLeadIsNone() {
     beat(3, 3, 3);
-    tell(new Input.Received(Given.id("c"), new Message.CatchUpIndex(3, LIFE, 3)));
+    tell(new Input.Received(Given.id("c"), new Message.CatchUpIndex(3, RUN_ID, 3)));
     beat(3, 3, 3);
 
-    assertThat(core.remembers()).isFalse();
+    assertThat(core.logComplete()).isFalse();
   }
 
   @Test
@@ -121,9 +121,9 @@ class TailRecoveryTest {
 
   // ---- elections
 
-  private boolean isElected(List<NodeId> remembering, List<NodeId> forgetful) {
+  private boolean isElected(List<NodeId> complete, List<NodeId> suspects) {
     tell(new Input.BeginTerm(3, false));
-    tell(new Input.BecomeLeader(4, remembering, forgetful));
+    tell(new Input.BecomeLeader(4, complete, suspects));
     return core.isLeader();
   }
 
@@ -141,7 +141,7 @@ class TailRecoveryTest {
   void itIsElectedByAMajorityOfOthers() {
     assertThat(isElected(List.of(B, Given.id("c")), List.of())).isTrue();
     assertThat(isLossy()).isFalse();
-    assertThat(core.remembers()).isTrue();
+    assertThat(core.logComplete()).isTrue();
   }
 
   @Test
@@ -151,27 +151,27 @@ class TailRecoveryTest {
 
   @Test
   void unlessALossIsAcceptedAndEverybodyIsHeard() {
-    core = forgetful(Given.acceptingLoss(Given.PARAMETERS), "a", "b", "c");
+    core = suspects(Given.acceptingLoss(Given.PARAMETERS), "a", "b", "c");
     assertThat(isElected(List.of(B), List.of())).isFalse();
 
-    core = forgetful(Given.acceptingLoss(Given.PARAMETERS), "a", "b", "c");
+    core = suspects(Given.acceptingLoss(Given.PARAMETERS), "a", "b", "c");
     assertThat(isElected(List.of(B), List.of(Given.id("c")))).isTrue();
     assertThat(isLossy()).isTrue();
   }
 
   @Test
   void oneOfTwoVotersWhoRemembersIsInEveryMajority() {
-    core = forgetful(Given.PARAMETERS, "a", "b");
+    core = suspects(Given.PARAMETERS, "a", "b");
     assertThat(isElected(List.of(B), List.of())).isTrue();
     assertThat(isLossy()).isFalse();
   }
 
   @Test
   void aLoneVoterGoesOnOnlyIfALossIsAccepted() {
-    core = forgetful(Given.PARAMETERS, "a");
+    core = suspects(Given.PARAMETERS, "a");
     assertThat(isElected(List.of(), List.of())).isFalse();
 
-    core = forgetful(Given.acceptingLoss(Given.PARAMETERS), "a");
+    core = suspects(Given.acceptingLoss(Given.PARAMETERS), "a");
     assertThat(isElected(List.of(), List.of())).isTrue();
     assertThat(isLossy()).isTrue();
   }

@@ -6,12 +6,12 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.codec.ApiArbitraries;
-import dev.memdi.raft.CopyReader;
 import dev.memdi.raft.ElectionCoordinator;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.RemoteMessage;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
+import dev.memdi.raft.SnapshotExporter;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.VoteRequest;
@@ -38,7 +38,7 @@ final class WireArbitraries {
   }
 
   Arbitrary<RemoteMessage> remotes() {
-    return Arbitraries.oneOf(fromPeer(), requests(), leadership(), birth());
+    return Arbitraries.oneOf(fromPeer(), requests(), leadership(), bootstrap());
   }
 
   private static Arbitrary<RemoteMessage> fromPeer() {
@@ -91,22 +91,23 @@ final class WireArbitraries {
         .as((members, barred) -> new Configuration(members, new TreeSet<>(barred)));
   }
 
-  private static Arbitrary<RemoteMessage> birth() {
+  private static Arbitrary<RemoteMessage> bootstrap() {
     Arbitrary<ShardBootstrap.Ballot> ballot =
         Combinators.combine(counts(), nodes()).as(ShardBootstrap.Ballot::new);
-    Arbitrary<ShardBootstrap.Founders> founders =
-        peers().list().ofMaxSize(4).map(ShardBootstrap.Founders::new);
+    Arbitrary<ShardBootstrap.InitialVoters> initialVoters =
+        peers().list().ofMaxSize(4).map(ShardBootstrap.InitialVoters::new);
     Arbitrary<ShardBootstrap.Message> message =
         Arbitraries.oneOf(
-            Combinators.combine(ballot, founders, peers()).as(ShardBootstrap.Message.Prepare::new),
-            Combinators.combine(ballot, nodes(), founders.list().ofMaxSize(2))
+            Combinators.combine(ballot, initialVoters, peers())
+                .as(ShardBootstrap.Message.Prepare::new),
+            Combinators.combine(ballot, nodes(), initialVoters.list().ofMaxSize(2))
                 .as(ShardBootstrap.Message.Promise::new),
             Combinators.combine(ballot, ballot).as(ShardBootstrap.Message.Outbid::new),
-            Combinators.combine(ballot, founders).as(ShardBootstrap.Message.Born::new),
-            Combinators.combine(ballot, founders).as(ShardBootstrap.Message.Declare::new));
+            Combinators.combine(ballot, initialVoters).as(ShardBootstrap.Message.Exists::new),
+            Combinators.combine(ballot, initialVoters).as(ShardBootstrap.Message.Declare::new));
     return Arbitraries.oneOf(
         Combinators.combine(nodes(), message).as(ShardReplica.BootstrapMessage::new),
-        Combinators.combine(founders, peers(), nodes()).as(ShardReplica.Invite::new));
+        Combinators.combine(initialVoters, peers(), nodes()).as(ShardReplica.Invite::new));
   }
 
   private static Arbitrary<OptionalLong> times() {
@@ -161,14 +162,16 @@ final class WireArbitraries {
             .as(Replicator.Write::new),
         Combinators.combine(numbers(), reads, replyTo, rejectTo).as(Replicator.Read::new),
         Combinators.combine(reads, replyTo).as(Replicator.ReadLocal::new),
-        Combinators.combine(numbers(), this.<CopyReader.Told>refs(), rejectTo)
-            .as(Replicator.OpenCopy::new),
-        Combinators.combine(counts(), this.<CopyReader.Told>refs()).as(CopyReader.Pull::new),
-        Arbitraries.just(new CopyReader.Close()),
-        Combinators.combine(counts(), this.<CopyReader.Command>refs()).as(CopyReader.Opened::new),
+        Combinators.combine(numbers(), this.<SnapshotExporter.Reply>refs(), rejectTo)
+            .as(Replicator.OpenSnapshot::new),
+        Combinators.combine(counts(), this.<SnapshotExporter.Reply>refs())
+            .as(SnapshotExporter.Pull::new),
+        Arbitraries.just(new SnapshotExporter.Close()),
+        Combinators.combine(counts(), this.<SnapshotExporter.Command>refs())
+            .as(SnapshotExporter.Opened::new),
         Combinators.combine(
                 counts(), counts(), flags(), ApiArbitraries.entries().list().ofMaxSize(3))
-            .as(CopyReader.Piece::new),
+            .as(SnapshotExporter.Page::new),
         Combinators.combine(ApiArbitraries.bytes(), counts(), this.<dev.memdi.api.Changes>refs())
             .as(ShardReplica.ReadChanges::new));
   }

@@ -19,12 +19,11 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
-import dev.memdi.raft.CopyReader;
 import dev.memdi.raft.ElectionCoordinator;
-import dev.memdi.raft.LogEvent;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
+import dev.memdi.raft.SnapshotExporter;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.Message;
@@ -36,6 +35,7 @@ import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.storage.LogEvent;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -59,16 +59,16 @@ final class WireSamples {
       new Configuration(
           List.of(Member.voter(PEER_A), Member.learner(PEER_B)),
           new TreeSet<>(List.of(new NodeId("c", 3))));
-  private static final ShardBootstrap.Founders FOUNDERS =
-      new ShardBootstrap.Founders(List.of(PEER_A, PEER_B));
+  private static final ShardBootstrap.InitialVoters INITIAL_VOTERS =
+      new ShardBootstrap.InitialVoters(List.of(PEER_A, PEER_B));
   private static final ShardBootstrap.Ballot BALLOT = new ShardBootstrap.Ballot(7, A);
 
   private final Map<String, Object> samples = new LinkedHashMap<>();
   private final ActorRef<Answers> answersTo;
   private final ActorRef<RejectedBurst> rejectionsTo;
   private final ActorRef<Changes> changesTo;
-  private final ActorRef<CopyReader.Told> copiesTo;
-  private final ActorRef<CopyReader.Command> copiesFrom;
+  private final ActorRef<SnapshotExporter.Reply> copiesTo;
+  private final ActorRef<SnapshotExporter.Command> copiesFrom;
 
   private WireSamples(WireSystem system) {
     answersTo = system.distant("session-0/answers");
@@ -82,7 +82,7 @@ final class WireSamples {
     WireSamples made = new WireSamples(system);
     made.replication();
     made.leadership();
-    made.birth();
+    made.bootstrap();
     made.requests();
     made.answers();
     made.log();
@@ -147,24 +147,25 @@ final class WireSamples {
     samples.put("over-rate", new RejectedBurst(3, 10, new RejectedBurst.Reason.OverRate()));
   }
 
-  private void birth() {
-    aboutBirth("canvass", new ShardBootstrap.Message.Prepare(BALLOT, FOUNDERS, PEER_A));
-    aboutBirth("promise", new ShardBootstrap.Message.Promise(BALLOT, B, List.of(FOUNDERS)));
-    aboutBirth(
+  private void bootstrap() {
+    aboutBootstrap("canvass", new ShardBootstrap.Message.Prepare(BALLOT, INITIAL_VOTERS, PEER_A));
+    aboutBootstrap(
+        "promise", new ShardBootstrap.Message.Promise(BALLOT, B, List.of(INITIAL_VOTERS)));
+    aboutBootstrap(
         "outbid", new ShardBootstrap.Message.Outbid(BALLOT, new ShardBootstrap.Ballot(8, B)));
-    aboutBirth("born", new ShardBootstrap.Message.Born(BALLOT, FOUNDERS));
-    aboutBirth("declare", new ShardBootstrap.Message.Declare(BALLOT, FOUNDERS));
-    aboutBirth("blank", new ShardBootstrap.Message.Blank(PEER_A));
-    samples.put("invite", new ShardReplica.Invite(FOUNDERS, PEER_A, B));
+    aboutBootstrap("born", new ShardBootstrap.Message.Exists(BALLOT, INITIAL_VOTERS));
+    aboutBootstrap("declare", new ShardBootstrap.Message.Declare(BALLOT, INITIAL_VOTERS));
+    aboutBootstrap("blank", new ShardBootstrap.Message.Blank(PEER_A));
+    samples.put("invite", new ShardReplica.Invite(INITIAL_VOTERS, PEER_A, B));
     samples.put("dismiss", new ShardReplica.Dismiss(B, LINEAGE, 5));
     samples.put("ask-if-needed", new ShardReplica.AskIfNeeded(PEER_A, B));
     samples.put("not-needed", new ShardReplica.NotNeeded(B));
   }
 
   private void log() {
-    DurableChange.Founded founded = new DurableChange.Founded(A, FOUNDERS, true);
-    logEvent("founded", founded);
-    logEvent("taken-in", new DurableChange.Founded(A, FOUNDERS, false));
+    DurableChange.Created created = new DurableChange.Created(A, INITIAL_VOTERS, true);
+    logEvent("founded", created);
+    logEvent("taken-in", new DurableChange.Created(A, INITIAL_VOTERS, false));
     logEvent("discarded", new DurableChange.Discarded());
     logEvent("exposed", new DurableChange.Exposed());
     logEvent("settled", new DurableChange.Settled());
@@ -173,25 +174,25 @@ final class WireSamples {
     logEvent("entries", new DurableChange.EntriesAppended(entries()));
     logEvent("tail-removed", new DurableChange.TailRemoved(101));
     logEvent(
-        "image-installed", new DurableChange.ImageInstalled(new Log.Base(80, 3, 1000, MEMBERS)));
+        "image-installed", new DurableChange.SnapshotInstalled(new Log.Base(80, 3, 1000, MEMBERS)));
     samples.put("blank-state", DurableState.BLANK);
-    samples.put("state", state(founded, false));
-    samples.put("exposed-state", state(founded, true));
+    samples.put("state", state(created, false));
+    samples.put("exposed-state", state(created, true));
   }
 
-  private static DurableState state(DurableChange.Founded founded, boolean exposed) {
+  private static DurableState state(DurableChange.Created created, boolean exposed) {
     Log log = Log.startingAt(new Log.Base(entries().getFirst().first() - 1, 3, 1000, MEMBERS));
     for (Entry entry : entries()) {
       log = log.append(entry);
     }
-    return new DurableState(Optional.of(founded), false, 7, Optional.of(B), log, exposed);
+    return new DurableState(Optional.of(created), false, 7, Optional.of(B), log, exposed);
   }
 
   private void logEvent(String name, DurableChange change) {
     samples.put("log-" + name, LogEvent.of(change));
   }
 
-  private void aboutBirth(String name, ShardBootstrap.Message message) {
+  private void aboutBootstrap(String name, ShardBootstrap.Message message) {
     samples.put(name, new ShardReplica.BootstrapMessage(B, message));
   }
 
@@ -207,9 +208,9 @@ final class WireSamples {
             new NumberedRead(30, new Operation.Get(Key.utf8("k"))),
             new NumberedRead(31, new Operation.Scan(Bytes.utf8("p"), Optional.empty(), 10)));
     samples.put("read", new Replicator.Read(13, reads, answersTo, rejectionsTo));
-    samples.put("open-copy", new Replicator.OpenCopy(14, copiesTo, rejectionsTo));
-    samples.put("pull-copy", new CopyReader.Pull(128, copiesTo));
-    samples.put("close-copy", new CopyReader.Close());
+    samples.put("open-copy", new Replicator.OpenSnapshot(14, copiesTo, rejectionsTo));
+    samples.put("pull-copy", new SnapshotExporter.Pull(128, copiesTo));
+    samples.put("close-copy", new SnapshotExporter.Close());
     samples.put("read-local", new Replicator.ReadLocal(reads, answersTo));
     samples.put("read-changes", new ShardReplica.ReadChanges(Bytes.utf8("p"), 50, changesTo));
   }
@@ -274,10 +275,10 @@ final class WireSamples {
                     List.of(Cause.EXPIRED, Cause.SET)),
                 new Changes.Event(
                     Key.utf8("k"), new Revision(102), Optional.empty(), List.of(Cause.DELETE)))));
-    samples.put("copy-opened", new CopyReader.Opened(103, copiesFrom));
+    samples.put("copy-opened", new SnapshotExporter.Opened(103, copiesFrom));
     samples.put(
         "copy-piece",
-        new CopyReader.Piece(
+        new SnapshotExporter.Page(
             128,
             130,
             true,

@@ -30,8 +30,8 @@ final class OpenDisk implements Disk {
   }
 
   @Override
-  public void setAside(List<String> names, String aside) throws IOException {
-    if (hasAside(aside)) {
+  public void linkInto(List<String> names, String aside) throws IOException {
+    if (hasDirectory(aside)) {
       throw new FileAlreadyExistsException(aside);
     }
     if (disk.troubles().writeFails(disk.random())) {
@@ -44,13 +44,13 @@ final class OpenDisk implements Disk {
   }
 
   @Override
-  public boolean hasAside(String aside) throws IOException {
+  public boolean hasDirectory(String aside) throws IOException {
     checkOpen();
     return disk.directory().hasAside(aside);
   }
 
   @Override
-  public void discardAside(String aside) throws IOException {
+  public void deleteDirectory(String aside) throws IOException {
     checkOpen();
     disk.directory().discardAside(aside, disk.nextMoment());
   }

@@ -44,8 +44,8 @@ public final class CommittedIsHeld implements Invariant {
 
   private static boolean holds(RaftCore voter, RaftCore leader, @Nullable Progress known) {
     boolean unheardOf =
-        voter.recall() instanceof TailState.Partial partial
-            && (known == null || known.life() != partial.life());
+        voter.tailState() instanceof TailState.Partial partial
+            && (known == null || known.runId() != partial.runId());
     long index = leader.commit();
     Log log = voter.log();
     return unheardOf

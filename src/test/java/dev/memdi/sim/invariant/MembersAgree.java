@@ -28,7 +28,7 @@ public final class MembersAgree implements Invariant {
       }
     }
     for (DurableChange durable : step.persist()) {
-      if (durable instanceof DurableChange.ImageInstalled installed) {
+      if (durable instanceof DurableChange.SnapshotInstalled installed) {
         Map.Entry<Long, Configuration> latest = known.floorEntry(installed.base().index());
         Invariant.require(
             latest == null || latest.getValue().equals(installed.base().configuration()),

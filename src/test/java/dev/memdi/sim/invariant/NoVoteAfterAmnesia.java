@@ -34,14 +34,14 @@ public final class NoVoteAfterAmnesia implements Invariant {
     if (step.persist().stream()
         .anyMatch(change ->
             change instanceof DurableChange.TailRemoved
-                || change instanceof DurableChange.ImageInstalled)) {
+                || change instanceof DurableChange.SnapshotInstalled)) {
       told.remove(voter);
     }
     for (Effect effect : step.afterPersist()) {
       if (effect instanceof Effect.Answer answer
           && answer.granted()
           && !answer.preVote()
-          && answer.remembers()) {
+          && answer.logComplete()) {
         Told last = told.getOrDefault(voter, new Told(0, 0));
         Invariant.require(
             step.next().log().lastIndex() >= last.match(),

@@ -90,14 +90,13 @@ public record Configuration(List<Member> members, SortedSet<NodeId> barred) {
    *   <li>every member, if a loss is accepted: no longer log is left anywhere then.
    * </ul>
    *
-   * @param remembering whether a node supports the candidate and has everything it acknowledged
+   * @param complete whether a node supports the candidate and has everything it acknowledged
    * @param supporting whether a node supports the candidate
    */
   public boolean elects(
-      Predicate<NodeId> remembering, Predicate<NodeId> supporting, boolean acceptLoss) {
-    return majority(remembering)
-        || (meetsEveryMajority(remembering)
-            && voters().stream().map(Member::id).allMatch(supporting))
+      Predicate<NodeId> complete, Predicate<NodeId> supporting, boolean acceptLoss) {
+    return majority(complete)
+        || (meetsEveryMajority(complete) && voters().stream().map(Member::id).allMatch(supporting))
         || (acceptLoss
             && !voters().isEmpty()
             && members.stream().map(Member::id).allMatch(supporting));

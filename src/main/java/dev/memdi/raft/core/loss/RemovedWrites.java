@@ -93,7 +93,7 @@ public final class RemovedWrites {
     for (DurableChange change : step.persist()) {
       if (change instanceof DurableChange.TailRemoved tail) {
         ledger = ledger.noting(before, tail.from() - 1, RemovedWrite.State.OPEN, now, nowMillis);
-      } else if (change instanceof DurableChange.ImageInstalled) {
+      } else if (change instanceof DurableChange.SnapshotInstalled) {
         long commit = Math.max(before.log().baseIndex(), before.commit());
         ledger = ledger.noting(before, commit, RemovedWrite.State.UNDECIDED, now, nowMillis);
       }

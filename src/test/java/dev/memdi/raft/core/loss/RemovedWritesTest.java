@@ -72,7 +72,7 @@ class RemovedWritesTest {
     RaftCore before = a.core;
     StepResult step = a.hear(from, message);
     ledger = ledger.after(before, step, 5_000);
-    if (step.persist().stream().anyMatch(DurableChange.ImageInstalled.class::isInstance)) {
+    if (step.persist().stream().anyMatch(DurableChange.SnapshotInstalled.class::isInstance)) {
       install(a.core.commit());
     }
     apply(a.core.commit());

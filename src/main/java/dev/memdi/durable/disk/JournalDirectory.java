@@ -1,0 +1,116 @@
+package dev.memdi.durable.disk;
+
+import dev.memdi.compression.Zstandard;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+
+/**
+ * A data directory that the journal and the snapshot store of an actor system share. It is opened
+ * once, and closed when all actors of the system have stopped. File names of the journal start with
+ * {@value #JOURNAL}, those of the snapshot store with {@value #SNAPSHOT}; neither touches the
+ * other's files.
+ */
+public final class JournalDirectory {
+  static final String JOURNAL = "journal-";
+  public static final String SNAPSHOT = "snapshot-";
+
+  private final Disk disk;
+
+  private JournalDirectory(Disk disk) {
+    this.disk = disk;
+  }
+
+  /**
+   * The directory of that path in this actor system; the first call opens it.
+   *
+   * @throws IOException if it can't be used, for example because another process has it open; the
+   *     next call tries again
+   */
+  public static JournalDirectory of(ActorSystem system, Path path) throws IOException {
+    return Directories.ID.get(system).open(path.toAbsolutePath().normalize());
+  }
+
+  /** Whether a file of that name belongs to the journal. */
+  public static boolean isOfJournal(String file) {
+    return file.startsWith(JOURNAL);
+  }
+
+  /** Whether a file of that name belongs to the snapshot store. */
+  public static boolean isOfSnapshots(String file) {
+    return file.startsWith(SNAPSHOT);
+  }
+
+  /** The files of the directory. Thread-safe, as long as each file is used by one thread. */
+  public Disk disk() {
+    return disk;
+  }
+
+  private static final class Directories implements Extension {
+    static final Id ID = new Id();
+
+    private final ActorSystem system;
+    private final Map<Path, JournalDirectory> open = new TreeMap<>();
+
+    Directories(ActorSystem system) {
+      this.system = system;
+      system.registerOnTermination(this::close);
+    }
+
+    synchronized JournalDirectory open(Path path) throws IOException {
+      JournalDirectory known = open.get(path);
+      if (known != null) {
+        return known;
+      }
+      DiskSetup.Opener opener =
+          system
+              .settings()
+              .setup()
+              .get(DiskSetup.class)
+              .map(DiskSetup::opener)
+              .orElse(this::openFiles);
+      var opened = new JournalDirectory(new SharedDisk(opener.open(path)));
+      open.put(path, opened);
+      return opened;
+    }
+
+    private Disk openFiles(Path path) throws IOException {
+      Disk disk = FileDisk.open(path);
+      Optional<String> missing = Zstandard.load(path);
+      if (missing.isPresent()) {
+        String why = "zstd can't be loaded (" + missing.get() + ")";
+        if (disk.list().stream().anyMatch(SegmentName::isPacked)) {
+          disk.close();
+          throw new IOException(path + " holds compressed files, and " + why);
+        }
+        system.log().warning("{}: new files in {} are not compressed", why, path);
+      }
+      return disk;
+    }
+
+    private synchronized void close() {
+      for (JournalDirectory directory : open.values()) {
+        try {
+          directory.disk.close();
+        } catch (IOException e) {
+          throw new UncheckedIOException("can't close " + directory.disk.place(), e);
+        }
+      }
+      open.clear();
+    }
+  }
+
+  private static final class Id extends AbstractExtensionId<Directories> {
+    @Override
+    public Directories createExtension(ExtendedActorSystem system) {
+      return new Directories(system);
+    }
+  }
+}

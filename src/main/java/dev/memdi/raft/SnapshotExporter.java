@@ -1,0 +1,165 @@
+package dev.memdi.raft;
+
+import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
+import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.store.ShardSnapshot;
+import dev.memdi.store.Store;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Holds one snapshot of a shard's state and sends it to one edge, page by page. What the snapshot
+ * shares with the table takes no extra memory, but everything that changes in the meantime is held
+ * twice. So the snapshot is released when the edge closes it, when there was no request for {@link
+ * #IDLE}, and after {@link #LONGEST} in any case.
+ *
+ * <pre>
+ *   edge                         Replicator                     SnapshotExporter            Store
+ *     ── OpenCopy ─────────────────► linearizable read allowed ──► starts ── Capture ──►
+ *     ◄─ Opened(revision) ─────────────────────────────────────────   ◄── snapshot ─────
+ *     ── Pull(from) ───────────────────────────────────────────────►
+ *     ◄─ Piece(from, next) ────────────────────────────────────────
+ * </pre>
+ */
+public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Command> {
+  /** An edge that has requested nothing for this long is gone. */
+  static final Duration IDLE = Duration.ofSeconds(30);
+
+  /** The longest time that a copy may take. */
+  static final Duration LONGEST = Duration.ofHours(1);
+
+  public sealed interface Command {}
+
+  /** Requests the keys at a position: 0, or where the last piece ended. */
+  public record Pull(long from, ActorRef<Reply> replyTo) implements Command, RemoteMessage {
+    public Pull {
+      if (from < 0) {
+        throw new IllegalArgumentException("from is negative: " + from);
+      }
+    }
+  }
+
+  /** Ends the copy. */
+  public record Close() implements Command, RemoteMessage {}
+
+  private record Captured(ShardSnapshot snapshot) implements Command {}
+
+  private record Over(String why) implements Command {}
+
+  /** Messages to the edge. */
+  public sealed interface Reply extends RemoteMessage permits Opened, Page {}
+
+  /** The copy is ready: it has the state at that revision. */
+  public record Opened(long revision, ActorRef<Command> reader) implements Reply {}
+
+  /**
+   * A page of keys in order. It is empty if all its keys have expired.
+   *
+   * @param from the position that was requested
+   * @param next the position to request next
+   * @param last whether this was the last page
+   * @param collections see {@link ShardSnapshot.Page}
+   */
+  public record Page(
+      long from, long next, boolean last, boolean collections, List<Result.Entry> entries)
+      implements Reply {
+    public Page {
+      entries = List.copyOf(entries);
+    }
+
+    /** A piece of values. */
+    public Page(long from, long next, boolean last, List<Result.Entry> entries) {
+      this(from, next, last, false, entries);
+    }
+  }
+
+  private final MessageSender post;
+  private final int pieceBytes;
+  private final long readAtMillis;
+  private final ActorRef<Reply> openedTo;
+  private Optional<ShardSnapshot> snapshot = Optional.empty();
+
+  private SnapshotExporter(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      MessageSender post,
+      int pieceBytes,
+      long readAtMillis,
+      Duration longest,
+      ActorRef<Store.Command> store,
+      ActorRef<Reply> openedTo) {
+    super(context);
+    this.post = post;
+    this.pieceBytes = pieceBytes;
+    this.readAtMillis = readAtMillis;
+    this.openedTo = openedTo;
+    context.setReceiveTimeout(IDLE, new Over("no request for " + IDLE));
+    timers.startSingleTimer(new Over("open for " + longest), longest);
+    store.tell(new Store.Capture(context.messageAdapter(ShardSnapshot.class, Captured::new)));
+  }
+
+  /**
+   * Reads a copy of the state that {@code store} has when this actor starts.
+   *
+   * @param readAtMillis the shard time; keys that have expired by then are not in the copy
+   * @param longest {@link #LONGEST}, except in tests
+   */
+  static Behavior<Command> create(
+      MessageSender post,
+      int pieceBytes,
+      long readAtMillis,
+      Duration longest,
+      ActorRef<Store.Command> store,
+      ActorRef<Reply> openedTo) {
+    return Behaviors.withTimers(timers ->
+        Behaviors.setup(context ->
+            new SnapshotExporter(
+                context, timers, post, pieceBytes, readAtMillis, longest, store, openedTo)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder().onAnyMessage(this::on).build();
+  }
+
+  private Behavior<Command> on(Command command) {
+    switch (command) {
+      case Captured(ShardSnapshot captured) -> {
+        snapshot = Optional.of(captured);
+        openedTo.tell(new Opened(captured.index(), getContext().getSelf()));
+      }
+      case Pull pull -> snapshot.ifPresent(held -> tell(pull, held));
+      case Close() -> {
+        return Behaviors.stopped();
+      }
+      case Over(String why) -> {
+        getContext().getLog().info("closed the copy for a backup: {}", why);
+        return Behaviors.stopped();
+      }
+    }
+    return this;
+  }
+
+  private void tell(Pull pull, ShardSnapshot held) {
+    ShardSnapshot.Page page =
+        held.page(pull.from(), pieceBytes, Math.max(readAtMillis, held.stampMillis()));
+    Page piece =
+        new Page(pull.from(), page.next(), page.last(), page.collections(), page.entries());
+    post.send(pull.replyTo(), piece, sizeEstimate(piece));
+  }
+
+  private static int sizeEstimate(Page piece) {
+    return (int)
+        Math.min(
+            Integer.MAX_VALUE, 64 + piece.entries().stream().mapToLong(SizeEstimate::of).sum());
+  }
+}

@@ -1,0 +1,98 @@
+package dev.memdi.raft.environment;
+
+import dev.memdi.api.Clock;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.OnMajorityLoss;
+import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.config.ClusterSettings;
+import dev.memdi.config.LiveSettings;
+import dev.memdi.config.RaftSettings;
+import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.journal.RetainedSegments;
+import dev.memdi.raft.core.Parameters;
+import dev.memdi.raft.core.SafetyRules;
+import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.raft.core.log.Peer;
+import dev.memdi.store.DataMemory;
+import dev.memdi.store.KeyspaceUse;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+
+/**
+ * What a node provides to its replicas: identity, time, randomness, settings and the safety rules.
+ *
+ * @param keyspace the keyspace of the shard
+ * @param agreedVoters the founders of the shard, if they are agreed on already
+ * @param orderlyStart whether one node founds a new shard and one campaigns at once, while the
+ *     others hold back. Without it all compete, which tests use
+ * @param memory the memory that the data of all shards of the node takes
+ * @param use what the keyspace holds, compared with its quota
+ * @param caches the memory that their logs and histories may take
+ * @param pace bounds what the node sends for moves
+ * @param revisions empty if the log of the shard never skips indices
+ * @param log stores the logs of replicas, if they outlive the process
+ */
+public record ReplicaEnvironment(
+    Peer self,
+    Clock clock,
+    RandomGenerator random,
+    MessageSender post,
+    RaftSettings raft,
+    LiveSettings settings,
+    Keyspace keyspace,
+    Optional<ShardBootstrap.InitialVoters> agreedVoters,
+    boolean orderlyStart,
+    SafetyRules rules,
+    ReplicaListener listener,
+    DataMemory memory,
+    KeyspaceUse use,
+    CacheBudget caches,
+    MovePace pace,
+    Optional<RevisionClock> revisions,
+    Optional<DurableLog.Plugins> log) {
+  /** Chunks of a snapshot that are sent to one follower ahead of its answers. */
+  private static final int SNAPSHOT_WINDOW = 4;
+
+  public ClusterSettings cluster() {
+    return settings.get().cluster();
+  }
+
+  public Parameters parameters() {
+    return new Parameters(
+        raft.lease().toNanos(),
+        raft.clockDrift(),
+        raft.leaseReads(),
+        raft.suspectAfter().min().toNanos(),
+        raft.suspectAfter().max().toNanos(),
+        raft.batchBytes(),
+        raft.windowBytes(),
+        SNAPSHOT_WINDOW,
+        raft.caughtUpEntries(),
+        settings.keyspace(keyspace).onMajorityLoss() == OnMajorityLoss.CONTINUE);
+  }
+
+  /** The name of the log of a shard's replica, if there are logs. */
+  public String logName(int shard) {
+    return logName(self.id(), keyspace, shard);
+  }
+
+  /** The same for any node. */
+  public static String logName(NodeId node, Keyspace keyspace, int shard) {
+    return "memdi/%s/%s/%d".formatted(node.name(), keyspace.name(), shard);
+  }
+
+  /** The journal segments that the log of a shard's replica still needs. */
+  public RetainedSegments retainedSegments(int shard, ActorSystem<?> system) {
+    return RetainedSegments.by(logName(shard), Adapter.toClassic(system));
+  }
+
+  /** A uniformly distributed random time from {@code min} to {@code max}. */
+  public Duration between(Duration min, Duration max) {
+    long span = Math.max(1, max.minus(min).toNanos());
+    return min.plusNanos(random.nextLong(span));
+  }
+}

@@ -1,0 +1,309 @@
+package dev.memdi.raft.maintenance;
+
+import dev.memdi.api.Burst;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Durability;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Seats;
+import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.config.ClusterSettings;
+import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.MembershipPlan;
+import dev.memdi.raft.core.Progress;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.ReplicaIdentity;
+import dev.memdi.raft.core.ReplicaView;
+import dev.memdi.raft.core.Role;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.Peer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * Plans the leader's periodic work: the shard's members, the balance of leaders over the nodes, and
+ * the sessions of dead edges. The core checks each proposal.
+ */
+public final class MaintenancePlan {
+  private final Supplier<ClusterSettings> settings;
+  private final Durability durability;
+  private final int shard;
+  private final DeadSessions deadSessions;
+  private ClusterView view = ClusterView.EMPTY;
+  private SortedSet<NodeId> unwanted = Collections.emptySortedSet();
+  private Seats assignment = Seats.ANYWHERE;
+  private final TreeSet<NodeId> blank = new TreeSet<>();
+  private Optional<ReplicaView> replicas = Optional.empty(); // for this configuration:
+  private Configuration replicasFor = Configuration.NONE;
+  private final TreeMap<NodeId, Long> asking = new TreeMap<>(); // and since when
+  private boolean steppingAside;
+  private long chosenFor = RaftCore.NEVER;
+  private long unevenSince = RaftCore.NEVER;
+  private final RebalancePause pause = new RebalancePause();
+  private final RemovalCheck removals = new RemovalCheck();
+
+  public MaintenancePlan(
+      Supplier<ClusterSettings> settings, Durability durability, int shard, NodeId self) {
+    this.settings = settings;
+    this.durability = durability;
+    this.shard = shard;
+    this.deadSessions = new DeadSessions(self);
+  }
+
+  public void viewChanged(
+      ClusterView view, SortedSet<NodeId> unwanted, Seats assignment, long now) {
+    this.view = view;
+    this.unwanted = unwanted;
+    this.assignment = assignment;
+    replicas = Optional.empty();
+    deadSessions.viewChanged(view, now);
+    blank.removeIf(
+        id -> view.named(id.name()).filter(node -> ReplicaIdentity.isOf(node.id(), id)).isEmpty());
+    asking.keySet().removeIf(id -> view.node(id).isEmpty());
+  }
+
+  /** Whether the replicas belong where they did at the last change of the cluster's view. */
+  public boolean isFor(Seats same) {
+    return assignment.equals(same);
+  }
+
+  public void blankSeen(NodeId replica) {
+    blank.removeIf(earlier -> ReplicaIdentity.isLater(replica, earlier));
+    if (blank.add(replica)) {
+      replicas = Optional.empty();
+    }
+  }
+
+  /**
+   * Whether the shard has all its copies, and needs nothing from the log that this node had
+   * quarantined before it asked.
+   */
+  public boolean isCompleteWithout(NodeId node, RaftCore core, long now) {
+    asking.putIfAbsent(node, now);
+    return core.isCompleteWithout(node.name(), settings.get().replicas(), asking.get(node));
+  }
+
+  /**
+   * The cluster as the shard sees it, with each node under the identity of its replica. Built anew
+   * only after a change, since every heartbeat needs it, and there may be many nodes.
+   */
+  ReplicaView replicas(RaftCore core) {
+    Configuration configuration = core.log().configuration();
+    if (replicas.isEmpty() || !configuration.equals(replicasFor)) {
+      boolean lasting = durability != Durability.MEMORY;
+      replicas = Optional.of(ReplicaView.of(view, unwanted, configuration, blank, lasting));
+      replicasFor = configuration;
+    }
+    return replicas.get();
+  }
+
+  /** The current addresses of the replicas. */
+  public List<Peer> currentAddresses(RaftCore core) {
+    return replicas(core).view().nodes().stream()
+        .map(node -> new Peer(node.id(), node.address()))
+        .toList();
+  }
+
+  /** Nodes whose replicas do not know yet that they were removed. */
+  public List<Peer> forgotten(RaftCore core) {
+    boolean sure = core.isLeader() && core.commit() >= core.log().configurationIndex();
+    return sure ? replicas(core).forgotten() : List.of();
+  }
+
+  /** From here on, this replica does not want leadership. */
+  public void stepAside() {
+    steppingAside = true;
+  }
+
+  public boolean isSteppingAside() {
+    return steppingAside;
+  }
+
+  /** The next change of members or of leadership, if one is due. */
+  public Optional<Input> change(RaftCore core, long now) {
+    ReplicaView replicas = replicas(core);
+    boolean followsAssignment = followsAssignment(core);
+    Optional<MembershipPlan.Action> next =
+        followsAssignment
+            ? MembershipPlan.next(core, now, replicas.view(), assignment.nodes())
+            : Optional.empty();
+    if (next.isEmpty() && core.rules().mayAddAnyNode(followsAssignment)) {
+      next =
+          MembershipPlan.next(
+              core,
+              now,
+              replicas.view(),
+              replicas.unwanted(),
+              assignment.draining(),
+              settings.get().replicas());
+    }
+    return removals
+        .confirmed(next, core, now)
+        .map(action ->
+            switch (action) {
+              case MembershipPlan.Action.ChangeMembers change -> new Input.Change(change.change());
+              case MembershipPlan.Action.TransferLeadership transferLeadership ->
+                  new Input.Transfer(transferLeadership.target());
+            });
+  }
+
+  /**
+   * Whether the replicas belong on certain nodes. While one of these is not in the cluster, or an
+   * operator removes one of these or a member, any other node may get its replica.
+   */
+  private boolean followsAssignment(RaftCore core) {
+    return !assignment.nodes().isEmpty()
+        && assignment.nodes().stream()
+            .allMatch(
+                name -> view.named(name).filter(node -> !unwanted.contains(node.id())).isPresent())
+        && core.log().configuration().members().stream()
+            .noneMatch(member -> isUnwanted(core, member));
+  }
+
+  private boolean isUnwanted(RaftCore core, Member member) {
+    ReplicaView cluster = replicas(core);
+    return MembershipPlan.isUnwanted(cluster.view(), cluster.unwanted(), member.id());
+  }
+
+  /** Ends a transfer of leadership whose target has left, or is leaving and accepts none. */
+  public Optional<Input> giveUp(RaftCore core) {
+    return core.role() instanceof Role.Leader leader
+        ? leader
+            .transfer()
+            .filter(transfer -> !replicas(core).view().reaches(transfer.target()))
+            .map(transfer -> new Input.GiveUpTransfer())
+        : Optional.empty();
+  }
+
+  /** A transfer of leadership, if another node should lead. */
+  public Optional<Input> transfer(RaftCore core, long now) {
+    return steppingAside ? transferLeadership(core, now) : rebalance(core, now);
+  }
+
+  /**
+   * Transfers leadership to the preferred leader once it has been preferred for long enough. A
+   * leader that an operator chose stays, until an election that nobody requested ends that choice.
+   */
+  private Optional<Input> rebalance(RaftCore core, long now) {
+    if (core.term() == chosenFor) {
+      unevenSince = RaftCore.NEVER;
+      return Optional.empty();
+    }
+    ReplicaView replicas = replicas(core);
+    Optional<NodeId> preferred =
+        MembershipPlan.preferredLeader(
+            core, now, replicas.view(), replicas.unwanted(), assignment.lead(), shard);
+    if (preferred.isEmpty()) {
+      unevenSince = RaftCore.NEVER;
+    } else if (unevenSince == RaftCore.NEVER) {
+      unevenSince = now;
+    } else if (Duration.ofNanos(now - unevenSince)
+            .compareTo(pause.of(settings.get().rebalanceAfter(), preferred.get(), now))
+        > 0) {
+      unevenSince = RaftCore.NEVER;
+      pause.transferred(preferred.get(), now);
+      return Optional.of(new Input.Transfer(preferred.get()));
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Whether another node should lead soon. Until then this leader must not rest: the answers to its
+   * rare heartbeats would be too old to show that the other node lives.
+   */
+  public boolean isUneven() {
+    return unevenSince != RaftCore.NEVER;
+  }
+
+  /**
+   * Whether the shard should have other members. Until then this leader must not rest, for the same
+   * reason: it changes members only if a majority has just answered.
+   */
+  public boolean isUnsettled(RaftCore core) {
+    boolean followsAssignment = followsAssignment(core);
+    return core.log().configuration().members().stream()
+        .anyMatch(member ->
+            !member.voter()
+                || (followsAssignment && !assignment.nodes().contains(member.id().name()))
+                || isUnwanted(core, member));
+  }
+
+  /**
+   * Handles an operator's request that {@code target} should lead. The target's replica notes the
+   * request, and the current leader starts the transfer. The request may reach the target before it
+   * becomes leader, in the next term, or after it.
+   */
+  public Optional<Input> choose(RaftCore core, NodeId target) {
+    NodeId chosen = ReplicaView.memberOn(target, core.log().configuration()).orElse(target);
+    boolean leads = core.role() instanceof Role.Leader;
+    if (chosen.equals(core.self())) {
+      chosenFor = leads ? core.term() : core.term() + 1;
+      return Optional.empty();
+    }
+    return leads ? Optional.of(new Input.Transfer(chosen)) : Optional.empty();
+  }
+
+  /**
+   * A leader that transfers leadership accepts no writes, so that its successor can catch up
+   * (thesis §3.10).
+   */
+  public static boolean isTransferring(RaftCore core) {
+    return core.role() instanceof Role.Leader leader && leader.transfer().isPresent();
+  }
+
+  /** Transfers leadership to the best successor, if this replica leads. */
+  public Optional<Input> transferLeadership(RaftCore core, long now) {
+    return core.role() instanceof Role.Leader leader
+        ? MembershipPlan.successor(core, leader, now, replicas(core).view())
+            .map(Input.Transfer::new)
+        : Optional.empty();
+  }
+
+  /**
+   * Members that have never answered their leader, and those that are silent although their nodes
+   * are there. The latter may have lost their data, and the leader the report.
+   */
+  public List<Peer> uninvited(RaftCore core, long now) {
+    List<Peer> uninvited = new ArrayList<>();
+    if (core.role() instanceof Role.Leader leader) {
+      for (Member member : core.configuration().members()) {
+        Progress progress = leader.peers().get(member.id());
+        if (progress != null
+            && (progress.confirmedAt() == RaftCore.NEVER
+                || (now - progress.heardAt() >= core.parameters().quorumNanos()
+                    && replicas(core).view().reaches(member.id())))) {
+          uninvited.add(member.peer());
+        }
+      }
+    }
+    return uninvited;
+  }
+
+  /**
+   * Whether the cluster is ready for a command of the store. Nodes of earlier versions publish no
+   * memory limit. They close a client's session without the earlier ones of its series, and their
+   * own incarnations may look like such a session.
+   */
+  public boolean isUnderstood(Burst burst) {
+    return !BurstEncoder.isForget(burst)
+        || (!view.nodes().isEmpty()
+            && view.nodes().stream().allMatch(node -> node.memory().isPresent()));
+  }
+
+  /** The bursts that close the sessions of dead edges, to be proposed at once. */
+  public List<Burst> forgetDeadEdges(RaftCore core, long now) {
+    return core.isLeader() ? deadSessions.due(core, now) : List.of();
+  }
+
+  /** The bursts of {@link #forgetDeadEdges} are in the log of {@code core}. */
+  public void proposed(RaftCore core) {
+    deadSessions.proposed(core);
+  }
+}

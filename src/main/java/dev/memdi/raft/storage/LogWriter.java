@@ -1,0 +1,267 @@
+package dev.memdi.raft.storage;
+
+import dev.memdi.api.Clock;
+import dev.memdi.api.Durability;
+import dev.memdi.config.RaftSettings;
+import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.journal.Chunked;
+import dev.memdi.durable.journal.RetainedSegments;
+import dev.memdi.raft.core.DurableChange;
+import dev.memdi.raft.core.DurableState;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.StepResult;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.environment.ReplicaListener;
+import dev.memdi.store.ShardSnapshot;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Writes a replica's changes to its log, in order, one batch at a time. */
+public final class LogWriter {
+  /** Up to this size, the entries of an old log are written again, instead of a snapshot. */
+  private static final long MOST_REWRITTEN = 4 << 20;
+
+  private final ActorRef<DurableLog.Command<LogEvent>> log;
+  private final ActorRef<DurableLog.Reply> replyTo;
+  private final DurableChange.Created created;
+  private final WriteAhead writeAhead;
+  private final Clock clock;
+  private final Optional<LogLag> lag;
+  private final RetainedSegments retainedSegments;
+  private final SnapshotOnDisk onDisk;
+  private final ReplicaListener listener;
+  private final int shard;
+  private RaftCore core;
+  private long open = -1; // the ticket of the latest write
+  private boolean exposed;
+  private boolean capturing;
+
+  /**
+   * @param retainedSegments the journal segments that this log still needs
+   * @param initialState what the log contains
+   */
+  public LogWriter(
+      ActorRef<DurableLog.Command<LogEvent>> log,
+      ActorRef<DurableLog.Reply> replyTo,
+      RetainedSegments retainedSegments,
+      ReplicaEnvironment environment,
+      int shard,
+      InitialState initialState,
+      long runId) {
+    this.log = log;
+    this.replyTo = replyTo;
+    this.listener = environment.listener();
+    this.shard = shard;
+    this.created = initialState.created();
+    var flush = environment.raft().flush();
+    this.lag =
+        environment.keyspace().durability() == Durability.ASYNC
+            ? Optional.of(new LogLag(flush.bytes(), flush.after().toNanos()))
+            : Optional.empty();
+    this.retainedSegments = retainedSegments;
+    this.core = initialState.core();
+    this.exposed = initialState.exposed();
+    this.clock = environment.clock();
+    Log held = core.log();
+    this.onDisk = new SnapshotOnDisk(held.baseIndex());
+    this.writeAhead = new WriteAhead(held.bytes(), held.entryCount(), runId << 40, lag);
+    if (lag.isPresent() && !exposed) {
+      note(new DurableChange.Exposed());
+    }
+  }
+
+  /**
+   * Writes the changes of a step.
+   *
+   * @param installed the snapshot that the step installed, if any
+   * @return true if the step's effects need not wait for the disk, so that the caller executes them
+   *     at once
+   */
+  public boolean write(StepResult step, Optional<ShardSnapshot> installed) {
+    boolean regained = !core.logComplete() && step.next().logComplete();
+    core = step.next();
+    boolean atOnce =
+        writeAhead.add(
+            step, installed.map(snapshot -> snapshot(step.next(), snapshot)), clock.nanos());
+    if (regained && lag.isEmpty()) {
+      note(new DurableChange.Settled()); // entries are on disk before they are acknowledged
+    }
+    return atOnce;
+  }
+
+  /**
+   * Marks the log as complete at a clean stop. Nothing more is acknowledged, so once all changes
+   * are on disk, no acknowledged entry is missing. Does nothing if this replica lacks entries from
+   * before.
+   */
+  public void settle() {
+    if (exposed && core.logComplete()) {
+      note(new DurableChange.Settled());
+    }
+  }
+
+  private void note(DurableChange change) {
+    exposed = change instanceof DurableChange.Exposed;
+    if (core.rules().mustPersist(change)) {
+      writeAhead.add(change, core.log());
+    }
+  }
+
+  /** Whether the log has confirmed every write. */
+  public boolean isIdle() {
+    return writeAhead.isIdle();
+  }
+
+  /** The size of the changes that wait to be written, in bytes. */
+  public long waitingBytes() {
+    return writeAhead.waitingBytes();
+  }
+
+  /**
+   * Whether the log needs a snapshot of the applied state. If so, the log then waits for it. That
+   * is the case if the log is large, or if it {@linkplain #rewritesOld is old} and can't be written
+   * again.
+   */
+  public boolean wantsSnapshot(RaftSettings.Snapshot limits) {
+    boolean wants =
+        !capturing
+            && writeAhead.isSnapshotDue(
+                isOld(limits) ? -1 : limits.logBytes(), limits.logEntries());
+    if (wants) {
+      capturing = true;
+      retainedSegments.settled();
+    }
+    return wants;
+  }
+
+  private boolean isOld(RaftSettings.Snapshot limits) {
+    return retainedSegments.bytes() > limits.logBytes();
+  }
+
+  /**
+   * Writes the entries since the latest snapshot again, if they are few, but so old that they keep
+   * segments of other logs from being deleted. A snapshot of a large table would cost far more.
+   *
+   * @return whether there is something to write
+   */
+  public boolean rewritesOld(RaftSettings.Snapshot limits) {
+    if (!isOld(limits)
+        || capturing
+        || writeAhead.isSnapshotDue(limits.logBytes(), limits.logEntries())) {
+      return false;
+    }
+    OptionalLong index = onDisk.index();
+    if (index.isEmpty()) {
+      return false;
+    }
+    DurableState state =
+        core.rules().kept(DurableState.of(created, core, index.getAsLong(), exposed));
+    // if the log in memory was compacted further, it lacks some of these entries
+    if (state.log().baseIndex() != index.getAsLong() || state.log().bytes() > MOST_REWRITTEN) {
+      return false;
+    }
+    writeAhead.rewrite(state.changesSinceCompaction(), core);
+    retainedSegments.settled();
+    return true;
+  }
+
+  /**
+   * Stores the snapshot in place of the log before it, if the log waits for one and was not
+   * compacted beyond it.
+   */
+  public void captured(ShardSnapshot snapshot, RaftCore core) {
+    if (!capturing) {
+      return;
+    }
+    capturing = false;
+    if (snapshot.index() >= core.log().baseIndex() && snapshot.index() > 0) {
+      writeAhead.add(snapshot(core, snapshot), core);
+    }
+  }
+
+  private Chunked snapshot(RaftCore core, ShardSnapshot snapshot) {
+    DurableState head =
+        core.rules().kept(DurableState.of(created, core, snapshot.index(), exposed));
+    onDisk.begun(head.log().baseIndex());
+    return new Chunked(
+        head,
+        new Chunked.Chunks() {
+          @Override
+          public int count() {
+            return snapshot.chunkCount();
+          }
+
+          @Override
+          public dev.memdi.api.Bytes chunk(int number) {
+            return snapshot.chunk(number);
+          }
+        });
+  }
+
+  /**
+   * Returns the batch whose effects may be executed after this reply of the log.
+   *
+   * @throws SnapshotNotSavedException if the log could not store a snapshot that effects wait for
+   */
+  public Optional<WriteAhead.Batch> durable(DurableLog.Reply reply) {
+    return switch (reply) {
+      case DurableLog.Done done -> {
+        if (done.ticket() == open) {
+          listener.writing(shard, false);
+        }
+        yield writeAhead.done(done.ticket());
+      }
+      case DurableLog.SnapshotSaved kept -> {
+        retainedSegments.settled(); // requests since then were about the old log
+        onDisk.ended(true);
+        yield writeAhead.snapshotSaved(kept.ticket());
+      }
+      case DurableLog.SnapshotFailed not -> {
+        onDisk.ended(false);
+        if (!writeAhead.snapshotFailed(not.ticket())) {
+          throw new SnapshotNotSavedException(not.cause());
+        }
+        yield Optional.empty();
+      }
+    };
+  }
+
+  /**
+   * Sends the next batch to the log, if there is one and none is on its way.
+   *
+   * @return that batch, if it changes nothing and so is durable already
+   */
+  public Optional<WriteAhead.Batch> writeNext() {
+    Optional<WriteAhead.Batch> next = writeAhead.next(clock.nanos());
+    if (next.isPresent() && next.get().changes().isEmpty()) {
+      return writeAhead.done(next.get().ticket());
+    }
+    if (next.isPresent()) {
+      open = next.get().ticket();
+      listener.writing(shard, true);
+      log.tell(command(next.get()));
+    }
+    return Optional.empty();
+  }
+
+  private DurableLog.Command<LogEvent> command(WriteAhead.Batch batch) {
+    List<LogEvent> events = batch.changes().stream().map(this::event).toList();
+    if (batch.rewrite()) {
+      return new DurableLog.Rewrite<>(events, batch.ticket(), replyTo);
+    }
+    return batch
+        .snapshot()
+        .<DurableLog.Command<LogEvent>>map(
+            snapshot -> new DurableLog.SaveSnapshot<>(events, snapshot, batch.ticket(), replyTo))
+        .orElseGet(() -> new DurableLog.Append<>(events, batch.ticket(), replyTo));
+  }
+
+  private LogEvent event(DurableChange change) {
+    return lag.isPresent() && !core.rules().mustForce(change)
+        ? new LogEvent.MayWait(change)
+        : new LogEvent.Forced(change);
+  }
+}

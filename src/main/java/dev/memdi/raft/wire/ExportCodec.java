@@ -1,0 +1,71 @@
+package dev.memdi.raft.wire;
+
+import dev.memdi.api.Result;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.codec.ResultCodec;
+import dev.memdi.cluster.transport.RefCodec;
+import dev.memdi.raft.Replicator;
+import dev.memdi.raft.SnapshotExporter;
+import java.util.List;
+
+/** Encodes the messages between edges and replicas about copies of a shard. */
+final class ExportCodec {
+  private final RefCodec refs;
+
+  ExportCodec(RefCodec refs) {
+    this.refs = refs;
+  }
+
+  void writeOpen(Replicator.OpenSnapshot open, ByteWriter out) {
+    out.putVarint(open.number());
+    refs.write(open.replyTo(), out);
+    refs.write(open.rejectTo(), out);
+  }
+
+  Replicator.OpenSnapshot readOpen(ByteReader in) {
+    return new Replicator.OpenSnapshot(in.takeVarint(), refs.read(in), refs.read(in));
+  }
+
+  void writePull(SnapshotExporter.Pull pull, ByteWriter out) {
+    out.putVarint(pull.from());
+    refs.write(pull.replyTo(), out);
+  }
+
+  SnapshotExporter.Pull readPull(ByteReader in) {
+    return new SnapshotExporter.Pull(
+        in.takeUpTo(Long.MAX_VALUE, "a number of keys"), refs.read(in));
+  }
+
+  void writeOpened(SnapshotExporter.Opened opened, ByteWriter out) {
+    out.putVarint(opened.revision());
+    refs.write(opened.reader(), out);
+  }
+
+  SnapshotExporter.Opened readOpened(ByteReader in) {
+    return new SnapshotExporter.Opened(in.takeUpTo(Long.MAX_VALUE, "a revision"), refs.read(in));
+  }
+
+  static void writePage(SnapshotExporter.Page piece, ByteWriter out) {
+    out.putVarint(piece.from());
+    out.putVarint(piece.next());
+    Result page = new Result.Page(piece.entries(), !piece.last());
+    // earlier versions read pages only, and have no collections
+    ResultCodec.write(piece.collections() ? new Result.Many(List.of(page)) : page, out);
+  }
+
+  static SnapshotExporter.Page readPage(ByteReader in) {
+    long from = in.takeUpTo(Long.MAX_VALUE, "a number of keys");
+    long next = in.takeUpTo(Long.MAX_VALUE, "a number of keys");
+    Result result = ResultCodec.read(in);
+    boolean collections = result instanceof Result.Many;
+    if (result instanceof Result.Many(List<Result> pages) && pages.size() == 1) {
+      result = pages.getFirst();
+    }
+    if (!(result instanceof Result.Page page)) {
+      throw new MalformedBytesException("a piece of a copy that is no page");
+    }
+    return new SnapshotExporter.Page(from, next, !page.more(), collections, page.entries());
+  }
+}

@@ -1,0 +1,138 @@
+package dev.memdi.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Result;
+import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.store.ShardSnapshot;
+import dev.memdi.store.StateMachine;
+import dev.memdi.store.Store;
+import dev.memdi.store.StoreRules;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+class SnapshotExporterTest {
+  /** Longer than anyone may be idle, several times. */
+  private static final Duration LONGEST = SnapshotExporter.IDLE.multipliedBy(4);
+
+  private static final ActorTestKit KIT = ActorTestKit.create(ManualTime.config());
+  private static final ManualTime TIME = ManualTime.get(KIT.system());
+
+  private final TestProbe<Store.Command> store = KIT.createTestProbe();
+  private final TestProbe<SnapshotExporter.Reply> edge = KIT.createTestProbe();
+  private final StateMachine state = new StateMachine(0, 1 << 20, StoreRules.SOUND);
+
+  @AfterAll
+  static void shutDown() {
+    KIT.shutdownTestKit();
+  }
+
+  private void set(String key, String value) {
+    BurstEncoder burst = new BurstEncoder(7);
+    long index = state.appliedIndex() + 1;
+    burst.add(index, Operation.Set.of(Key.utf8(key), Bytes.utf8(value)));
+    state.apply(index, 0, List.of(burst.build(index)), StateMachine.NOBODY);
+  }
+
+  private ActorRef<SnapshotExporter.Command> start() {
+    return KIT.spawn(
+        SnapshotExporter.create(
+            new MessageSender(KIT.system()), 100, 0, LONGEST, store.getRef(), edge.getRef()));
+  }
+
+  private ActorRef<ShardSnapshot> capture() {
+    return store.expectMessageClass(Store.Capture.class).replyTo();
+  }
+
+  @Test
+  void itTellsTheStateAsItWasPieceByPieceWhileWritesGoOn() {
+    for (int i = 10; i < 30; i++) {
+      set("k" + i, "before");
+    }
+    ActorRef<SnapshotExporter.Command> reader = start();
+    capture().tell(state.capture(1 << 20));
+    assertThat(edge.expectMessageClass(SnapshotExporter.Opened.class).revision()).isEqualTo(20);
+
+    List<Result.Entry> told = new ArrayList<>();
+    SnapshotExporter.Page piece;
+    long from = 0;
+    int pieces = 0;
+    do {
+      reader.tell(new SnapshotExporter.Pull(from, edge.getRef()));
+      piece = edge.expectMessageClass(SnapshotExporter.Page.class);
+      assertThat(piece.from()).isEqualTo(from);
+      told.addAll(piece.entries());
+      from = piece.next();
+      pieces++;
+      set("k" + (9 + pieces), "after");
+      set("k29", "after");
+      set("new" + pieces, "after");
+    } while (!piece.last());
+
+    assertThat(pieces).isGreaterThan(5);
+    assertThat(told).hasSize(20);
+    assertThat(told).allSatisfy(e -> assertThat(e.value()).isEqualTo(Bytes.utf8("before")));
+  }
+
+  @Test
+  void whatIsAskedForAgainIsToldAgain() {
+    set("k", "v");
+    ActorRef<SnapshotExporter.Command> reader = start();
+    capture().tell(state.capture(1 << 20));
+    edge.expectMessageClass(SnapshotExporter.Opened.class);
+    reader.tell(new SnapshotExporter.Pull(0, edge.getRef()));
+    SnapshotExporter.Reply first = edge.receiveMessage();
+    reader.tell(new SnapshotExporter.Pull(0, edge.getRef()));
+    edge.expectMessage(first);
+  }
+
+  @Test
+  void beyondTheEndThereIsNothing() {
+    ActorRef<SnapshotExporter.Command> reader = start();
+    capture().tell(state.capture(1 << 20));
+    edge.expectMessageClass(SnapshotExporter.Opened.class);
+    reader.tell(new SnapshotExporter.Pull(5, edge.getRef()));
+    edge.expectMessage(new SnapshotExporter.Page(5, 0, true, List.of()));
+  }
+
+  @Test
+  void itIsLetGoOfWhenItIsClosed() {
+    ActorRef<SnapshotExporter.Command> reader = start();
+    reader.tell(new SnapshotExporter.Close());
+    edge.expectTerminated(reader);
+  }
+
+  @Test
+  void itIsLetGoOfWhenNobodyAsks() {
+    ActorRef<SnapshotExporter.Command> reader = start();
+    capture().tell(state.capture(1 << 20));
+    edge.expectMessageClass(SnapshotExporter.Opened.class);
+    TIME.timePasses(SnapshotExporter.IDLE.plusSeconds(1));
+    edge.expectTerminated(reader);
+  }
+
+  @Test
+  void itIsLetGoOfHoweverSlowlyItIsAskedFor() {
+    ActorRef<SnapshotExporter.Command> reader = start();
+    capture().tell(state.capture(1 << 20));
+    edge.expectMessageClass(SnapshotExporter.Opened.class);
+    Duration almostIdle = SnapshotExporter.IDLE.minusSeconds(1);
+    for (Duration held = Duration.ZERO; held.compareTo(LONGEST) < 0; held = held.plus(almostIdle)) {
+      reader.tell(new SnapshotExporter.Pull(0, edge.getRef()));
+      edge.receiveMessage();
+      TIME.timePasses(almostIdle);
+    }
+    edge.expectTerminated(reader);
+  }
+}
