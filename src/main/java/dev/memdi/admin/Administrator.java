@@ -6,6 +6,7 @@ import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.core.log.Peer;
@@ -134,13 +135,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   record TellStored(String drop, Consumer<Map<String, StoredData>> whenDone) implements Command {}
 
-  record TransferLeadership(int shard, String node, Consumer<Verdict> whenDone)
-      implements Command {}
-
-  /** {@code gone}: the operator knows that the node's process has ended for good. */
-  record RemoveNode(String node, boolean gone, Consumer<Verdict> whenDone) implements Command {}
-
-  record StopNode(String node, Consumer<Verdict> whenDone) implements Command {}
+  record Execute(AdminCommand command, Consumer<Verdict> whenDone) implements Command {}
 
   record SurveyOver(long survey) implements SurveyMessage {}
 
@@ -245,9 +240,8 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
       case TellProbe(Probe probe, Consumer<Optional<String>> whenDone) ->
           whenDone.accept(health.obstacle(probe, view, removalPlan.unwanted()));
       case MemoryFull report -> fullNodes.reported(report);
-      case TransferLeadership transfer -> transfer(transfer);
-      case RemoveNode remove -> remove(remove);
-      case StopNode stop -> stop(stop);
+      case Execute(AdminCommand operators, Consumer<Verdict> whenDone) ->
+          execute(operators, whenDone);
       case Tick() -> tick();
     }
     setTimer();
@@ -285,23 +279,27 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
         });
   }
 
-  // ---- leadership
+  private void execute(AdminCommand command, Consumer<Verdict> whenDone) {
+    switch (command) {
+      case AdminCommand.TransferLeadership(int shard, String node) ->
+          transfer(shard, node, whenDone);
+      case AdminCommand.RemoveNode(String node) -> remove(node, false, whenDone);
+      case AdminCommand.RemoveGoneNode(String node) -> remove(node, true, whenDone);
+      case AdminCommand.StopNode(String node) -> stop(node, whenDone);
+      default -> whenDone.accept(new Verdict.Impossible("there is no catalog"));
+    }
+  }
 
-  private void transfer(TransferLeadership command) {
-    int shard = command.shard();
-    Optional<ClusterView.Node> target = view.named(command.node());
+  private void transfer(int shard, String name, Consumer<Verdict> whenDone) {
+    Optional<NodeId> target = view.named(name).map(ClusterView.Node::id);
     if (!isShard(shard)) {
-      command.whenDone().accept(new Verdict.NotFound("there is no shard " + shard));
+      whenDone.accept(new Verdict.NotFound("there is no shard " + shard));
     } else if (target.isEmpty()) {
-      command.whenDone().accept(noSuchNode(command.node()));
+      whenDone.accept(noSuchNode(name));
     } else {
-      NodeId node = target.get().id();
-      survey(clusterReport ->
-          command
-              .whenDone()
-              .accept(
-                  LeadershipTransfer.of(shard, node, view, clusterReport)
-                      .order(shard, node, parts.refs())));
+      survey(report ->
+          whenDone.accept(
+              LeadershipTransfer.start(shard, target.get(), view, report, parts.refs())));
     }
   }
 
@@ -314,28 +312,21 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
     return new Verdict.NotFound("there is no node " + name);
   }
 
-  // ---- removal
-
-  private void remove(RemoveNode command) {
-    Optional<NodeId> there = view.named(command.node()).map(ClusterView.Node::id);
-    survey(clusterReport ->
-        command
-            .whenDone()
-            .accept(
-                there
-                    .or(() -> clusterReport.memberOn(command.node()))
-                    .map(node -> removalExecutor.remove(node, command.gone(), view, clusterReport))
-                    .orElseGet(() -> noSuchNode(command.node()))));
+  private void remove(String name, boolean gone, Consumer<Verdict> whenDone) {
+    Optional<NodeId> member = view.named(name).map(ClusterView.Node::id);
+    survey(report ->
+        whenDone.accept(
+            member
+                .or(() -> report.memberOn(name))
+                .map(node -> removalExecutor.remove(node, gone, view, report))
+                .orElseGet(() -> noSuchNode(name))));
   }
 
-  private void stop(StopNode command) {
-    Optional<ClusterView.Node> there = view.named(command.node());
-    if (there.isEmpty()) {
-      command.whenDone().accept(noSuchNode(command.node()));
-    } else {
-      survey(clusterReport ->
-          command.whenDone().accept(removalExecutor.stop(there.get(), view, clusterReport)));
-    }
+  private void stop(String name, Consumer<Verdict> whenDone) {
+    view.named(name)
+        .ifPresentOrElse(
+            node -> survey(report -> whenDone.accept(removalExecutor.stop(node, view, report))),
+            () -> whenDone.accept(noSuchNode(name)));
   }
 
   private void forgetGone() {

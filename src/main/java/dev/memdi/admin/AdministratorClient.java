@@ -3,7 +3,7 @@ package dev.memdi.admin;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
-import dev.memdi.routing.Administration;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Probe;
 import dev.memdi.routing.StoredData;
@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * thread and never fail. If the node stops first, they never complete, so callers need a timeout of
  * their own.
  */
-public final class AdministratorClient implements Administration {
+public final class AdministratorClient implements CommandExecutor {
   private final ActorRef<Administrator.Command> administrator;
 
   public AdministratorClient(ActorRef<Administrator.Command> administrator) {
@@ -75,23 +75,8 @@ public final class AdministratorClient implements Administration {
   }
 
   @Override
-  public CompletionStage<Verdict> transferLeadership(int shard, String node) {
-    return tell(whenDone -> new Administrator.TransferLeadership(shard, node, whenDone));
-  }
-
-  @Override
-  public CompletionStage<Verdict> removeNode(String node) {
-    return tell(whenDone -> new Administrator.RemoveNode(node, false, whenDone));
-  }
-
-  @Override
-  public CompletionStage<Verdict> removeGoneNode(String node) {
-    return tell(whenDone -> new Administrator.RemoveNode(node, true, whenDone));
-  }
-
-  @Override
-  public CompletionStage<Verdict> stopNode(String node) {
-    return tell(whenDone -> new Administrator.StopNode(node, whenDone));
+  public CompletionStage<Verdict> execute(AdminCommand command) {
+    return tell(whenDone -> new Administrator.Execute(command, whenDone));
   }
 
   private <T> CompletionStage<T> survey(BiFunction<Status.Cluster, ClusterReport, T> result) {

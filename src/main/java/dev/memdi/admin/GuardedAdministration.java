@@ -12,12 +12,11 @@ import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
-import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeUsage;
-import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Probe;
@@ -29,9 +28,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** An administration that does only what its caller may do, and records what operators do. */
-public final class GuardedAdministration implements Administration {
+/**
+ * Checks the caller's rights before each query and command. Writes denials and commands to the
+ * audit log, and accepted commands to the cluster's list of operations.
+ */
+public final class GuardedAdministration implements CommandExecutor {
   private final Administration administration;
   private final Supplier<Keyspaces> keyspaces;
   private final Caller caller;
@@ -71,24 +74,32 @@ public final class GuardedAdministration implements Administration {
     return work.get();
   }
 
-  private CompletionStage<Verdict> operation(
-      String action, String target, Supplier<CompletionStage<Verdict>> work) {
+  @Override
+  public CompletionStage<Verdict> execute(AdminCommand command) {
     Caller operator = caller.asOfNow();
     return guarded(
         Verb.OPERATE,
-        action,
-        target,
+        command.action(),
+        command.target(),
         () ->
-            work.get()
-                .whenComplete((verdict, failure) -> {
-                  boolean accepted = verdict instanceof Verdict.Accepted;
-                  Outcome refusedOrUnknown = failure == null ? Outcome.FAILED : Outcome.UNKNOWN;
-                  audit.record(
-                      operator, action, target, accepted ? Outcome.DONE : refusedOrUnknown);
-                  if (accepted) {
-                    administration.record(operator.user().name(), action, target);
-                  }
-                }));
+            administration
+                .execute(command)
+                .whenComplete(
+                    (verdict, failure) -> ended(operator, command, outcome(verdict, failure))));
+  }
+
+  private static Outcome outcome(@Nullable Verdict verdict, @Nullable Throwable failure) {
+    if (failure != null) {
+      return Outcome.UNKNOWN;
+    }
+    return verdict instanceof Verdict.Accepted ? Outcome.DONE : Outcome.FAILED;
+  }
+
+  private void ended(Caller operator, AdminCommand command, Outcome outcome) {
+    audit.record(operator, command.action(), command.target(), outcome);
+    if (outcome == Outcome.DONE) {
+      administration.record(operator.user().name(), command.action(), command.target());
+    }
   }
 
   @Override
@@ -104,11 +115,6 @@ public final class GuardedAdministration implements Administration {
   @Override
   public CompletionStage<CatalogState> catalogState() {
     return guarded(Verb.STATUS, "see-catalog", "", administration::catalogState);
-  }
-
-  @Override
-  public CompletionStage<Verdict> rebuildCatalog() {
-    return operation("rebuild-catalog", "", administration::rebuildCatalog);
   }
 
   @Override
@@ -168,14 +174,6 @@ public final class GuardedAdministration implements Administration {
   }
 
   @Override
-  public CompletionStage<Verdict> transferLeadership(int shard, String node) {
-    return operation(
-        "transfer-leadership",
-        "shard " + shard + " to " + node,
-        () -> administration.transferLeadership(shard, node));
-  }
-
-  @Override
   public CompletionStage<List<NodeUsage>> usage() {
     return guarded(Verb.STATUS, "see-usage", "", administration::usage);
   }
@@ -191,78 +189,12 @@ public final class GuardedAdministration implements Administration {
   }
 
   @Override
-  public CompletionStage<Verdict> moveReplica(int shard, String from, String to) {
-    return operation(
-        "move-replica",
-        "shard %d from %s to %s".formatted(shard, from, to),
-        () -> administration.moveReplica(shard, from, to));
-  }
-
-  @Override
-  public CompletionStage<Verdict> takeBackMove(int shard) {
-    return operation("take-back-move", "shard " + shard, () -> administration.takeBackMove(shard));
-  }
-
-  @Override
   public CompletionStage<List<ClusterSetting>> settings() {
     return guarded(Verb.STATUS, "see-settings", "", administration::settings);
   }
 
   @Override
-  public CompletionStage<Verdict> changeSetting(String key, Optional<String> value) {
-    return operation(
-        "change-setting",
-        value.map(given -> key + " = " + given).orElse(key + " to its default"),
-        () -> administration.changeSetting(key, value));
-  }
-
-  @Override
-  public CompletionStage<Verdict> createKeyspace(Keyspace wanted) {
-    return operation("create-keyspace", wanted.name(), () -> administration.createKeyspace(wanted));
-  }
-
-  @Override
-  public CompletionStage<Verdict> createKeyspace(LeaderlessKeyspace wanted) {
-    return operation("create-keyspace", wanted.name(), () -> administration.createKeyspace(wanted));
-  }
-
-  @Override
-  public CompletionStage<Verdict> limitKeyspace(String name, Quota quota) {
-    return operation("limit-keyspace", name, () -> administration.limitKeyspace(name, quota));
-  }
-
-  @Override
   public CompletionStage<Map<String, StoredData>> storedData() {
     return guarded(Verb.STATUS, "see-cluster", "", administration::storedData);
-  }
-
-  @Override
-  public CompletionStage<Verdict> dropKeyspace(String name) {
-    return operation("drop-keyspace", name, () -> administration.dropKeyspace(name));
-  }
-
-  @Override
-  public CompletionStage<Verdict> drainNode(String node) {
-    return operation("drain-node", node, () -> administration.drainNode(node));
-  }
-
-  @Override
-  public CompletionStage<Verdict> takeBackDrain(String node) {
-    return operation("take-back-drain", node, () -> administration.takeBackDrain(node));
-  }
-
-  @Override
-  public CompletionStage<Verdict> stopNode(String node) {
-    return operation("stop-node", node, () -> administration.stopNode(node));
-  }
-
-  @Override
-  public CompletionStage<Verdict> removeNode(String node) {
-    return operation("remove-node", node, () -> administration.removeNode(node));
-  }
-
-  @Override
-  public CompletionStage<Verdict> removeGoneNode(String node) {
-    return operation("remove-gone-node", node, () -> administration.removeGoneNode(node));
   }
 }

@@ -489,7 +489,7 @@ class AdministratorTest {
   }
 
   /** Node c has restarted, and shard 0 knows it by its incarnation from before. */
-  private static Verdict transferToRestarted(Status.Replica replicaOfC) {
+  private Verdict transferToRestarted(Status.Replica replicaOfC) {
     NodeId restarted = new NodeId("c", 1L << 40);
     Status.Node report =
         new Status.Node(restarted, "1", Duration.ZERO, true, "", List.of(replicaOfC));
@@ -499,7 +499,8 @@ class AdministratorTest {
                 Reports.there("a", true, false),
                 new ClusterView.Node(restarted, "c:1", Optional.empty(), true, false)));
     var reports = Map.of(id("a"), node("a", leader(0, 1, "a", "b", "c")), restarted, report);
-    return LeadershipTransfer.of(0, restarted, view, new ClusterReport(1, view, reports)).verdict();
+    return LeadershipTransfer.start(
+        0, restarted, view, new ClusterReport(1, view, reports), new Whereabouts());
   }
 
   @Test

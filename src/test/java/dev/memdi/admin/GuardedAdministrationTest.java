@@ -9,12 +9,16 @@ import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
 import dev.memdi.access.User;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Quota;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -47,8 +51,8 @@ class GuardedAdministrationTest {
             }
           });
 
-  /** Knows node {@code a} only. */
-  private final class Recording implements Administration {
+  /** Knows no node {@code b}. */
+  private final class Recording implements CommandExecutor {
     @Override
     public CompletionStage<Status.Node> node() {
       done.add("node");
@@ -73,27 +77,13 @@ class GuardedAdministrationTest {
     }
 
     @Override
-    public CompletionStage<Verdict> transferLeadership(int shard, String node) {
-      return verdict("transfer", node);
-    }
-
-    @Override
-    public CompletionStage<Verdict> removeNode(String node) {
-      return verdict("remove", node);
-    }
-
-    @Override
-    public CompletionStage<Verdict> removeGoneNode(String node) {
-      return verdict("remove-gone", node);
-    }
-
-    private CompletionStage<Verdict> verdict(String what, String node) {
-      done.add(what);
-      if (node.equals("held")) {
+    public CompletionStage<Verdict> execute(AdminCommand command) {
+      done.add(command.action());
+      if (command.target().equals("held")) {
         return held;
       }
       return CompletableFuture.completedFuture(
-          node.equals("a") ? new Verdict.Accepted("") : new Verdict.NotFound(""));
+          command.target().equals("b") ? new Verdict.NotFound("") : new Verdict.Accepted(""));
     }
   }
 
@@ -175,7 +165,8 @@ class GuardedAdministrationTest {
     askForAll("a");
     recorded.removeIf(line -> line.startsWith("see-"));
     administration.removeNode("b");
-    assertThat(done).containsExactly("transfer", "remove", "remove-gone", "remove");
+    assertThat(done)
+        .containsExactly("transfer-leadership", "remove-node", "remove-gone-node", "remove-node");
     assertThat(recorded)
         .containsExactly(
             "transfer-leadership shard 1 to a DONE",
@@ -186,5 +177,46 @@ class GuardedAdministrationTest {
         .as("what was done, for everybody")
         .containsExactly(
             "ada transfer-leadership shard 1 to a", "ada remove-node a", "ada remove-gone-node a");
+  }
+
+  @Test
+  void everyCommandIsRecordedUnderItsStoredName() {
+    may("operate");
+    Keyspace cache = Reports.TWO_KEYSPACES.keyspaces().named("cache").orElseThrow();
+    administration.drainNode("a");
+    administration.takeBackDrain("a");
+    administration.stopNode("a");
+    administration.moveReplica(1, "a", "c");
+    administration.takeBackMove(1);
+    administration.changeSetting("x", Optional.of("1"));
+    administration.changeSetting("x", Optional.empty());
+    administration.createKeyspace(cache);
+    administration.limitKeyspace("cache", Quota.NONE);
+    administration.dropKeyspace("cache");
+    administration.rebuildCatalog();
+
+    assertThat(operations)
+        .containsExactly(
+            "ada drain-node a",
+            "ada take-back-drain a",
+            "ada stop-node a",
+            "ada move-replica shard 1 from a to c",
+            "ada take-back-move shard 1",
+            "ada change-setting x = 1",
+            "ada change-setting x to its default",
+            "ada create-keyspace cache",
+            "ada limit-keyspace cache",
+            "ada drop-keyspace cache",
+            "ada rebuild-catalog ");
+  }
+
+  @Test
+  void commandWithoutAnAnswerIsAuditedAsUnknown() {
+    may("operate");
+    administration.execute(new AdminCommand.DrainNode("held"));
+    held.completeExceptionally(new IllegalStateException("no answer"));
+
+    assertThat(recorded).containsExactly("drain-node held UNKNOWN");
+    assertThat(operations).isEmpty();
   }
 }

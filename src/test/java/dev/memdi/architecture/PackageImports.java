@@ -67,7 +67,7 @@ record PackageImports(String name, List<String> mayImport) {
           room("client", "api", "client.protocol"),
           room("client.protocol", "api"),
           room("jcache", ROOT, "api"),
-          room("catalog", "api", "cluster", "config", "routing"),
+          room("catalog", "admin", "api", "cluster", "config", "routing"),
           room("placement", "api", "catalog", "cluster", "placement.core", "routing"),
           room(
               "metrics",

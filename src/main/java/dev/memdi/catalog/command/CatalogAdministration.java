@@ -1,5 +1,6 @@
 package dev.memdi.catalog.command;
 
+import dev.memdi.admin.CommandExecutor;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
@@ -13,6 +14,7 @@ import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.CachedCatalog;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -34,11 +36,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** An administration that records operations in the catalog and reads them there. */
-public final class CatalogAdministration implements Administration {
+public final class CatalogAdministration implements CommandExecutor {
   /** As long as the command line lets its orders wait. */
   private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(15);
 
@@ -86,6 +90,50 @@ public final class CatalogAdministration implements Administration {
     return new CatalogAdministration(administration, parts, orders, other);
   }
 
+  @Override
+  public CompletionStage<Verdict> execute(AdminCommand command) {
+    return switch (command) {
+      case AdminCommand.DrainNode(String node) -> drains().drain(node);
+      case AdminCommand.CancelDrain(String node) -> drains().takeBack(node);
+      case AdminCommand.RemoveNode(String node) ->
+          new NodeRemovals(administration, begin(), clock, orders).remove(node);
+      case AdminCommand.RemoveGoneNode gone -> removeGone(gone);
+      case AdminCommand.MoveReplica(int shard, String from, String to) ->
+          write((current, cluster) ->
+              ReplicaMoves.move(current, cluster, shard, from, to, clock.epochMillis()));
+      case AdminCommand.CancelMove(int shard) ->
+          write((current, cluster) ->
+              ReplicaMoves.takeBack(current, cluster, shard, clock.epochMillis()));
+      case AdminCommand.ChangeSetting(String key, Optional<String> value) ->
+          new SettingChanges(parts.live(), begin()).change(key, value);
+      case AdminCommand.CreateKeyspace(Keyspace wanted) -> keyspaces().create(wanted);
+      case AdminCommand.CreateLeaderlessKeyspace(LeaderlessKeyspace wanted) ->
+          keyspaces().create(wanted);
+      case AdminCommand.LimitKeyspace(String name, Quota quota) -> keyspaces().limit(name, quota);
+      case AdminCommand.DropKeyspace(String name) -> keyspaces().drop(name);
+      case AdminCommand.RebuildCatalog() -> askGenerations(Generations.Rebuild::new);
+      case AdminCommand.TransferLeadership _, AdminCommand.StopNode _ ->
+          administration.execute(command);
+    };
+  }
+
+  /** A node that the cluster no longer knows may still be in the catalog. */
+  private CompletionStage<Verdict> removeGone(AdminCommand.RemoveGoneNode command) {
+    return administration
+        .execute(command)
+        .thenCompose(verdict ->
+            verdict instanceof Verdict.NotFound
+                ? removeNode(command.target())
+                : CompletableFuture.completedFuture(verdict));
+  }
+
+  private <T> CompletionStage<T> askGenerations(
+      Function<Consumer<T>, Generations.Command> question) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    parts.generations().tell(question.apply(answer::complete));
+    return answer;
+  }
+
   /** Begins an order: its time runs from now. */
   private CommandRouter begin() {
     return new CommandRouter(parts.router(), parts.copy(), Deadline.after(timeout, clock));
@@ -113,16 +161,7 @@ public final class CatalogAdministration implements Administration {
 
   @Override
   public CompletionStage<CatalogState> catalogState() {
-    CompletableFuture<CatalogState> state = new CompletableFuture<>();
-    parts.generations().tell(new Generations.TellState(state::complete));
-    return state;
-  }
-
-  @Override
-  public CompletionStage<Verdict> rebuildCatalog() {
-    CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-    parts.generations().tell(new Generations.Rebuild(verdict::complete));
-    return verdict;
+    return askGenerations(Generations.TellState::new);
   }
 
   @Override
@@ -161,18 +200,6 @@ public final class CatalogAdministration implements Administration {
         .cluster()
         .thenCombine(
             administration.usage(), (cluster, usage) -> ReplicaMoves.open(known, cluster, usage));
-  }
-
-  @Override
-  public CompletionStage<Verdict> moveReplica(int shard, String from, String to) {
-    return write((seats, cluster) ->
-        ReplicaMoves.move(seats, cluster, shard, from, to, clock.epochMillis()));
-  }
-
-  @Override
-  public CompletionStage<Verdict> takeBackMove(int shard) {
-    return write(
-        (seats, cluster) -> ReplicaMoves.takeBack(seats, cluster, shard, clock.epochMillis()));
   }
 
   /** Fails if nobody can tell whether it was done. */
@@ -217,48 +244,13 @@ public final class CatalogAdministration implements Administration {
   }
 
   @Override
-  public CompletionStage<Verdict> drainNode(String node) {
-    return drains().drain(node);
-  }
-
-  @Override
-  public CompletionStage<Verdict> takeBackDrain(String node) {
-    return drains().takeBack(node);
-  }
-
-  @Override
   public CompletionStage<List<ClusterSetting>> settings() {
     return known().thenApply(SettingEntries::list);
   }
 
   @Override
-  public CompletionStage<Verdict> changeSetting(String key, Optional<String> value) {
-    return new SettingChanges(parts.live(), begin()).change(key, value);
-  }
-
-  @Override
-  public CompletionStage<Verdict> createKeyspace(Keyspace wanted) {
-    return keyspaces().create(wanted);
-  }
-
-  @Override
-  public CompletionStage<Verdict> createKeyspace(LeaderlessKeyspace wanted) {
-    return keyspaces().create(wanted);
-  }
-
-  @Override
-  public CompletionStage<Verdict> limitKeyspace(String name, Quota quota) {
-    return keyspaces().limit(name, quota);
-  }
-
-  @Override
   public CompletionStage<Map<String, StoredData>> storedData() {
     return administration.storedData();
-  }
-
-  @Override
-  public CompletionStage<Verdict> dropKeyspace(String name) {
-    return keyspaces().drop(name);
   }
 
   @Override
@@ -307,29 +299,5 @@ public final class CatalogAdministration implements Administration {
   @Override
   public CompletionStage<Status.Losses> losses() {
     return administration.losses();
-  }
-
-  @Override
-  public CompletionStage<Verdict> stopNode(String node) {
-    return administration.stopNode(node);
-  }
-
-  @Override
-  public CompletionStage<Verdict> transferLeadership(int shard, String node) {
-    return administration.transferLeadership(shard, node);
-  }
-
-  @Override
-  public CompletionStage<Verdict> removeNode(String node) {
-    return new NodeRemovals(administration, begin(), clock, orders).remove(node);
-  }
-
-  @Override
-  public CompletionStage<Verdict> removeGoneNode(String node) {
-    return administration
-        .removeGoneNode(node)
-        .thenCompose(
-            verdict -> // the catalog may still have it
-            verdict instanceof Verdict.NotFound ? removeNode(node) : NodeWrites.verdict(verdict));
   }
 }

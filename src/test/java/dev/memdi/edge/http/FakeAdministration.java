@@ -15,6 +15,7 @@ import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.StoredData;
 import java.time.Duration;
@@ -142,6 +143,30 @@ public final class FakeAdministration implements Administration {
             0,
             List.of(new CatalogState.Copy("n1", 0, 57), new CatalogState.Copy("n3", 0, 0)),
             List.of("n2:25521")));
+  }
+
+  @Override
+  public CompletionStage<Verdict> execute(AdminCommand command) {
+    return switch (command) {
+      case AdminCommand.TransferLeadership(int shard, String node) ->
+          transferLeadership(shard, node);
+      case AdminCommand.DrainNode(String node) -> drainNode(node);
+      case AdminCommand.CancelDrain(String node) -> takeBackDrain(node);
+      case AdminCommand.RemoveNode(String node) -> removeNode(node);
+      case AdminCommand.RemoveGoneNode(String node) -> removeGoneNode(node);
+      case AdminCommand.StopNode(String node) -> stopNode(node);
+      case AdminCommand.MoveReplica(int shard, String from, String to) ->
+          moveReplica(shard, from, to);
+      case AdminCommand.CancelMove(int shard) -> takeBackMove(shard);
+      case AdminCommand.ChangeSetting(String key, Optional<String> value) ->
+          changeSetting(key, value);
+      case AdminCommand.CreateKeyspace(Keyspace wanted) -> createKeyspace(wanted);
+      case AdminCommand.CreateLeaderlessKeyspace(LeaderlessKeyspace wanted) ->
+          createKeyspace(wanted);
+      case AdminCommand.LimitKeyspace(String name, Quota quota) -> limitKeyspace(name, quota);
+      case AdminCommand.DropKeyspace(String name) -> dropKeyspace(name);
+      case AdminCommand.RebuildCatalog() -> rebuildCatalog();
+    };
   }
 
   @Override

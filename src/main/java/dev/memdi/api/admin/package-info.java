@@ -1,0 +1,5 @@
+/** Operators' commands as values. {@code Administration.execute} runs them. */
+@NullMarked
+package dev.memdi.api.admin;
+
+import org.jspecify.annotations.NullMarked;
