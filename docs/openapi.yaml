@@ -1377,7 +1377,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '202':
-          description: The node hands its leaderships over and stops
+          description: The node transfers its leaderships and stops
           content:
             application/json:
               schema:

@@ -42,7 +42,7 @@ class CatalogFileIT {
     Files.writeString(file(first), "damaged");
     Node.startAtOnce(CLUSTER.without(last));
     CLUSTER.awaitWhole();
-    assertThat(first.said()).contains("passing over this node's copy of the catalog");
+    assertThat(first.said()).contains("ignoring this node's cached catalog");
     awaitRefusalOfLargeValues(first);
   }
 

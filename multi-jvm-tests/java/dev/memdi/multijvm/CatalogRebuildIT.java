@@ -48,7 +48,8 @@ class CatalogRebuildIT {
         "a rebuilt catalog",
         () -> {
           String said = Commands.rebuildCatalog(first);
-          return Await.unless(said.contains("was rebuilt from the copy of " + first), said);
+          return Await.unless(
+              said.contains("was rebuilt from the cached catalog of " + first), said);
         });
     Orders.give(first, "PUT", TIMEOUT, "9s");
     present.forEach(node -> awaitSetting(node, "512KiB"));

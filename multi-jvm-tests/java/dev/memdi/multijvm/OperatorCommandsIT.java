@@ -24,7 +24,7 @@ class OperatorCommandsIT {
           return Await.unless(
               full.exitCode() == 0
                   && full.text().startsWith("1 of 1 shards still have " + old)
-                  && full.text().contains("shard 0 keeps its seat on " + old),
+                  && full.text().contains("shard 0 keeps its replica on " + old),
               full.text());
         });
 
@@ -41,7 +41,7 @@ class OperatorCommandsIT {
 
     Node leader = CLUSTER.awaitLeader(0, CLUSTER.without(old));
     Said stopped = memdi(spare, "stop", leader.name());
-    assertThat(stopped.text()).startsWith(leader + " hands its leaderships over and stops\n");
+    assertThat(stopped.text()).startsWith(leader + " transfers its leaderships and stops\n");
     leader.awaitEnd();
     assertThat(leader.exitCode()).isZero();
     leader.start();

@@ -61,7 +61,7 @@ class SplitOutageIT {
         "a rebuilt catalog",
         () -> {
           String said = Commands.rebuildCatalog(alone);
-          return Await.unless(said.contains("was rebuilt from the copy of"), said);
+          return Await.unless(said.contains("was rebuilt from the cached catalog of"), said);
         });
   }
 
@@ -96,7 +96,7 @@ class SplitOutageIT {
         "a rebuilt catalog",
         () -> {
           String said = Commands.rebuildCatalog(last);
-          return Await.unless(said.contains("was rebuilt from the copy of a"), said);
+          return Await.unless(said.contains("was rebuilt from the cached catalog of a"), said);
         });
   }
 

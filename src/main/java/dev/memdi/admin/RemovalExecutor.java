@@ -67,7 +67,7 @@ final class RemovalExecutor {
     Optional<String> objection = removalPlan.objection(node.id(), view, clusterReport);
     askToLeave(node);
     return new Verdict.Accepted(
-        "%s hands its leaderships over and stops".formatted(name), objection.stream().toList());
+        "%s transfers its leaderships and stops".formatted(name), objection.stream().toList());
   }
 
   private void askToLeave(ClusterView.Node node) {

@@ -84,7 +84,7 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
       Bytes content = file.read();
       return content.isEmpty() ? Optional.empty() : Optional.of(CatalogCodec.decode(content));
     } catch (IOException e) {
-      LOG.warn("passing over this node's copy of the catalog: {}", e.getMessage());
+      LOG.warn("ignoring this node's cached catalog: {}", e.getMessage());
       return Optional.empty();
     }
   }
@@ -144,7 +144,7 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
       hasFailed = false;
     } catch (IOException e) {
       if (!hasFailed) {
-        LOG.warn("can't keep a copy of the catalog: {}", e.getMessage());
+        LOG.warn("can't write the cached catalog: {}", e.getMessage());
       }
       hasFailed = true; // the next change tries again
     }

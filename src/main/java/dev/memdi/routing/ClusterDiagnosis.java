@@ -137,7 +137,7 @@ public final class ClusterDiagnosis {
           .formatted(
               counted(cluster.nodes().size(), "node"),
               counted(cluster.shards().size(), "shard"),
-              copies == 1 ? "1 copy" : copies + " copies");
+              copies == 1 ? "1 replica" : copies + " replicas");
     }
     String more =
         problems.size() == 1 ? "" : ", and " + counted(problems.size() - 1, "more problem");
@@ -196,11 +196,11 @@ public final class ClusterDiagnosis {
     }
     if (there == 1 && evidence.startsAlone()) {
       warnings.add(
-          "there is 1 node for %d copies: add nodes, or set memdi.cluster.replicas to 1"
+          "there is 1 node for %d replicas: add nodes, or set memdi.cluster.replicas to 1"
               .formatted(replicas));
     } else {
       problems.add(
-          "%d of the %d nodes that are needed for %d copies %s there"
+          "%d of the %d nodes that are needed for %d replicas %s there"
               .formatted(there, replicas, replicas, there == 1 ? "is" : "are"));
     }
   }
@@ -225,7 +225,7 @@ public final class ClusterDiagnosis {
       }
     }
     byCopies.forEach((copies, shards) ->
-        problems.add(shards(shards, "%d of %d copies".formatted(copies, replicas))));
+        problems.add(shards(shards, "%d of %d replicas".formatted(copies, replicas))));
   }
 
   private boolean counts(Status.Shard shard, Status.Peer peer) {

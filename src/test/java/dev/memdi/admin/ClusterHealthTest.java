@@ -76,7 +76,7 @@ class ClusterHealthTest {
     assertThat(health())
         .isEqualTo(
             new ClusterHealth(
-                "All is well: 3 nodes, 3 shards; every shard has a leader and 3 copies.",
+                "All is well: 3 nodes, 3 shards; every shard has a leader and 3 replicas.",
                 List.of(),
                 List.of("b: carts is unused"),
                 List.of(),
@@ -98,7 +98,7 @@ class ClusterHealthTest {
     view = view("a", "b");
 
     assertThat(health().problems())
-        .containsExactly("2 of the 3 nodes that are needed for 3 copies are there");
+        .containsExactly("2 of the 3 nodes that are needed for 3 replicas are there");
   }
 
   @Test
@@ -155,7 +155,7 @@ class ClusterHealthTest {
   void voterThatHasRestartedEmptyIsNoCopy() {
     report("c", unborn(0), followed(1), followed(2));
 
-    assertThat(health().problems()).containsExactly("1 of 3 shards has 2 of 3 copies (shard 0)");
+    assertThat(health().problems()).containsExactly("1 of 3 shards has 2 of 3 replicas (shard 0)");
   }
 
   @Test
@@ -178,7 +178,7 @@ class ClusterHealthTest {
     startsAlone = true;
 
     assertThat(health().summary())
-        .isEqualTo("All is well: 1 node, 3 shards; every shard has a leader and 1 copy.");
+        .isEqualTo("All is well: 1 node, 3 shards; every shard has a leader and 1 replica.");
     assertThat(health().warnings()).singleElement().asString().contains("memdi.cluster.replicas");
   }
 
@@ -186,7 +186,7 @@ class ClusterHealthTest {
   void aCopyThatIsMadeOrFarBehindDoesNotCount() {
     Status.Peer learner = new Status.Peer(id("c"), false, Optional.empty());
     assertThat(Stream.of(learner, voter("c", 1_000_000)).map(ClusterHealthTest::problemWith))
-        .containsOnly("1 of 1 shards has 2 of 3 copies (shard 0)");
+        .containsOnly("1 of 1 shards has 2 of 3 replicas (shard 0)");
   }
 
   private static String problemWith(Status.Peer third) {

@@ -136,7 +136,7 @@ class ConsoleClusterTest {
   void aStoppedNodeIsMissed() {
     browser.click("#nodes button[aria-label='Stop node-2']");
     browser.click("#dialog-yes");
-    browser.text("#answer-text", text -> text.startsWith("node-2 hands its leaderships over"));
+    browser.text("#answer-text", text -> text.startsWith("node-2 transfers its leaderships"));
     browser.text("#sentence", text -> text.startsWith("Not well:"));
   }
 }

@@ -233,7 +233,7 @@ public final class CatalogAdministration implements CommandExecutor {
       case Outcome.Done done -> verdict.complete(plan.verdict());
       case Outcome.Refused(Refusal.ConditionFailed failed) ->
           verdict.complete(
-              new Verdict.Impossible("somebody else moved a replica of this shard: try again"));
+              new Verdict.Impossible("another command moved a replica of this shard: try again"));
       case Outcome.Refused(Refusal refusal) ->
           verdict.complete(
               new Verdict.Impossible("the catalog can't be written: " + refusal.message()));

@@ -94,7 +94,8 @@ final class NodeHoldings {
     return stuck.isEmpty()
         ? List.of()
         : List.of(
-            "no other node can take its replicas%s: there will be one copy less".formatted(which));
+            "no other node can take its replicas%s: there will be one replica fewer"
+                .formatted(which));
   }
 
   /** How far the node is from being empty. */

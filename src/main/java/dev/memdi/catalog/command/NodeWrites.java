@@ -57,7 +57,7 @@ final class NodeWrites {
               verdict(new Verdict.Impossible("the catalog can't be written: " + refusal.message()));
           case Outcome.Unknown(String why) ->
               CompletableFuture.failedFuture(
-                  new IllegalStateException(why + "; the order can be repeated"));
+                  new IllegalStateException(why + "; the command can be repeated"));
         });
   }
 

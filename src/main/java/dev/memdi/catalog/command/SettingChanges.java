@@ -44,7 +44,7 @@ record SettingChanges(LiveSettings settings, CommandRouter router) {
               new Verdict.Accepted(
                   value
                       .map(given -> "%s = %s for the cluster".formatted(key, given))
-                      .orElse(key + " is what each node's own configuration says")));
+                      .orElse(key + " follows each node's own configuration again")));
       case Outcome.Refused refused ->
           verdict.complete(
               new Verdict.Impossible(

@@ -160,7 +160,8 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
         long promised = told.values().stream().filter(this::hasPromised).count();
         yield promised == told.size() || late ? prepared() : this;
       }
-      case READ -> late ? fail("the node with the newest copy does not answer any more") : this;
+      case READ ->
+          late ? fail("the node with the newest cached catalog does not answer any more") : this;
       case FOUND -> {
         boolean isFounded =
             RebuildPlan.isMajority(
@@ -212,12 +213,12 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
   private Behavior<Command> prepared() {
     int copied = plan.orElseThrow().source().copied();
     if (told.values().stream().anyMatch(node -> node.copied() > copied)) {
-      return fail("the catalog was just rebuilt by another order");
+      return fail("the catalog was just rebuilt by another command");
     }
     told.values().removeIf(node -> !hasPromised(node));
     if (told.size() < around.expect()
         || !RebuildPlan.isMajority(around.view(), told.navigableKeySet())) {
-      return fail("not enough nodes answer, or somebody else rebuilds the catalog: try again");
+      return fail("not enough nodes answer, or another command rebuilds the catalog: try again");
     }
     begin(Phase.READ);
     NodeId source = plan.orElseThrow().source().node();
@@ -240,7 +241,7 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
                   + generation(),
               around.clock().epochMillis()));
     } catch (IOException e) {
-      return fail("the newest copy is damaged: " + e.getMessage());
+      return fail("the newest cached catalog is damaged: " + e.getMessage());
     }
     List<CreatedKeyspace.Founder> founders =
         answering().stream()
@@ -288,8 +289,8 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
     String without = silent.isEmpty() ? "" : "; no answer came from " + String.join(", ", silent);
     String from =
         source.revision() == 0
-            ? "no node had a copy of the catalog, so the new one is empty"
-            : "the catalog was rebuilt from the copy of %s at revision %d"
+            ? "no node had a cached catalog, so the new one is empty"
+            : "the catalog was rebuilt from the cached catalog of %s at revision %d"
                 .formatted(source.node().name(), source.revision());
     whenDone.accept(new Verdict.Accepted(from + without));
     return Behaviors.stopped();

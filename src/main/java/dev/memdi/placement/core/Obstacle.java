@@ -18,7 +18,7 @@ public record Obstacle(int shard, String node, Cause cause) {
     ZONES_FULL("no other zone has enough room"),
     /** There is room only in a zone that holds nearly all replicas of the shard already. */
     ZONE_MAJORITY("one zone would get the majority of a shard's replicas"),
-    STALLED("the node that could take it made no progress with the copy"),
+    STALLED("the node that could take it made no progress in receiving it"),
     NO_LEADER("the shard has no leader that reports"),
     MEMBER_SILENT("another member of the shard does not answer");
 
@@ -37,6 +37,6 @@ public record Obstacle(int shard, String node, Cause cause) {
     }
     return node.isEmpty()
         ? "shard %d lacks a replica: %s".formatted(shard, cause.text)
-        : "shard %d keeps its seat on %s: %s".formatted(shard, node, cause.text);
+        : "shard %d keeps its replica on %s: %s".formatted(shard, node, cause.text);
   }
 }

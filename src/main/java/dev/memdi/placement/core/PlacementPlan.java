@@ -60,7 +60,7 @@ public final class PlacementPlan {
       return copies.first().get();
     }
     if (copies.isWaiting() || situation.underWay.contains(Reason.COPIES)) {
-      return moving("missing copies are being restored", obstacles);
+      return moving("missing replicas are being restored", obstacles);
     }
     Replacements drains = Replacements.ofDrains(situation);
     obstacles.addAll(drains.obstacles());
@@ -75,7 +75,7 @@ public final class PlacementPlan {
       return moving("nodes are being drained", obstacles);
     }
     if (!rules.mayBalance(situation.unreported)) {
-      String detail = "nobody has reported %d shards".formatted(situation.unreported);
+      String detail = "no node has reported %d shards".formatted(situation.unreported);
       return new Hold(Cause.BLIND, detail, obstacles);
     }
     return balance(situation, obstacles);

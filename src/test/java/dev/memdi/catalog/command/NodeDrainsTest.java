@@ -79,12 +79,12 @@ class NodeDrainsTest {
     CompletableFuture<Verdict> answer = drains.drain("a").toCompletableFuture();
     assertThat(read("node/a")).isEqualTo("since=5\nstate=draining\nzone=east\n");
     assertThat(answer).isNotDone();
-    write("balancer", "obstacles=shard 0 keeps its seat;another\n");
+    write("balancer", "obstacles=shard 0 keeps its replica;another\n");
 
     assertThat(answer.join())
         .isEqualTo(
             new Verdict.Accepted(
-                "1 of 1 shards still have a", List.of("shard 0 keeps its seat", "another")));
+                "1 of 1 shards still have a", List.of("shard 0 keeps its replica", "another")));
   }
 
   @Test

@@ -153,7 +153,7 @@ class NodeRemovalsTest {
         .isEqualTo(
             new Verdict.Accepted(
                 "1 of 1 shards still have a",
-                List.of("no other node can take its replicas: there will be one copy less")));
+                List.of("no other node can take its replicas: there will be one replica fewer")));
     assertThat(removedAtOnce).containsExactly("a");
     assertThat(NodeEntries.isLeaving(entry()) && NodeEntries.isDrained(entry())).isTrue();
   }
@@ -226,11 +226,12 @@ class NodeRemovalsTest {
     join("a", "b", "c", "d");
     remove();
     assertThat(orders.take(NodeRemovals.ACTION, "a")).isTrue();
-    String full = "shard 0 keeps its seat on a: no other node has enough room";
+    String full = "shard 0 keeps its replica on a: no other node has enough room";
     TreeMap<Key, CatalogEntry> entries = new TreeMap<>();
     entries.put(
         Key.utf8(PlacementView.BALANCER),
-        CatalogEntry.parse(Bytes.utf8("obstacles=" + full + ";shard 1 keeps its seat on b: x\n")));
+        CatalogEntry.parse(
+            Bytes.utf8("obstacles=" + full + ";shard 1 keeps its replica on b: x\n")));
     copy = CatalogCopies.of(2, entries);
 
     assertThat(remove())

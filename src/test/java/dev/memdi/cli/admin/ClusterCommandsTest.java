@@ -136,7 +136,9 @@ class ClusterCommandsTest {
     assertThat(whenWell(new StatusCommand(ALICE), last))
         .isEqualTo(
             new Ended(
-                0, "All is well: 4 nodes, 1 shard; every shard has a leader and 3 copies.\n", ""));
+                0,
+                "All is well: 4 nodes, 1 shard; every shard has a leader and 3 replicas.\n",
+                ""));
   }
 
   @Test

@@ -173,7 +173,7 @@ public final class FakeAdministration implements Administration {
   public CompletionStage<Verdict> rebuildCatalog() {
     return done(
         new Verdict.Accepted(
-            "the catalog was rebuilt from the copy of n1 at revision 57; no answer came from"
+            "the catalog was rebuilt from the cached catalog of n1 at revision 57; no answer came from"
                 + " n2:25521"));
   }
 
@@ -311,7 +311,7 @@ public final class FakeAdministration implements Administration {
 
   @Override
   public CompletionStage<Verdict> stopNode(String node) {
-    return done(new Verdict.Accepted(node + " hands its leaderships over and stops", List.of()));
+    return done(new Verdict.Accepted(node + " transfers its leaderships and stops", List.of()));
   }
 
   @Override
@@ -319,7 +319,7 @@ public final class FakeAdministration implements Administration {
     return done(
         new Verdict.Accepted(
             "1 of 1 shards still have " + node,
-            List.of("shard 0 keeps its seat on " + node + ": no other node has enough room")));
+            List.of("shard 0 keeps its replica on " + node + ": no other node has enough room")));
   }
 
   @Override
