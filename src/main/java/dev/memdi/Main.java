@@ -25,6 +25,7 @@ import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.keys.CliCommand;
 import dev.memdi.cli.local.LocalCommand;
 import dev.memdi.cli.local.RehearseCommand;
+import dev.memdi.cli.local.TrainingCluster;
 import dev.memdi.cli.security.CertsCommand;
 import dev.memdi.cli.security.UserCommand;
 import dev.memdi.cli.server.LogCommand;
@@ -96,8 +97,18 @@ public final class Main implements Runnable {
   private static void start(Config config) {
     Config whole = InitialAccess.prepare(config, System.getenv());
     PreflightChecks.check(whole);
-    WarmUp.before(Settings.from(whole), WarmUp::start);
+    WarmUp.before(Settings.from(whole), Main::startForTraining);
     var _ = Memdi.start(whole);
+  }
+
+  /** Starts a node of a training run. */
+  private static TrainingCluster.Node startForTraining(Config config) {
+    PreflightChecks.check(config);
+    Memdi node = Memdi.start(config);
+    return () -> {
+      node.system().terminate();
+      return node.whenTerminated();
+    };
   }
 
   private static List<String> check(Config config) {
@@ -170,7 +181,7 @@ public final class Main implements Runnable {
             .addSubcommand(new UserCommand())
             .addSubcommand(new LogCommand(LogInspection::inspect))
             .addSubcommand(new VersionCommand())
-            .addSubcommand(new RehearseCommand(WarmUp::start)));
+            .addSubcommand(new RehearseCommand(Main::startForTraining)));
   }
 
   private static CommandLine prepared(CommandLine memdi) {

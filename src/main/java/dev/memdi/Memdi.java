@@ -119,11 +119,7 @@ public final class Memdi implements Extension {
         .catalog()
         .ifPresent(catalog -> PlacementMeters.register(board::node, catalog::seats, meters));
     Administration own = new AdministratorClient(parts.administrator());
-    this.administration =
-        parts
-            .catalog()
-            .map(catalog -> catalog.addTo(own, settings.cluster(), new SystemClock()))
-            .orElse(own);
+    this.administration = parts.catalog().map(catalog -> catalog.addTo(own)).orElse(own);
     ReadinessMonitor.start(system, administration, board.findings(), meters);
     LeaderlessMeters.start(system, routers, meters);
     this.channels = Broadcaster.channels(parts.broadcaster());

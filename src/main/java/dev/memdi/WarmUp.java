@@ -1,10 +1,8 @@
 package dev.memdi;
 
-import com.typesafe.config.Config;
 import dev.memdi.cli.local.TrainingCluster;
 import dev.memdi.config.Settings;
 import dev.memdi.node.LogSilence;
-import dev.memdi.node.startup.PreflightChecks;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -36,16 +34,6 @@ final class WarmUp {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  /** Starts a node of a rehearsal. */
-  static TrainingCluster.Node start(Config config) {
-    PreflightChecks.check(config);
-    Memdi node = Memdi.start(config);
-    return () -> {
-      node.system().terminate();
-      return node.whenTerminated();
-    };
   }
 
   /** Operators would take the log lines of the rehearsal for those of their node. */

@@ -1,6 +1,5 @@
 package dev.memdi.cluster;
 
-import dev.memdi.cluster.discovery.ClusterNodes;
 import dev.memdi.cluster.transport.ActorLocator;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +81,7 @@ public final class Introduction {
   }
 
   private static ActorRef daemon(ActorLocator actors, Member member) {
-    return Adapter.toClassic(actors.actorAt(ClusterNodes.address(member).toString(), DAEMON));
+    return Adapter.toClassic(actors.actorAt(Members.address(member).toString(), DAEMON));
   }
 
   /**
@@ -139,7 +138,7 @@ public final class Introduction {
           .getLog()
           .info(
               "asks {} to let this node join: it may not know this node yet",
-              ClusterNodes.address(member));
+              Members.address(member));
     }
     join.accept(member);
   }

@@ -1,6 +1,7 @@
 package dev.memdi.cluster;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.config.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -120,7 +121,7 @@ public final class Members {
               nodes.add(
                   new ClusterView.Node(
                       role.id(),
-                      address(member),
+                      hostAndPort(member),
                       role.http(),
                       role.resp(),
                       !unreachable.contains(member),
@@ -142,7 +143,7 @@ public final class Members {
     return member.getRoles().stream().map(NodeRole::decode).flatMap(Optional::stream).findFirst();
   }
 
-  private static String address(Member member) {
+  private static String hostAndPort(Member member) {
     return member.address().getHost().orElse("") + ":" + member.address().getPort().orElse(0);
   }
 
@@ -154,5 +155,9 @@ public final class Members {
     return isStopping(status)
         || status.equals(MemberStatus.down())
         || status.equals(MemberStatus.removed());
+  }
+
+  public static Address address(Member member) {
+    return new Address(member.address().getHost().orElse(""), member.address().getPort().orElse(0));
   }
 }

@@ -1,7 +1,6 @@
 package dev.memdi.cluster;
 
 import dev.memdi.api.LeaderlessKeyspace;
-import dev.memdi.cluster.discovery.ClusterNodes;
 import dev.memdi.config.ClusterSettings;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -80,8 +79,7 @@ public final class SharedSettingsRole {
                 texts.putIfAbsent(
                     name + "=" + value,
                     "%s is %s here and %s on the node at %s: give all nodes the same value, and restart those that you change"
-                        .formatted(
-                            key(name), shown(here), shown(value), ClusterNodes.address(other)));
+                        .formatted(key(name), shown(here), shown(value), Members.address(other)));
               }
             });
       }

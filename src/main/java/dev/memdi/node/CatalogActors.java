@@ -1,7 +1,5 @@
 package dev.memdi.node;
 
-import dev.memdi.admin.NodeReport;
-import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
@@ -18,8 +16,8 @@ import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.rebuild.GenerationNote;
 import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.ClusterSettings;
-import dev.memdi.config.LiveSettings;
 import dev.memdi.config.PlacementConfig;
+import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.placement.Balancer;
@@ -27,12 +25,12 @@ import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.core.PlacementSettings;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.routing.Administration;
-import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -45,10 +43,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * @param removals lets nodes go that operators remove
  * @param router of its keyspace
  * @param follower puts the settings of the cluster in force
- * @param live the settings that can change while the node runs
  * @param copy this node's copy of it
- * @param limits what not all nodes can do
- * @param board learns when the node has the catalog
  */
 public record CatalogActors(
     CatalogReplica shard,
@@ -59,27 +54,29 @@ public record CatalogActors(
     Optional<ActorRef<Balancer.Command>> balancer,
     Optional<ActorRef<CatalogFileWriter.Command>> keeper,
     Router router,
-    LiveSettings live,
     CachedCatalog copy,
-    ClusterLimits limits,
-    NodeReport board) {
+    NodeParts parts) {
 
   /**
+   * Starts the actors.
+   *
    * @param administration removes nodes at once
+   * @param restored receives the cached catalog on the disk, if there is one
    */
   static CatalogActors spawn(
-      ActorContext<NodeGuardian.Command> context,
+      EventContext<?, CatalogReplica.Event> events,
       NodeParts parts,
       ShardSpawner spawner,
-      Administration administration) {
-    ActorRef<NodeGuardian.Command> guardian = context.getSelf();
+      Administration administration,
+      Consumer<ClusterCatalog> restored) {
+    ActorContext<?> context = events.actor();
     Optional<ClusterCatalog> kept =
         parts.catalogFiles().map(CatalogFiles::copy).flatMap(CatalogFileWriter::read);
     ClusterCatalog copy = kept.orElse(ClusterCatalog.NONE);
     Optional<CatalogFile> noted = parts.catalogFiles().map(CatalogFiles::generation);
     GenerationNote note =
         noted.map(file -> GenerationNote.read(file, copy)).orElse(GenerationNote.FIRST);
-    CatalogReplica shard = new CatalogReplica(context, spawner, parts, note.generation(), kept);
+    CatalogReplica shard = new CatalogReplica(events, spawner, parts, note.generation(), kept);
     ActorRef<Generations.Command> generations =
         context.spawn(
             Generations.create(
@@ -89,9 +86,7 @@ public record CatalogActors(
                     parts.clock(),
                     parts.generations(),
                     noted,
-                    valid ->
-                        guardian.tell(
-                            new NodeGuardian.CatalogEvent(new CatalogReplica.Valid(valid)))),
+                    valid -> events.tell(new CatalogReplica.Valid(valid))),
                 note,
                 copy),
             Generations.NAME,
@@ -111,7 +106,7 @@ public record CatalogActors(
     // not the seats: replicas may have moved since, and would be moved back
     kept.ifPresent(catalog -> {
       settings.tell(new SettingsFollower.CatalogChanged(catalog));
-      guardian.tell(new NodeGuardian.QuotasChanged(catalog.quotas()));
+      restored.accept(catalog);
     });
     return new CatalogActors(
         shard,
@@ -122,14 +117,12 @@ public record CatalogActors(
         balancer(context, parts, router),
         keeper(context, parts, router),
         router,
-        parts.live(),
         new CachedCatalog(copy),
-        parts.limits(),
-        parts.board());
+        parts);
   }
 
   private static Optional<ActorRef<Balancer.Command>> balancer(
-      ActorContext<NodeGuardian.Command> context, NodeParts parts, Router router) {
+      ActorContext<?> context, NodeParts parts, Router router) {
     return parts
         .description()
         .map(description ->
@@ -138,7 +131,7 @@ public record CatalogActors(
   }
 
   private static Optional<ActorRef<CatalogFileWriter.Command>> keeper(
-      ActorContext<NodeGuardian.Command> context, NodeParts parts, Router router) {
+      ActorContext<?> context, NodeParts parts, Router router) {
     return parts
         .catalogFiles()
         .map(files ->
@@ -148,8 +141,14 @@ public record CatalogActors(
                 DispatcherSelector.blocking()));
   }
 
-  /** This node's part in the catalog has changed. */
-  void on(CatalogReplica.Event event, ActorRef<NodeGuardian.Command> guardian, NodeId self) {
+  /**
+   * Handles an event of this node's replica.
+   *
+   * @param announce passes a new catalog to the rest of the node, and then sends {@link
+   *     CatalogReplica.Followed}
+   */
+  void on(CatalogReplica.Event event, Consumer<ClusterCatalog> announce) {
+    NodeId self = parts.self().id();
     switch (event) {
       case CatalogReplica.Valid(var generation) ->
           shard.follow(generation).ifPresent(generations::tell);
@@ -158,10 +157,7 @@ public record CatalogActors(
       case CatalogReplica.Copied(int generation, ClusterCatalog catalog) -> {
         if (shard.copied(generation, catalog)) {
           changed(catalog);
-          guardian.tell(new NodeGuardian.SeatsChanged(catalog.seats(), catalog.draining()));
-          guardian.tell(new NodeGuardian.KeyspacesChanged(catalog.keyspaces()));
-          guardian.tell(new NodeGuardian.QuotasChanged(catalog.quotas()));
-          guardian.tell(new NodeGuardian.CatalogEvent(new CatalogReplica.Followed(catalog)));
+          announce.accept(catalog);
         }
       }
       case CatalogReplica.Followed(ClusterCatalog catalog) -> {
@@ -169,7 +165,7 @@ public record CatalogActors(
         generations.tell(new Generations.CatalogChanged(catalog));
         copy.changed(catalog);
         if (catalog.has(self)) {
-          board.catalogCopied();
+          parts.board().catalogCopied();
         }
       }
     }
@@ -233,10 +229,17 @@ public record CatalogActors(
   }
 
   /** Adds the catalog's operations to an administration. */
-  public Administration addTo(Administration administration, ClusterSettings cluster, Clock clock) {
+  public Administration addTo(Administration administration) {
     return new CatalogAdministration(
         administration,
         new CatalogAdministration.Parts(
-            copy, generations, writer, router, live, cluster, limits::createsLeaderless, clock));
+            copy,
+            generations,
+            writer,
+            router,
+            parts.live(),
+            parts.settings().cluster(),
+            parts.limits()::createsLeaderless,
+            parts.clock()));
   }
 }

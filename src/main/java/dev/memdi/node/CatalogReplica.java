@@ -6,6 +6,7 @@ import dev.memdi.catalog.CatalogFollower;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.catalog.rebuild.ValidGeneration;
+import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.LeaderChange;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * The catalog's shard on this node. Each generation of the catalog has a shard with a number, a log
@@ -52,7 +52,7 @@ final class CatalogReplica {
 
   record LeaderChanged(LeaderChange change) implements Event {}
 
-  private final ActorContext<NodeGuardian.Command> context;
+  private final EventContext<?, Event> context;
   private final ShardSpawner spawner;
   private final NodeParts parts;
   private final CreatedRouter router;
@@ -73,7 +73,7 @@ final class CatalogReplica {
    * @param kept the copy of the catalog that it had
    */
   CatalogReplica(
-      ActorContext<NodeGuardian.Command> context,
+      EventContext<?, Event> context,
       ShardSpawner spawner,
       NodeParts parts,
       int generation,
@@ -137,7 +137,7 @@ final class CatalogReplica {
   private void leave() {
     router.drop();
     session.actor().tell(new ShardSession.Dropped(Keyspace.SYSTEM));
-    follower.ifPresent(context::stop);
+    follower.ifPresent(context.actor()::stop);
     replica.ifPresent(actor -> {
       deleted.add(generation);
       end(actor);
@@ -149,7 +149,7 @@ final class CatalogReplica {
 
   private void end(ActorRef<ShardReplica.Command> old) {
     ending.add(old);
-    context.watchWith(old, new NodeGuardian.CatalogEvent(new Ended(old)));
+    context.tellWhenStopped(old, new Ended(old));
     old.tell(new ShardReplica.Drop());
   }
 
@@ -178,7 +178,7 @@ final class CatalogReplica {
                 .map(ShardSpawner::founders),
             present.reads(),
             change -> {
-              context.getSelf().tell(new NodeGuardian.CatalogEvent(new LeaderChanged(change)));
+              context.tell(new LeaderChanged(change));
               present.actor().tell(new ShardSession.LeaderChanged(change));
             });
     replica = Optional.of(started);
@@ -207,13 +207,11 @@ final class CatalogReplica {
   @SuppressWarnings("unchecked") // nobody sends it anything
   private ActorRef<Void> spawnFollower() {
     int followed = generation;
-    ActorRef<NodeGuardian.Command> guardian = context.getSelf();
+
     Behavior<?> behavior =
         CatalogFollower.create(
-            direct,
-            kept,
-            catalog -> guardian.tell(new NodeGuardian.CatalogEvent(new Copied(followed, catalog))));
-    return context.spawn((Behavior<Void>) behavior, "catalog-" + followed);
+            direct, kept, catalog -> context.tell(new Copied(followed, catalog)));
+    return context.actor().spawn((Behavior<Void>) behavior, "catalog-" + followed);
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.node.partition.LeaderlessPartitions;
+import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.storage.KeyspaceConflict;
 import dev.memdi.node.storage.KeyspaceRecords;
@@ -37,9 +38,18 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * </pre>
  */
 final class CreatedShards {
+  sealed interface Event {}
+
+  /** The replica of a shard, or a partition, has stopped. */
+  record ReplicaEnded(int firstOfKeyspace, int shard) implements Event {}
+
+  /** It is time for another attempt to write the list of keyspaces. */
+  record SaveAgain(CreatedKeyspaces keyspaces) implements Event {}
+
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private final ActorContext<NodeGuardian.Command> context;
+  private final EventContext<?, Event> events;
+  private final ActorContext<?> context;
   private final ShardSpawner spawner;
   private final LeaderDirectory leaders;
   private final LeaderlessPartitions leaderless;
@@ -56,12 +66,13 @@ final class CreatedShards {
   private volatile UsableRouters live;
 
   CreatedShards(
-      ActorContext<NodeGuardian.Command> context,
+      EventContext<?, Event> events,
       NodeParts parts,
       ShardSpawner spawner,
       LeaderDirectory leaders,
       LeaderlessPartitions leaderless) {
-    this.context = context;
+    this.events = events;
+    this.context = events.actor();
     this.parts = parts;
     this.spawner = spawner;
     this.leaders = leaders;
@@ -176,9 +187,7 @@ final class CreatedShards {
     } catch (IOException e) {
       unsaved = true;
       context.getLog().error("can't write the list of keyspaces to the data directory", e);
-      var _ =
-          context.scheduleOnce(
-              PAUSE, context.getSelf(), new NodeGuardian.KeyspacesChanged(counted));
+      events.tellAfter(PAUSE, new SaveAgain(counted));
       return false;
     }
   }
@@ -203,8 +212,7 @@ final class CreatedShards {
             use,
             leaders::leaderChanged);
     for (ShardSpawner.ShardActors shard : shards) {
-      context.watchWith(
-          shard.replica(), new NodeGuardian.ReplicaEnded(keyspace.first(), shard.number()));
+      events.tellWhenStopped(shard.replica(), new ReplicaEnded(keyspace.first(), shard.number()));
     }
     running.put(keyspace.first(), new RunningKeyspace(created, shards, use));
     announce(keyspace);
@@ -237,7 +245,7 @@ final class CreatedShards {
     int first = present.created.keyspace().first();
     List<ActorRef<?>> deletions = present.partitions.map(leaderless::drop).orElse(List.of());
     for (int i = 0; i < deletions.size(); i++) {
-      context.watchWith(deletions.get(i), new NodeGuardian.ReplicaEnded(first, first + i));
+      events.tellWhenStopped(deletions.get(i), new ReplicaEnded(first, first + i));
     }
     for (ShardSpawner.ShardActors shard : present.shards) {
       shard.session().tell(new ShardSession.Dropped(name));
@@ -247,7 +255,7 @@ final class CreatedShards {
   }
 
   /** A replica has ended: it was dropped, it failed, or the node is stopping. */
-  void ended(NodeGuardian.ReplicaEnded ended) {
+  void ended(ReplicaEnded ended) {
     RunningKeyspace present = running.get(ended.firstOfKeyspace());
     // a replica that has failed leaves its log: the next run of the node deletes it
     if (present != null && (present.dropping || !present.created.keyspace().isOnDisk())) {

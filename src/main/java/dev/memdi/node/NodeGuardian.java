@@ -10,10 +10,12 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Seats;
 import dev.memdi.catalog.CatalogWriter;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.node.partition.LeaderlessPartitions;
+import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.pubsub.Broadcaster;
 import dev.memdi.raft.DirectReads;
@@ -98,8 +100,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /** The quotas of the keyspaces in {@code memdi.keyspaces}, by name. Others have none. */
   public record QuotasChanged(Map<String, Quota> quotas) implements Command {}
 
-  /** The replica of a shard that was created at run time has stopped. */
-  public record ReplicaEnded(int firstOfKeyspace, int shard) implements Command {}
+  record ShardEvent(CreatedShards.Event event) implements Command {}
 
   record CatalogEvent(CatalogReplica.Event event) implements Command {}
 
@@ -139,7 +140,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final ActorRef<Broadcaster.Command> broadcaster;
   private final LeaderDirectory leaders;
   private final Consumer<ClusterView> limits;
-  private final NodeId self;
+
   private ClusterView view = ClusterView.EMPTY;
   private SeatsChanged seats = new SeatsChanged(Map.of(), Collections.emptySortedSet());
   private SortedSet<NodeId> unwanted = Collections.unmodifiableSortedSet(new TreeSet<>());
@@ -153,7 +154,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private NodeGuardian(ActorContext<Command> context, NodeParts parts) {
     super(context);
     this.limits = parts::limitsFollow;
-    this.self = parts.self().id();
+
     this.leaders = new LeaderDirectory(parts.settings().cluster().keyspaces().shards());
     MessageSender sender = new MessageSender(context.getSystem(), parts.transport());
     context.spawn(LargeMessageReceiver.create(), LargeMessageReceiver.NAME);
@@ -164,19 +165,25 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       shards.addAll(spawner.spawn(keyspace, Optional.empty(), used, leaders::leaderChanged));
     }
     leaderless = new LeaderlessPartitions(context, parts, sender);
-    created = new CreatedShards(context, parts, spawner, leaders, leaderless);
+    created =
+        new CreatedShards(
+            new EventContext<>(context, ShardEvent::new), parts, spawner, leaders, leaderless);
     administrator =
         context.spawn(Administrator.create(administratorParts(context, parts)), Administrator.NAME);
     AdministratorClient client = new AdministratorClient(administrator);
     catalog =
         parts.hasCatalog()
-            ? Optional.of(CatalogActors.spawn(context, parts, spawner, client))
+            ? Optional.of(
+                CatalogActors.spawn(
+                    new EventContext<>(context, CatalogEvent::new),
+                    parts,
+                    spawner,
+                    client,
+                    cached -> context.getSelf().tell(new QuotasChanged(cached.quotas()))))
             : Optional.empty();
     catalog.ifPresent(present ->
         leaderless.agree(
-            present.router(),
-            present.addTo(client, parts.settings().cluster(), parts.clock()),
-            () -> created.routers().referee()));
+            present.router(), present.addTo(client), () -> created.routers().referee()));
     broadcaster =
         context.spawn(
             Broadcaster.create(parts.self().id(), Broadcaster.byPath(context.getSystem())),
@@ -241,18 +248,13 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
           forwardView();
         }
       }
-      case KeyspacesChanged(CreatedKeyspaces changed) -> {
-        if (created.follow(changed)) {
-          forwardView();
-        }
-        catalog.ifPresent(present ->
-            present.writer().tell(new CatalogWriter.KeyspacesHeld(created.held(changed))));
-      }
+      case KeyspacesChanged(CreatedKeyspaces changed) -> follow(changed);
+      case ShardEvent(CreatedShards.SaveAgain again) -> follow(again.keyspaces());
       case QuotasChanged(Map<String, Quota> quotas) ->
           use.forEach((name, used) -> used.limit(quotas.getOrDefault(name, Quota.NONE)));
-      case ReplicaEnded ended -> created.ended(ended);
+      case ShardEvent(CreatedShards.ReplicaEnded ended) -> created.ended(ended);
       case CatalogEvent(CatalogReplica.Event event) -> {
-        catalog.ifPresent(present -> present.on(event, getContext().getSelf(), self));
+        catalog.ifPresent(present -> present.on(event, this::announce));
         if (event instanceof CatalogReplica.Followed followed) {
           leaderless.catalogChanged(followed.catalog());
         }
@@ -272,6 +274,22 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                       catalog));
     }
     return this;
+  }
+
+  private void announce(ClusterCatalog changed) {
+    ActorRef<Command> self = getContext().getSelf();
+    self.tell(new SeatsChanged(changed.seats(), changed.draining()));
+    self.tell(new KeyspacesChanged(changed.keyspaces()));
+    self.tell(new QuotasChanged(changed.quotas()));
+    self.tell(new CatalogEvent(new CatalogReplica.Followed(changed)));
+  }
+
+  private void follow(CreatedKeyspaces changed) {
+    if (created.follow(changed)) {
+      forwardView();
+    }
+    catalog.ifPresent(
+        present -> present.writer().tell(new CatalogWriter.KeyspacesHeld(created.held(changed))));
   }
 
   private void forwardView() {

@@ -46,14 +46,14 @@ final class ShardSpawner {
   /** What sends this node's requests to a shard, or reads from a replica here. */
   record NodeSession(ActorRef<ShardSession.Command> actor, DirectReads reads) {}
 
-  private final ActorContext<NodeGuardian.Command> context;
+  private final ActorContext<?> context;
   private final NodeParts parts;
   private final MessageSender sender;
   private final CacheBudget caches;
   private final MovePace pace;
   private final RevisionClock revisions;
 
-  ShardSpawner(ActorContext<NodeGuardian.Command> context, NodeParts parts, MessageSender sender) {
+  ShardSpawner(ActorContext<?> context, NodeParts parts, MessageSender sender) {
     this.context = context;
     this.parts = parts;
     this.sender = sender;

@@ -2,6 +2,7 @@ package dev.memdi.cluster.discovery;
 
 import dev.memdi.cluster.ClusterNameCheck;
 import dev.memdi.cluster.JoinCheck;
+import dev.memdi.cluster.Members;
 import dev.memdi.cluster.NodeRole;
 import dev.memdi.config.Address;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ public final class ClusterNodes {
     List<NodeRegistry.Entry> nodes = new ArrayList<>();
     for (Member member : state.getMembers()) {
       if (THERE.contains(member.status()) && !state.getUnreachable().contains(member)) {
-        Address address = address(member);
+        Address address = Members.address(member);
         nodes.add(new NodeRegistry.Entry(nodeName(member, address), address, name, clusterName));
       }
     }
@@ -45,7 +46,7 @@ public final class ClusterNodes {
     state.getMembers().forEach(members::add);
     return members.stream()
         .min(Comparator.comparingInt(Member::upNumber))
-        .map(oldest -> address(oldest).toString());
+        .map(oldest -> Members.address(oldest).toString());
   }
 
   private static String nodeName(Member member, Address address) {
@@ -54,9 +55,5 @@ public final class ClusterNodes {
         .findFirst()
         .map(role -> role.id().name())
         .orElse(address.toString());
-  }
-
-  public static Address address(Member member) {
-    return new Address(member.address().getHost().orElse(""), member.address().getPort().orElse(0));
   }
 }
