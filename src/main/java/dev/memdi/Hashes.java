@@ -23,10 +23,10 @@ import java.util.concurrent.CompletionStage;
  * something else.
  */
 public final class Hashes {
-  private final CollectionAccess hashes;
+  private final KeyValues.CollectionAccess hashes;
 
   Hashes(KeyValues store) {
-    this.hashes = new CollectionAccess(store, CollectionType.HASH);
+    this.hashes = new KeyValues.CollectionAccess(store, CollectionType.HASH);
   }
 
   /** Sets a field. Returns false if the hash had it. */

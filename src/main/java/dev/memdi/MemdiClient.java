@@ -2,6 +2,7 @@ package dev.memdi;
 
 import dev.memdi.api.Changes;
 import dev.memdi.client.ClusterClient;
+import dev.memdi.client.NetworkBackend;
 import dev.memdi.client.NotConnectedException;
 import java.security.NoSuchAlgorithmException;
 import java.util.function.Consumer;

@@ -2,6 +2,7 @@ package dev.memdi;
 
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
+import dev.memdi.client.Backend;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -22,10 +22,10 @@ import java.util.concurrent.CompletionStage;
  * TTL unless they have one. Methods are refused if the key holds something else.
  */
 public final class Sets {
-  private final CollectionAccess sets;
+  private final KeyValues.CollectionAccess sets;
 
   Sets(KeyValues store) {
-    this.sets = new CollectionAccess(store, CollectionType.SET);
+    this.sets = new KeyValues.CollectionAccess(store, CollectionType.SET);
   }
 
   /** Adds a member. Returns false if the set had it. */

@@ -3,6 +3,8 @@ package dev.memdi;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Refusal;
+import dev.memdi.client.Backend;
+import dev.memdi.client.WatchProgress;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.client.Backend;
 import dev.memdi.client.protocol.ChangesQuestion;
 import java.time.Duration;
 import java.util.function.Consumer;

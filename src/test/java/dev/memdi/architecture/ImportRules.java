@@ -96,7 +96,7 @@ final class ImportRules {
           .resideOutsideOfPackage("dev.memdi.cli..")
           .and()
           .haveNameNotMatching(
-              "dev\\.memdi\\.(Main|node\\.(LogLevels|LogSilence|PekkoAdviceFilter)|testkit\\.QuietLogs"
+              "dev\\.memdi\\.(Main|node\\.(logging\\.\\w+|PekkoAdviceFilter)|testkit\\.QuietLogs"
                   + "|jcache\\.SpringBootCacheType)(\\$.*)?")
           .should()
           .dependOnClassesThat()

@@ -1,4 +1,4 @@
-/** Looks up the addresses of other nodes in a registry or in DNS, for {@code cluster.discovery}. */
+/** The sources in which {@code cluster.discovery} finds other nodes: registries and DNS. */
 @NullMarked
 package dev.memdi.node.lookup;
 

@@ -1,0 +1,247 @@
+package dev.memdi.node.catalog;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Seats;
+import dev.memdi.catalog.CatalogFileWriter;
+import dev.memdi.catalog.CatalogWriter;
+import dev.memdi.catalog.RemovalStarter;
+import dev.memdi.catalog.SettingsFollower;
+import dev.memdi.catalog.command.CatalogAdministration;
+import dev.memdi.catalog.entry.CachedCatalog;
+import dev.memdi.catalog.entry.CatalogFile;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.rebuild.GenerationNote;
+import dev.memdi.catalog.rebuild.Generations;
+import dev.memdi.config.ClusterSettings;
+import dev.memdi.config.PlacementConfig;
+import dev.memdi.node.logging.LogLevels;
+import dev.memdi.node.parts.EventContext;
+import dev.memdi.node.parts.NodeParts;
+import dev.memdi.node.shard.ShardSpawner;
+import dev.memdi.node.storage.CatalogFiles;
+import dev.memdi.placement.Balancer;
+import dev.memdi.placement.NodeDescription;
+import dev.memdi.placement.core.PlacementSettings;
+import dev.memdi.raft.LeaderChange;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.Router;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/**
+ * The actors of the catalog on this node.
+ *
+ * @param generations decides which catalog is valid after one was lost
+ * @param removals lets nodes go that operators remove
+ * @param router of its keyspace
+ * @param follower puts the settings of the cluster in force
+ * @param copy this node's copy of it
+ */
+public record CatalogActors(
+    CatalogReplica shard,
+    ActorRef<Generations.Command> generations,
+    ActorRef<CatalogWriter.Command> writer,
+    ActorRef<RemovalStarter.Command> removals,
+    ActorRef<SettingsFollower.Command> follower,
+    Optional<ActorRef<Balancer.Command>> balancer,
+    Optional<ActorRef<CatalogFileWriter.Command>> keeper,
+    Router router,
+    CachedCatalog copy,
+    NodeParts parts) {
+
+  /**
+   * Starts the actors.
+   *
+   * @param administration removes nodes at once
+   * @param restored receives the cached catalog on the disk, if there is one
+   */
+  public static CatalogActors spawn(
+      EventContext<?, CatalogReplica.Event> events,
+      NodeParts parts,
+      ShardSpawner spawner,
+      Administration administration,
+      Consumer<ClusterCatalog> restored) {
+    ActorContext<?> context = events.actor();
+    Optional<ClusterCatalog> kept =
+        parts.catalogFiles().map(CatalogFiles::copy).flatMap(CatalogFileWriter::read);
+    ClusterCatalog copy = kept.orElse(ClusterCatalog.NONE);
+    Optional<CatalogFile> noted = parts.catalogFiles().map(CatalogFiles::generation);
+    GenerationNote note =
+        noted.map(file -> GenerationNote.read(file, copy)).orElse(GenerationNote.FIRST);
+    CatalogReplica shard = new CatalogReplica(events, spawner, parts, note.generation(), kept);
+    ActorRef<Generations.Command> generations =
+        context.spawn(
+            Generations.create(
+                new Generations.Parts(
+                    parts.self().id(),
+                    parts.settings().cluster().expect(),
+                    parts.clock(),
+                    parts.generations(),
+                    noted,
+                    valid -> events.tell(new CatalogReplica.Valid(valid))),
+                note,
+                copy),
+            Generations.NAME,
+            DispatcherSelector.blocking());
+    Router router = shard.router();
+    ActorRef<CatalogWriter.Command> writer =
+        context.spawn(
+            CatalogWriter.create(router, parts.self().id().name(), parts.clock()),
+            "catalog-writer");
+    ActorRef<RemovalStarter.Command> removals =
+        context.spawn(RemovalStarter.create(parts.clock(), administration::removeNode), "removals");
+    ActorRef<SettingsFollower.Command> settings =
+        context.spawn(
+            SettingsFollower.create(
+                parts.live(), LogLevels.ofProcess(), router, parts.self().id().name()),
+            "settings");
+    // not the seats: replicas may have moved since, and would be moved back
+    kept.ifPresent(catalog -> {
+      settings.tell(new SettingsFollower.CatalogChanged(catalog));
+      restored.accept(catalog);
+    });
+    return new CatalogActors(
+        shard,
+        generations,
+        writer,
+        removals,
+        settings,
+        balancer(context, parts, router),
+        keeper(context, parts, router),
+        router,
+        new CachedCatalog(copy),
+        parts);
+  }
+
+  private static Optional<ActorRef<Balancer.Command>> balancer(
+      ActorContext<?> context, NodeParts parts, Router router) {
+    return parts
+        .description()
+        .map(description ->
+            context.spawn(
+                Balancer.create(balancerParts(parts, description, router)), Balancer.NAME));
+  }
+
+  private static Optional<ActorRef<CatalogFileWriter.Command>> keeper(
+      ActorContext<?> context, NodeParts parts, Router router) {
+    return parts
+        .catalogFiles()
+        .map(files ->
+            context.spawn(
+                CatalogFileWriter.create(files.copy(), router, parts.self().id()),
+                "catalog-keeper",
+                DispatcherSelector.blocking()));
+  }
+
+  /**
+   * Handles an event of this node's replica.
+   *
+   * @param announce passes a new catalog to the rest of the node, and then sends {@link
+   *     CatalogReplica.Followed}
+   */
+  public void on(CatalogReplica.Event event, Consumer<ClusterCatalog> announce) {
+    NodeId self = parts.self().id();
+    switch (event) {
+      case CatalogReplica.Valid(var generation) ->
+          shard.follow(generation).ifPresent(generations::tell);
+      case CatalogReplica.Ended(var replica) -> shard.ended(replica).ifPresent(generations::tell);
+      case CatalogReplica.LeaderChanged(var change) -> leaderChanged(change, self);
+      case CatalogReplica.Copied(int generation, ClusterCatalog catalog) -> {
+        if (shard.copied(generation, catalog)) {
+          changed(catalog);
+          announce.accept(catalog);
+        }
+      }
+      case CatalogReplica.Followed(ClusterCatalog catalog) -> {
+        // only now: other nodes conclude from its answers that this node serves a new keyspace
+        generations.tell(new Generations.CatalogChanged(catalog));
+        copy.changed(catalog);
+        if (catalog.has(self)) {
+          parts.board().catalogCopied();
+        }
+      }
+    }
+  }
+
+  private void changed(ClusterCatalog catalog) {
+    writer.tell(new CatalogWriter.CatalogChanged(catalog));
+    removals.tell(new RemovalStarter.CatalogChanged(catalog));
+    follower.tell(new SettingsFollower.CatalogChanged(catalog));
+    keeper.ifPresent(disk -> disk.tell(new CatalogFileWriter.CatalogChanged(catalog)));
+    balancer.ifPresent(present -> present.tell(new Balancer.CatalogChanged(catalog)));
+  }
+
+  private static Balancer.Parts balancerParts(
+      NodeParts parts, Function<ClusterView, NodeDescription> description, Router router) {
+    ClusterSettings cluster = parts.settings().cluster();
+    return new Balancer.Parts(
+        parts.self().id().name(),
+        parts.clock(),
+        description,
+        catalog -> keyspaces(cluster.keyspaces(), catalog),
+        cluster.replicas(),
+        () -> placement(parts.settings().placement()),
+        router);
+  }
+
+  private static List<Keyspace> keyspaces(Keyspaces configured, ClusterCatalog catalog) {
+    List<Keyspace> all = new ArrayList<>(configured.inOrder());
+    all.addAll(catalog.keyspaces().withLeaders());
+    all.add(configured.system());
+    return all;
+  }
+
+  private static PlacementSettings placement(PlacementConfig config) {
+    return new PlacementSettings(
+        config.replaceInMemoryAfter(),
+        config.replaceOnDiskAfter(),
+        config.balance(),
+        config.reportInterval());
+  }
+
+  public void viewChanged(ClusterView view) {
+    generations.tell(new Generations.ViewChanged(view));
+    writer.tell(new CatalogWriter.ViewChanged(view));
+    removals.tell(new RemovalStarter.ViewChanged(view));
+    balancer.ifPresent(present -> present.tell(new Balancer.ViewChanged(view)));
+  }
+
+  /** A replica may have the identity of an earlier process of its node, so names are compared. */
+  private void leaderChanged(LeaderChange change, NodeId self) {
+    boolean isThisNode =
+        change.leader().filter(peer -> peer.id().name().equals(self.name())).isPresent();
+    writer.tell(new CatalogWriter.LeaderChanged(isThisNode));
+    removals.tell(new RemovalStarter.LeaderChanged(isThisNode));
+    balancer.ifPresent(present -> present.tell(new Balancer.LeaderChanged(isThisNode)));
+  }
+
+  /** The nodes that should hold the replicas of each shard, as this node knows it. */
+  public Map<Integer, Seats> seats() {
+    return copy.get().seats();
+  }
+
+  /** Adds the catalog's operations to an administration. */
+  public Administration addTo(Administration administration) {
+    return new CatalogAdministration(
+        administration,
+        new CatalogAdministration.Parts(
+            copy,
+            generations,
+            writer,
+            router,
+            parts.live(),
+            parts.settings().cluster(),
+            parts.limits()::createsLeaderless,
+            parts.clock()));
+  }
+}

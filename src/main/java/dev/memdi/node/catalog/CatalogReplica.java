@@ -1,0 +1,250 @@
+package dev.memdi.node.catalog;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.catalog.CatalogFollower;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.rebuild.Generations;
+import dev.memdi.catalog.rebuild.ValidGeneration;
+import dev.memdi.node.parts.EventContext;
+import dev.memdi.node.parts.NodeParts;
+import dev.memdi.node.shard.ShardSpawner;
+import dev.memdi.raft.DirectReads;
+import dev.memdi.raft.LeaderChange;
+import dev.memdi.raft.ShardReplica;
+import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.routing.CreatedRouter;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.ShardRouter;
+import dev.memdi.routing.ShardSession;
+import dev.memdi.store.KeyspaceUse;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+
+/**
+ * The catalog's shard on this node. Each generation of the catalog has a shard with a number, a log
+ * and members of its own, so no message or vote of one counts in another. The replica starts when
+ * {@link Generations} says which generation is valid. When that changes:
+ *
+ * <pre>
+ *   requests are refused ──► the replica ends, its log is deleted ──► the next replica starts
+ *     ──► this node has the whole new catalog ──► requests go there
+ * </pre>
+ */
+public final class CatalogReplica {
+  /** What happens to this node's part in the catalog. */
+  public sealed interface Event {}
+
+  /** This node has to take part in that generation. */
+  public record Valid(ValidGeneration generation) implements Event {}
+
+  /** This node has a copy of that generation, or a later copy. */
+  public record Copied(int generation, ClusterCatalog catalog) implements Event {}
+
+  /** The whole node knows of that copy. */
+  public record Followed(ClusterCatalog catalog) implements Event {}
+
+  /** The replica of an earlier generation has stopped. */
+  public record Ended(ActorRef<ShardReplica.Command> replica) implements Event {}
+
+  public record LeaderChanged(LeaderChange change) implements Event {}
+
+  private final EventContext<?, Event> context;
+  private final ShardSpawner spawner;
+  private final NodeParts parts;
+  private final CreatedRouter router;
+  private final Set<ActorRef<?>> ending = new HashSet<>();
+  private final Set<Integer> deleted = new HashSet<>();
+  private int generation;
+  private ShardSpawner.NodeSession session;
+  private Router direct;
+  private Optional<ClusterCatalog> kept;
+  private Optional<ActorRef<ShardReplica.Command>> replica = Optional.empty();
+  private Optional<ActorRef<Void>> follower = Optional.empty();
+  private Optional<ValidGeneration> awaited = Optional.empty();
+  private Optional<ShardReplica.ViewChanged> view = Optional.empty();
+  private boolean isStopping;
+
+  /**
+   * @param generation the one that this node took part in before
+   * @param kept the copy of the catalog that it had
+   */
+  CatalogReplica(
+      EventContext<?, Event> context,
+      ShardSpawner spawner,
+      NodeParts parts,
+      int generation,
+      Optional<ClusterCatalog> kept) {
+    this.context = context;
+    this.spawner = spawner;
+    this.parts = parts;
+    this.generation = generation;
+    this.kept = kept;
+    this.session = spawner.session(number(generation));
+    this.direct = direct();
+    this.router = new CreatedRouter(direct);
+    if (!isWhole(kept.orElse(ClusterCatalog.NONE), generation)) {
+      router.drop();
+    }
+  }
+
+  private static int number(int generation) {
+    return Keyspaces.SYSTEM_SHARD + generation;
+  }
+
+  private Keyspace keyspace(int ofGeneration) {
+    return parts.settings().cluster().keyspaces().system(ofGeneration);
+  }
+
+  private Router direct() {
+    return ShardRouter.ofOneShard(
+        keyspace(generation),
+        session.actor(),
+        session.reads(),
+        parts.settings().limits().sessionPendingBytes());
+  }
+
+  private boolean isWhole(ClusterCatalog catalog, int ofGeneration) {
+    return parts.generations().isWhole(ofGeneration, catalog.generation());
+  }
+
+  /** Serves requests to the valid catalog, once this node has a copy of it. */
+  Router router() {
+    return router;
+  }
+
+  /** Takes part in that generation only. Returns what has started, if the node is ready for it. */
+  Optional<Generations.Started> follow(ValidGeneration valid) {
+    if (isStopping) {
+      return Optional.empty();
+    }
+    if (valid.note().generation() != generation) {
+      leave();
+    }
+    for (int earlier : valid.note().earlier()) {
+      if (deleted.add(earlier)) { // of an earlier run of this node
+        end(spawn(earlier, Optional.empty(), new DirectReads(parts.clock()), change -> {}));
+      }
+    }
+    generation = valid.note().generation();
+    awaited = Optional.of(valid);
+    return startIfFree();
+  }
+
+  private void leave() {
+    router.drop();
+    session.actor().tell(new ShardSession.Dropped(Keyspace.SYSTEM));
+    follower.ifPresent(context.actor()::stop);
+    replica.ifPresent(actor -> {
+      deleted.add(generation);
+      end(actor);
+    });
+    follower = Optional.empty();
+    replica = Optional.empty();
+    kept = Optional.empty();
+  }
+
+  private void end(ActorRef<ShardReplica.Command> old) {
+    ending.add(old);
+    context.tellWhenStopped(old, new Ended(old));
+    old.tell(new ShardReplica.Drop());
+  }
+
+  /** A replica of an earlier generation has ended. Returns what has started then. */
+  Optional<Generations.Started> ended(ActorRef<ShardReplica.Command> old) {
+    ending.remove(old);
+    return startIfFree();
+  }
+
+  private Optional<Generations.Started> startIfFree() {
+    if (awaited.isEmpty() || !ending.isEmpty() || isStopping) {
+      return Optional.empty();
+    }
+    ValidGeneration valid = awaited.get();
+    awaited = Optional.empty();
+    if (direct.keyspace().first() != number(generation)) {
+      session = spawner.session(number(generation));
+      direct = direct();
+    }
+    ShardSpawner.NodeSession present = session;
+    ActorRef<ShardReplica.Command> started =
+        spawn(
+            generation,
+            Optional.of(valid.founders())
+                .filter(founders -> !founders.isEmpty())
+                .map(ShardSpawner::founders),
+            present.reads(),
+            change -> {
+              context.tell(new LeaderChanged(change));
+              present.actor().tell(new ShardSession.LeaderChanged(change));
+            });
+    replica = Optional.of(started);
+    view.ifPresent(latest -> {
+      started.tell(latest);
+      present.actor().tell(new ShardSession.ViewChanged(latest.view()));
+    });
+    follower = Optional.of(spawnFollower());
+    return Optional.of(new Generations.Started(generation, direct));
+  }
+
+  private ActorRef<ShardReplica.Command> spawn(
+      int ofGeneration,
+      Optional<ShardBootstrap.InitialVoters> founders,
+      DirectReads reads,
+      Consumer<LeaderChange> leaders) {
+    return spawner.replica(
+        keyspace(ofGeneration),
+        number(ofGeneration),
+        founders,
+        KeyspaceUse.unlimited(),
+        reads,
+        leaders);
+  }
+
+  @SuppressWarnings("unchecked") // nobody sends it anything
+  private ActorRef<Void> spawnFollower() {
+    int followed = generation;
+
+    Behavior<?> behavior =
+        CatalogFollower.create(
+            direct, kept, catalog -> context.tell(new Copied(followed, catalog)));
+    return context.actor().spawn((Behavior<Void>) behavior, "catalog-" + followed);
+  }
+
+  /**
+   * This node has a copy of that generation. Returns whether it can be used: a rebuilt catalog can
+   * when it has all entries.
+   */
+  boolean copied(int ofGeneration, ClusterCatalog catalog) {
+    boolean isValid = ofGeneration == generation && isWhole(catalog, generation);
+    if (isValid) {
+      router.serve(direct);
+    }
+    return isValid;
+  }
+
+  public void viewChanged(ShardReplica.ViewChanged changed) {
+    view = Optional.of(changed);
+    replica.ifPresent(actor -> actor.tell(changed));
+    session.actor().tell(new ShardSession.ViewChanged(changed.view()));
+  }
+
+  /** The node is stopping: it begins nothing more. */
+  public void stepAside() {
+    isStopping = true;
+  }
+
+  /** This node's replica, if it takes part in the catalog already. */
+  public Optional<ActorRef<ShardReplica.Command>> replica() {
+    return replica;
+  }
+
+  /** The number of the replica's shard. */
+  public int number() {
+    return number(generation);
+  }
+}

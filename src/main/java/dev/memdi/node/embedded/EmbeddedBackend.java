@@ -1,0 +1,64 @@
+package dev.memdi.node.embedded;
+
+import dev.memdi.api.Changes;
+import dev.memdi.api.Copies;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.client.Backend;
+import dev.memdi.client.protocol.ChangesQuestion;
+import dev.memdi.config.LiveSettings;
+import dev.memdi.config.RequestDefaults;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.QuorumRead;
+import dev.memdi.routing.Router;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** A keyspace of a node in this JVM. */
+public record EmbeddedBackend(
+    LiveSettings live,
+    Router router,
+    KnownCluster cluster,
+    Administration administration,
+    OpenQuestions questions)
+    implements Backend {
+  @Override
+  public Request withDefaults(Operation operation) {
+    RequestDefaults defaults = live.requests(router.keyspace());
+    return new Request(operation, defaults.ack(), defaults.read(), defaults.timeout());
+  }
+
+  @Override
+  public void submit(Request request, Consumer<Outcome> whenDone) {
+    cluster.submit(router, request, whenDone);
+  }
+
+  @Override
+  public void askCopies(
+      Key key,
+      boolean all,
+      Duration timeout,
+      Consumer<Copies> whenDone,
+      Consumer<Refusal> whenRefused) {
+    router
+        .keyspace()
+        .refuseLeadersWork("a quorum read")
+        .ifPresentOrElse(
+            whenRefused,
+            () -> new QuorumRead(key, all, timeout).start(administration, router, whenDone));
+  }
+
+  @Override
+  public int shards() {
+    return router.shards();
+  }
+
+  @Override
+  public void ask(
+      ChangesQuestion question, Consumer<Changes> whenDone, Consumer<Refusal> whenRefused) {
+    questions.ask(router, question, whenDone, whenRefused);
+  }
+}

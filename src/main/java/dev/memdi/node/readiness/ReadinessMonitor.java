@@ -1,0 +1,72 @@
+package dev.memdi.node.readiness;
+
+import dev.memdi.api.Findings;
+import dev.memdi.api.Status;
+import dev.memdi.routing.Administration;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Says in the log and in the metric {@code memdi_ready} when this node can't serve, whatever it
+ * waits for. Also logs its findings. Otherwise only a status request would show them.
+ */
+public final class ReadinessMonitor {
+  /** A node that starts or loses a leader is usually ready again before the second look. */
+  static final Duration PERIOD = Duration.ofSeconds(10);
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReadinessMonitor.class);
+
+  private final FindingLog findingLog = new FindingLog(LOG::warn, LOG::info);
+  private boolean wasReady = true; // at the last look
+  private String told = ""; // why it is not ready, as the log has it
+  private volatile boolean ready;
+
+  ReadinessMonitor() {}
+
+  /** Looks at the node until its actor system stops. */
+  public static void start(
+      ActorSystem<?> system,
+      Administration administration,
+      Findings findings,
+      MeterRegistry meters) {
+    ReadinessMonitor monitor = new ReadinessMonitor();
+    Gauge.builder("memdi.ready", monitor, each -> each.ready ? 1 : 0)
+        .strongReference(true)
+        .register(meters);
+    monitor.look(system, administration, findings);
+  }
+
+  private void look(ActorSystem<?> system, Administration administration, Findings findings) {
+    var _ =
+        administration
+            .node()
+            .thenAccept(node -> {
+              ready = node.ready();
+              seen(node).ifPresent(node.ready() ? LOG::info : LOG::warn);
+              findingLog.seen(findings.current());
+              system
+                  .scheduler()
+                  .scheduleOnce(
+                      PERIOD,
+                      () -> look(system, administration, findings),
+                      system.executionContext());
+            });
+  }
+
+  /** Returns what the log should say. Only one look follows after another. */
+  Optional<String> seen(Status.Node node) {
+    boolean isLasting = !wasReady && !node.ready();
+    wasReady = node.ready();
+    String news = isLasting ? node.readiness() : "";
+    if (news.equals(told) || (news.isEmpty() && !node.ready())) {
+      return Optional.empty();
+    }
+    told = news;
+    return Optional.of(news.isEmpty() ? "this node can serve again" : "can't serve: " + news);
+  }
+}

@@ -1,0 +1,298 @@
+package dev.memdi.node.shard;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
+import dev.memdi.config.ClusterSettings;
+import dev.memdi.node.partition.LeaderlessPartitions;
+import dev.memdi.node.parts.EventContext;
+import dev.memdi.node.parts.NodeParts;
+import dev.memdi.node.storage.KeyspaceConflict;
+import dev.memdi.node.storage.KeyspaceRecords;
+import dev.memdi.raft.ShardReplica;
+import dev.memdi.routing.CreatedRouter;
+import dev.memdi.routing.LeaderDirectory;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.ShardSession;
+import dev.memdi.store.KeyspaceUse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/**
+ * Starts and ends the shards of keyspaces that are created and dropped at run time, as the catalog
+ * says. A node that was away starts with those that it had, and learns the rest from the catalog.
+ *
+ * <pre>
+ *   created:  noted on disk ──► replicas start ──► requests are routed to them
+ *   dropped:  requests are refused ──► replicas end, logs are deleted ──► noted on disk
+ * </pre>
+ */
+public final class CreatedShards {
+  public sealed interface Event {}
+
+  /** The replica of a shard, or a partition, has stopped. */
+  public record ReplicaEnded(int firstOfKeyspace, int shard) implements Event {}
+
+  /** It is time for another attempt to write the list of keyspaces. */
+  public record SaveAgain(CreatedKeyspaces keyspaces) implements Event {}
+
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final EventContext<?, Event> events;
+  private final ActorContext<?> context;
+  private final ShardSpawner spawner;
+  private final LeaderDirectory leaders;
+  private final LeaderlessPartitions leaderless;
+  private final KeyspaceRecords records;
+  private final ClusterSettings configured;
+  private final KeyspaceConflict conflict;
+  private final NodeParts parts;
+  private final Map<Integer, RunningKeyspace> running = new TreeMap<>(); // by the first shard
+  private final Set<Integer> gone = new HashSet<>(); // the first shards of dropped keyspaces
+  private final CreatedRouters routers = new CreatedRouters();
+  private CreatedKeyspaces counted; // as the catalog last counted
+  private boolean unsaved;
+  private boolean lost;
+  private volatile UsableRouters live;
+
+  public CreatedShards(
+      EventContext<?, Event> events,
+      NodeParts parts,
+      ShardSpawner spawner,
+      LeaderDirectory leaders,
+      LeaderlessPartitions leaderless) {
+    this.events = events;
+    this.context = events.actor();
+    this.parts = parts;
+    this.spawner = spawner;
+    this.leaders = leaders;
+    this.leaderless = leaderless;
+    this.live = UsableRouters.of(leaderless.configured(), List.of());
+    this.records = parts.keyspaceRecords();
+    this.configured = parts.settings().cluster();
+    this.conflict = new KeyspaceConflict(configured::hasKeyspace, parts.membership()::stopAsUnfit);
+    this.counted = records.load();
+    counted.inOrder().forEach(this::start);
+    show();
+  }
+
+  /**
+   * The keyspaces of which this node has data, also those that the catalog does not list. Empty if
+   * it is not the catalog that numbered them.
+   */
+  public List<CreatedKeyspace> held(CreatedKeyspaces catalog) {
+    return running.values().stream()
+        .filter(present -> !present.dropping && catalog.equals(counted))
+        .map(present -> present.created)
+        .toList();
+  }
+
+  /** Thread-safe. */
+  public UsableRouters routers() {
+    return live;
+  }
+
+  /** The shards whose replicas have not ended. */
+  public Stream<ShardSpawner.ShardActors> shards() {
+    return running.values().stream()
+        .flatMap(keyspace ->
+            keyspace.shards.stream().filter(shard -> keyspace.left.contains(shard.number())));
+  }
+
+  /**
+   * Starts and drops keyspaces, so that they are those of the catalog. Returns whether any was
+   * started.
+   */
+  public boolean follow(CreatedKeyspaces catalog) {
+    if (conflict.stopsNode(catalog) || catalog.isEmpty() || (catalog.equals(counted) && !unsaved)) {
+      return false;
+    }
+    if (!counted.isContinuedBy(catalog)) { // an old copy, or another catalog
+      if (!lost && !counted.origin().equals(catalog.origin())) {
+        lost = true;
+        context
+            .getLog()
+            .error(
+                "the catalog has lost its list of keyspaces; this node keeps those that it has: {}",
+                running.values().stream().map(each -> each.created.keyspace().name()).toList());
+      }
+      return false;
+    }
+    counted = catalog;
+    for (RunningKeyspace present : List.copyOf(running.values())) {
+      CreatedKeyspace created = present.created;
+      if (!present.dropping
+          && !catalog.lists(created.keyspace().first())
+          && !catalog.mayLack(created.number())) {
+        drop(present);
+      }
+    }
+    catalog.inOrder().forEach(this::change);
+    List<CreatedKeyspace> added =
+        catalog.inOrder().stream()
+            .filter(created -> !running.containsKey(created.keyspace().first()))
+            .filter(created -> !gone.contains(created.keyspace().first())) // of an old copy
+            .filter(this::isUsable)
+            .toList();
+    boolean saved = save(added);
+    if (saved) {
+      added.forEach(this::start);
+    }
+    show();
+    return saved && !added.isEmpty();
+  }
+
+  /** The keyspace has another quota, or another name since a rebuilt catalog has it again. */
+  private void change(CreatedKeyspace changed) {
+    RunningKeyspace present = running.get(changed.keyspace().first());
+    if (present != null && !present.dropping && !present.created.equals(changed)) {
+      boolean isRenamed = !present.created.keyspace().name().equals(changed.keyspace().name());
+      present.created = changed;
+      present.use.limit(changed.keyspace().quota());
+      if (isRenamed) {
+        hide(present); // until it is shown with that name
+        announce(changed.keyspace());
+      }
+      present.router.ifPresent(router -> router.changed(changed.keyspace()));
+    }
+  }
+
+  private boolean isUsable(CreatedKeyspace created) {
+    String name = created.keyspace().name();
+    boolean usable = !configured.hasKeyspace(name);
+    if (!usable) {
+      context.getLog().error(KeyspaceConflict.text(name));
+    }
+    return usable;
+  }
+
+  /** Notes the keyspaces of this node and {@code added}. Tries again later if that fails. */
+  private boolean save(List<CreatedKeyspace> added) {
+    List<CreatedKeyspace> all = new ArrayList<>(added);
+    running.values().forEach(present -> all.add(present.created));
+    try {
+      records.save(new CreatedKeyspaces(counted.origin(), counted.next(), all));
+      unsaved = false;
+      return true;
+    } catch (IOException e) {
+      unsaved = true;
+      context.getLog().error("can't write the list of keyspaces to the data directory", e);
+      events.tellAfter(PAUSE, new SaveAgain(counted));
+      return false;
+    }
+  }
+
+  private void start(CreatedKeyspace created) {
+    Keyspace keyspace = created.keyspace();
+    if (created.leaderless().isPresent()) {
+      boolean isFounder =
+          created.founders().stream().anyMatch(founder -> founder.id().equals(parts.self().id()));
+      running.put(
+          keyspace.first(),
+          new RunningKeyspace(created, leaderless.start(created.leaderless().get(), isFounder)));
+      context.getLog().info("keyspace {} is here, without leaders", keyspace.name());
+      return;
+    }
+    records.starting(keyspace);
+    KeyspaceUse use = new KeyspaceUse(keyspace.shards(), keyspace.quota());
+    List<ShardSpawner.ShardActors> shards =
+        spawner.spawn(
+            keyspace,
+            Optional.of(ShardSpawner.founders(created.founders())),
+            use,
+            leaders::leaderChanged);
+    for (ShardSpawner.ShardActors shard : shards) {
+      events.tellWhenStopped(shard.replica(), new ReplicaEnded(keyspace.first(), shard.number()));
+    }
+    running.put(keyspace.first(), new RunningKeyspace(created, shards, use));
+    announce(keyspace);
+  }
+
+  private void announce(Keyspace keyspace) {
+    context
+        .getLog()
+        .info(
+            "keyspace {} has the shards {} to {}",
+            keyspace.name(),
+            keyspace.first(),
+            keyspace.end() - 1);
+  }
+
+  private void hide(RunningKeyspace present) {
+    present.router.ifPresent(CreatedRouter::drop);
+    present.router = Optional.empty();
+  }
+
+  private void serve(RunningKeyspace present) {
+    present.router = Optional.of(routers.serve(present.router(parts)));
+  }
+
+  private void drop(RunningKeyspace present) {
+    String name = present.created.keyspace().name();
+    context.getLog().info("keyspace {} was dropped: deleting its data", name);
+    present.dropping = true;
+    hide(present);
+    int first = present.created.keyspace().first();
+    List<ActorRef<?>> deletions = present.partitions.map(leaderless::drop).orElse(List.of());
+    for (int i = 0; i < deletions.size(); i++) {
+      events.tellWhenStopped(deletions.get(i), new ReplicaEnded(first, first + i));
+    }
+    for (ShardSpawner.ShardActors shard : present.shards) {
+      shard.session().tell(new ShardSession.Dropped(name));
+      shard.replica().tell(new ShardReplica.Drop());
+    }
+    finishIfOver(present);
+  }
+
+  /** A replica has ended: it was dropped, it failed, or the node is stopping. */
+  public void ended(ReplicaEnded ended) {
+    RunningKeyspace present = running.get(ended.firstOfKeyspace());
+    // a replica that has failed leaves its log: the next run of the node deletes it
+    if (present != null && (present.dropping || !present.created.keyspace().isOnDisk())) {
+      present.left.remove(ended.shard());
+      finishIfOver(present);
+    }
+  }
+
+  private void finishIfOver(RunningKeyspace present) {
+    if (present.dropping && present.left.isEmpty()) {
+      running.remove(present.created.keyspace().first());
+      gone.add(present.created.keyspace().first());
+      present.partitions.ifPresent(leaderless::ended);
+      records.dropped(present.created.keyspace());
+      save(List.of());
+    }
+  }
+
+  /**
+   * Of two keyspaces with one name, clients use the one that the catalog lists. It may lack the
+   * other, if it was rebuilt while this node was away.
+   */
+  private void show() {
+    Map<String, RunningKeyspace> shown = new TreeMap<>();
+    for (RunningKeyspace present : running.values()) {
+      if (!present.dropping) {
+        shown.merge(
+            present.created.keyspace().name(),
+            present,
+            (one, other) -> counted.lists(other.created.keyspace().first()) ? other : one);
+      }
+    }
+    running.values().stream().filter(present -> !shown.containsValue(present)).forEach(this::hide);
+    shown.values().stream().filter(present -> present.router.isEmpty()).forEach(this::serve);
+    live =
+        UsableRouters.of(
+            leaderless.configured(),
+            running.values().stream().<Router>flatMap(each -> each.router.stream()).toList());
+  }
+}

@@ -1,0 +1,45 @@
+package dev.memdi.node.shard;
+
+import dev.memdi.api.Clock;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * How many bytes a second this node sends for moves of replicas: the configured rate, or less while
+ * the machine has no CPU time to spare. Then clients go first, and moves take longer. Thread-safe.
+ */
+final class MoveRate implements LongSupplier {
+  /** The share of the configured rate that is always left, so that each move ends. */
+  static final double LEAST = 1.0 / 16;
+
+  private static final double BUSY = 0.9;
+  private static final long BETWEEN_LOOKS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Clock clock;
+  private final LongSupplier configured;
+  private final DoubleSupplier cpuLoad;
+  private double share = 1;
+  private long lookedAt;
+
+  /**
+   * @param cpuLoad the part of the machine's CPU time that was in use lately, from 0 to 1; less
+   *     than 0 if it is unknown
+   */
+  MoveRate(Clock clock, LongSupplier configured, DoubleSupplier cpuLoad) {
+    this.clock = clock;
+    this.configured = configured;
+    this.cpuLoad = cpuLoad;
+    this.lookedAt = clock.nanos();
+  }
+
+  @Override
+  public synchronized long getAsLong() {
+    long now = clock.nanos();
+    if (now - lookedAt >= BETWEEN_LOOKS) {
+      lookedAt = now;
+      share = cpuLoad.getAsDouble() > BUSY ? Math.max(LEAST, share / 2) : Math.min(1, share * 1.5);
+    }
+    return Math.max(1, (long) (configured.getAsLong() * share));
+  }
+}

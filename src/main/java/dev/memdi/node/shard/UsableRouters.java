@@ -1,0 +1,36 @@
+package dev.memdi.node.shard;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.routing.Router;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The routers of the created keyspaces that can be used, and those of leaderless ones.
+ *
+ * @param forClients those with leaders that clients can name
+ * @param leaderless those without leaders, also the ones in the configuration
+ * @param referee that of {@link Keyspace#REFEREE}, if there is one
+ */
+public record UsableRouters(
+    List<Router> forClients, List<Router> leaderless, Optional<Router> referee) {
+  /**
+   * @param configured the leaderless ones in the configuration
+   */
+  static UsableRouters of(List<Router> configured, List<Router> created) {
+    return new UsableRouters(
+        created.stream()
+            .filter(router -> !isReferee(router) && !router.keyspace().isLeaderless())
+            .toList(),
+        Stream.concat(
+                configured.stream(),
+                created.stream().filter(router -> router.keyspace().isLeaderless()))
+            .toList(),
+        created.stream().filter(UsableRouters::isReferee).findFirst());
+  }
+
+  private static boolean isReferee(Router router) {
+    return router.keyspace().name().equals(Keyspace.REFEREE);
+  }
+}
