@@ -12,6 +12,7 @@ import dev.memdi.api.Seats;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
+import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.node.catalog.CatalogActors;
@@ -161,7 +162,11 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     this.limits = parts::limitsFollow;
 
     this.leaders = new LeaderDirectory(parts.settings().cluster().keyspaces().shards());
-    MessageSender sender = new MessageSender(context.getSystem(), parts.transport());
+    MessageSender sender =
+        new MessageSender(
+            context.getSystem(),
+            parts.transport(),
+            AdmissionStatus.of(context.getSystem())::maySendTo);
     context.spawn(LargeMessageReceiver.create(), LargeMessageReceiver.NAME);
     ShardSpawner spawner = new ShardSpawner(context, parts, sender);
     for (Keyspace keyspace : parts.settings().cluster().keyspaces().inOrder()) {

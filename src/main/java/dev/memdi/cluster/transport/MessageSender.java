@@ -1,6 +1,6 @@
 package dev.memdi.cluster.transport;
 
-import dev.memdi.cluster.admission.AdmissionStatus;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -18,24 +18,29 @@ public final class MessageSender {
   private final ActorRefResolver resolver;
   private final DirectTransport direct;
   private final long largestOrdinary;
-  private final AdmissionStatus gate;
+  private final Predicate<String> admitted;
 
-  /** Uses Pekko remoting only. */
+  /** Uses Pekko remoting only, and may send to every node. */
   public MessageSender(ActorSystem<?> system) {
-    this(system, DirectTransport.NONE);
+    this(system, DirectTransport.NONE, _ -> true);
   }
 
-  public MessageSender(ActorSystem<?> system, DirectTransport direct) {
+  /**
+   * Prefers {@code direct} to Pekko remoting.
+   *
+   * @param admitted answers {@link #maySendTo}
+   */
+  public MessageSender(ActorSystem<?> system, DirectTransport direct, Predicate<String> admitted) {
     this.direct = direct;
-    this.gate = AdmissionStatus.of(system);
+    this.admitted = admitted;
     this.resolver = ActorRefResolver.get(system);
     // leaves room for the envelope, and for estimates that are slightly too low
     this.largestOrdinary = system.settings().config().getBytes(FRAME) / 4 * 3;
   }
 
-  /** See {@link AdmissionStatus#maySendTo}. */
+  /** Whether admission allows replicas to send to the node at that address. */
   public boolean maySendTo(String address) {
-    return gate.maySendTo(address);
+    return admitted.test(address);
   }
 
   /** Sends a message that takes about {@code sizeEstimate} bytes. */
