@@ -31,6 +31,7 @@ class TourIT {
     try (Visitor visitor = new Visitor(directory)) {
       ShellPage.compare(Path.of("docs", "tour.md"), visitor);
       ShellPage.compare(Path.of("docs", "keyspaces.md"), visitor);
+      ShellPage.compare(Path.of("docs", "leaderless.md"), visitor);
       ShellPage.compare(Path.of("docs", "cli.md"), visitor);
     }
   }

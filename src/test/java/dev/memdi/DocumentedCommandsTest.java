@@ -33,6 +33,7 @@ class DocumentedCommandsTest {
           docs("http.md"),
           docs("redis.md"),
           docs("keyspaces.md"),
+          docs("leaderless.md"),
           docs("cli.md"));
 
   private static final Pattern MEMDI =
