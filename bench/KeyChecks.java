@@ -16,6 +16,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
+import dev.memdi.config.Limits;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.lang.management.ManagementFactory;
@@ -36,6 +37,8 @@ import java.util.stream.Stream;
 ///
 /// Prints the CPU time for each GET in nanoseconds, beside that of a user without limits: the median of 15 rounds.
 class KeyChecks {
+  static final Limits LIMITS = new Limits(64 << 10, 16 << 20, 1000, 1000, 32 << 20, 1 << 30);
+
   static final int BATCHES = 2000;
   static final int SIZE = 5; // of a pipeline of 16, what one of three other nodes gets
 
@@ -91,7 +94,10 @@ class KeyChecks {
                 new Class<?>[] {Router.class},
                 (self, method, values) -> method.getName().equals("keyspace") ? keyspace : null);
     return new GuardedRouter(
-        nothing, new Caller(new Origin("redis", "127.0.0.1"), () -> user), AuditLog.NONE, 1 << 20);
+        nothing,
+        new Caller(new Origin("redis", "127.0.0.1"), () -> user),
+        AuditLog.NONE,
+        () -> LIMITS);
   }
 
   static double nanos(GuardedRouter router, List<List<Step>> batches) {
@@ -100,7 +106,7 @@ class KeyChecks {
     for (int round = 0; round < 50; round++) {
       for (List<Step> batch : batches) {
         for (Step step : batch) {
-          if (router.refuse(step).isPresent()) {
+          if (router.refuse(List.of(step)).isPresent()) {
             throw new IllegalStateException("refused " + step);
           }
         }

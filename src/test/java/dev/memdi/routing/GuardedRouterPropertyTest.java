@@ -21,6 +21,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.config.Limits;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ import net.jqwik.api.Property;
  * answers from both.
  */
 class GuardedRouterPropertyTest {
-  private static final long ANSWER_BYTES = 1 << 20;
+  private static final Limits LIMITS = new Limits(1024, 1024, 1000, 1000, 1 << 20, 1 << 30);
   private static final Bytes A = Bytes.utf8("a");
 
   private PlainRouter one = new PlainRouter();
@@ -53,7 +54,7 @@ class GuardedRouterPropertyTest {
   private GuardedRouter guard(Router router) {
     User user = new User("shop", List.of(), new Grants(grants));
     Caller caller = new Caller(new Origin("http", "127.0.0.1"), () -> user);
-    return new GuardedRouter(router, caller, AuditLog.NONE, ANSWER_BYTES);
+    return new GuardedRouter(router, caller, AuditLog.NONE, () -> LIMITS);
   }
 
   private boolean may(Verb verb, Key key) {

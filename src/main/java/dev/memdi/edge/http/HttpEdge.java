@@ -98,7 +98,7 @@ public final class HttpEdge {
       Administration administration,
       Access access,
       PrometheusMeterRegistry meters) {
-    UnguardedServices node = services(routers, administration, access, settings.get());
+    UnguardedServices node = services(routers, administration, access, settings);
     return serve(system, threads, settings, node, routes(administration, meters, BEAT), meters);
   }
 
@@ -114,9 +114,9 @@ public final class HttpEdge {
     routes.addAll(RegistryRoutes.routes());
     routes.addAll(RegistryRoutes.routesOfItsOwn());
     routes.addAll(new ProbeRoutes(absent, meters).routes());
-    UnguardedServices node = services(new Routers(List.of(absent)), absent, access, settings);
-    return serve(
-        system, threads, LiveSettings.fixed(settings), node, new RouteTable(routes), meters);
+    LiveSettings fixed = LiveSettings.fixed(settings);
+    UnguardedServices node = services(new Routers(List.of(absent)), absent, access, fixed);
+    return serve(system, threads, fixed, node, new RouteTable(routes), meters);
   }
 
   private static CompletionStage<InetSocketAddress> serve(
@@ -140,9 +140,8 @@ public final class HttpEdge {
   }
 
   private static UnguardedServices services(
-      Routers routers, Administration administration, Access access, Settings settings) {
-    return new UnguardedServices(
-        routers, administration, access, settings.limits().sessionPendingBytes());
+      Routers routers, Administration administration, Access access, LiveSettings settings) {
+    return new UnguardedServices(routers, administration, access, () -> settings.get().limits());
   }
 
   private static ServerDrain drain(ActorSystem<?> system) {
@@ -177,7 +176,7 @@ public final class HttpEdge {
         system,
         threads,
         settings,
-        services(routers, administration, access, settings.get()),
+        services(routers, administration, access, settings),
         routes(administration, meters, beat),
         meters,
         drain(system));

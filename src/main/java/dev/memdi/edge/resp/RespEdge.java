@@ -144,7 +144,7 @@ public final class RespEdge {
         .ifPresent(classes -> backend.events().tell(classes, () -> {}));
     UnguardedNode node =
         new UnguardedNode(
-            routers, administration, channels, access, settings.limits().sessionPendingBytes());
+            routers, administration, channels, access, () -> backend.settings().limits());
     RespEdge edge = new RespEdge(backend, node, threads, Tls.of(system).clients());
     EdgeFindings.of(system)
         .watchClients(

@@ -20,9 +20,9 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
+import dev.memdi.config.Limits;
 import dev.memdi.routing.OutcomeCollector;
 import dev.memdi.routing.Router;
-import dev.memdi.routing.Routers;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardRouter.Part;
 import dev.memdi.routing.guard.KeyRights.Denial;
@@ -34,46 +34,31 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A router that does only what its caller may do. Scans, counts and watches are narrowed to the
- * keys that the caller may read.
+ * A router that does only what its caller may do, within the limits of keys and values ({@link
+ * SizeCheck}). Scans, counts and watches are narrowed to the keys that the caller may read.
+ *
+ * <p>It is no {@link dev.memdi.routing.ForwardingRouter}: a new method of {@link Router} must not
+ * reach the node unchecked.
  */
 public final class GuardedRouter implements Router {
   private final Router router;
   private final Caller caller;
   private final AuditLog audit;
-  private final long answerBytes;
+  private final Supplier<Limits> limits;
   private volatile KeyRights last;
 
-  /** {@code answerBytes} limits the answer to a scan. */
-  public GuardedRouter(Router router, Caller caller, AuditLog audit, long answerBytes) {
+  /** {@code limits} returns the limits in force; they can change while the node runs. */
+  public GuardedRouter(Router router, Caller caller, AuditLog audit, Supplier<Limits> limits) {
     this.router = router;
     this.caller = caller;
     this.audit = audit;
-    this.answerBytes = answerBytes;
+    this.limits = limits;
     this.last = KeyRights.of(caller.user(), router.keyspace().name());
   }
 
   /** The same keyspace for another caller. */
   public GuardedRouter of(Caller other) {
-    return new GuardedRouter(router, other, audit, answerBytes);
-  }
-
-  /** The routers of all keyspaces of the moment, for one caller. */
-  public static Supplier<List<GuardedRouter>> each(
-      Routers routers, Caller caller, AuditLog audit, long answerBytes) {
-    return routers.wrapped(router -> new GuardedRouter(router, caller, audit, answerBytes));
-  }
-
-  /** The same for keyspaces without leaders. */
-  public static Supplier<List<GuardedRouter>> eachLeaderless(
-      Routers routers, Caller caller, AuditLog audit, long answerBytes) {
-    return routers.leaderlessWrapped(
-        router -> new GuardedRouter(router, caller, audit, answerBytes));
-  }
-
-  /** The routers of all keyspaces, for one caller. */
-  public static Routers all(Routers routers, Caller caller, AuditLog audit, long answerBytes) {
-    return routers.with(router -> new GuardedRouter(router, caller, audit, answerBytes));
+    return new GuardedRouter(router, other, audit, limits);
   }
 
   /** The caller's present rights. The list of users may change at any time. */
@@ -89,26 +74,16 @@ public final class GuardedRouter implements Router {
   }
 
   /**
-   * Why the caller may not execute this step; empty if it may. For edges that send the steps of
-   * several commands together, since {@link #submit} would refuse all of them.
+   * Returns the refusal that {@link #submit} would give for the steps of one command. An edge that
+   * submits several commands together asks first, so that one of them does not fail the others.
    */
-  public Optional<Refusal> refuse(Step step) {
-    KeyRights rights = rights();
-    return rights.areUnlimited() ? Optional.empty() : refusal(rights, rights.refuse(step));
-  }
-
-  /** Like {@link #refuse(Step)}, for all steps of one command. */
   public Optional<Refusal> refuse(List<Step> steps) {
-    if (rights().areUnlimited()) {
-      return Optional.empty();
+    Refusal tooLarge = SizeCheck.steps(steps, limits.get());
+    if (tooLarge != null) {
+      return Optional.of(tooLarge);
     }
-    for (Step step : steps) {
-      Optional<Refusal> refusal = refuse(step);
-      if (refusal.isPresent()) {
-        return refusal;
-      }
-    }
-    return Optional.empty();
+    KeyRights rights = rights();
+    return rights.areUnlimited() ? Optional.empty() : refusal(rights, rights.refuse(steps));
   }
 
   /** Why the caller may read no key that starts with {@code prefix}; empty if it may read some. */
@@ -120,7 +95,8 @@ public final class GuardedRouter implements Router {
   /** Why the caller may not read a key; empty if it may. */
   public Optional<Refusal> refuseRead(Key key) {
     KeyRights rights = rights();
-    return refusal(rights, rights.refuse(new Operation.Get(key)));
+    return SizeCheck.refuse(key, limits.get())
+        .or(() -> refusal(rights, rights.refuse(new Operation.Get(key))));
   }
 
   /** Whether the caller may read a key. Unlike {@link #refuse}, it records nothing. */
@@ -160,6 +136,11 @@ public final class GuardedRouter implements Router {
   }
 
   private void submit(Execution execution, Request request, Consumer<Outcome> whenDone) {
+    Refusal tooLarge = SizeCheck.operation(request.operation(), limits.get());
+    if (tooLarge != null) {
+      whenDone.accept(new Outcome.Refused(tooLarge));
+      return;
+    }
     Consumer<Outcome> answer =
         audit.includesWrites() && request.operation() instanceof Operation.Write write
             ? new AuditedWrite(write, keyspace().name(), caller.asOfNow(), audit, whenDone)
@@ -187,7 +168,8 @@ public final class GuardedRouter implements Router {
       Execution execution, Request request, List<Operation> reads, Consumer<Outcome> whenDone) {
     List<Part> parts = reads.stream().map(read -> new Part(0, read, List.of())).toList();
     OutcomeCollector collector =
-        OutcomeCollector.of(request.operation(), parts, answerBytes, whenDone);
+        OutcomeCollector.of(
+            request.operation(), parts, limits.get().sessionPendingBytes(), whenDone);
     for (int i = 0; i < reads.size(); i++) {
       int at = i;
       execution.start(request.of(reads.get(i)), outcome -> collector.arrived(at, outcome));
@@ -197,10 +179,19 @@ public final class GuardedRouter implements Router {
   @Override
   public @Nullable Glance glance(int shard, Consistency consistency) {
     Glance glance = router.glance(shard, consistency);
-    KeyRights rights = rights();
-    if (glance == null || rights.areUnlimited()) {
-      return glance;
+    if (glance == null) {
+      return null;
     }
+    KeyRights rights = rights();
+    Glance allowed = rights.areUnlimited() ? glance : withRights(glance, rights);
+    Limits inForce = limits.get();
+    return read -> {
+      Refusal tooLarge = SizeCheck.operation(read, inForce);
+      return tooLarge == null ? allowed.read(read) : new Outcome.Refused(tooLarge);
+    };
+  }
+
+  private Glance withRights(Glance glance, KeyRights rights) {
     PrefixMatcher readable = rights.readable();
     return read -> {
       if (read instanceof Operation.Get get && readable.matches(get.key().bytes())) {

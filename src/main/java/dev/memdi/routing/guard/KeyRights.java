@@ -71,7 +71,7 @@ record KeyRights(
           firstOf(batch.checks(), this::checking)
               .or(() -> firstOf(batch.changes(), this::changing));
       case Operation.Steps steps ->
-          firstOf(steps.checks(), this::checking).or(() -> firstOf(steps.steps(), this::refuse));
+          firstOf(steps.checks(), this::checking).or(() -> refuse(steps.steps()));
     };
   }
 
@@ -94,7 +94,17 @@ record KeyRights(
     return read().within(prefix).inOrder().stream().map(read).toList();
   }
 
-  Optional<Denial> refuse(Step step) {
+  Optional<Denial> refuse(List<Step> steps) {
+    for (int i = 0; i < steps.size(); i++) {
+      Optional<Denial> denial = refuse(steps.get(i));
+      if (denial.isPresent()) {
+        return denial;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Denial> refuse(Step step) {
     return switch (step) {
       case Step.Look look -> reading(look.key());
       case Step.Peek peek -> reading(peek.key());

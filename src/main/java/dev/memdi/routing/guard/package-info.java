@@ -1,4 +1,7 @@
-/** Checks a user's rights on keys before a request reaches its router, and audits writes. */
+/**
+ * Checks the sizes of keys and values and the user's rights before a request reaches its router,
+ * and audits writes.
+ */
 @NullMarked
 package dev.memdi.routing.guard;
 

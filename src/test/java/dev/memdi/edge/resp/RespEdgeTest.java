@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -188,6 +189,27 @@ class RespEdgeTest {
         assertThat(client.read()).isEqualTo(large);
       }
       assertThat(client.read()).startsWith("-ERR").contains("over the limit");
+    }
+  }
+
+  @Test
+  void aKeyOverTheLimitFailsOnlyItsOwnCommand() {
+    String key = "{t}" + "k".repeat(1022);
+    String error = "-ERR the key of 1025 bytes is over the limit of 1024";
+    try (RawRespClient client = nodes.raw(0)) {
+      String ok = client.call("SET", "{t}a", "0");
+      client.write(
+          "GET %s\r\nSET {t}a 1\r\nSET %s 2\r\nDEL {t}a %s\r\nGET {t}a\r\n"
+              .formatted(key, key, key));
+      assertThat(Stream.generate(client::read).limit(5))
+          .containsExactly(error, ok, error, error, "1");
+      assertThat(client.call("WATCH", "{t}a", key)).isEqualTo(error);
+
+      client.call("MULTI");
+      assertThat(client.call("SET", key, "3")).contains("QUEUED");
+      client.call("SET", "{t}a", "4");
+      assertThat(client.call("EXEC")).isEqualTo("[" + error + ", " + ok + "]");
+      assertThat(client.call("GET", "{t}a")).isEqualTo("4");
     }
   }
 

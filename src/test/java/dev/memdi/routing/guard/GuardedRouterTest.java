@@ -10,8 +10,12 @@ import dev.memdi.access.Origin;
 import dev.memdi.access.User;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -19,17 +23,22 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
+import dev.memdi.config.Limits;
 import dev.memdi.routing.PlainRouter;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GuardedRouterTest {
   private final List<String> recorded = new ArrayList<>();
   private boolean includesWrites;
+  private Limits limits = limits(1024, 1024);
   private User user = user("read,write default/orders:");
 
   private final GuardedRouter router =
@@ -52,10 +61,14 @@ class GuardedRouterTest {
               return includesWrites;
             }
           },
-          1 << 20);
+          () -> limits);
 
   private static User user(String... grants) {
     return new User("shop", List.of(), new Grants(Stream.of(grants).map(Grant::parse).toList()));
+  }
+
+  private static Limits limits(int key, int value) {
+    return new Limits(key, value, 1000, 1000, 1 << 20, 1 << 30);
   }
 
   private Outcome submit(Operation operation) {
@@ -156,5 +169,100 @@ class GuardedRouterTest {
     assertThat(answers.getLast()).isInstanceOf(ShardCopy.Next.Lost.class);
     assertThat(recorded)
         .containsExactly("copy-shard default/0 DENIED", "copy-shard default/0 DONE");
+  }
+
+  /** Every step that names a key. */
+  private static List<Step> stepsOn(Key key) {
+    Key other = Key.utf8("k");
+    Step delete = new Step.Make(Operation.Delete.of(key));
+    return List.of(
+        delete,
+        new Step.Look(key),
+        new Step.Peek(key),
+        new Step.Inspect(new Operation.Elements(key, CollectionType.SET, new ElementQuery.Size())),
+        new Step.Alter(key, CollectionType.SET, new ElementEdit.Remove(List.of())),
+        new Step.OnStrings(delete),
+        new Step.AsOf(1, delete),
+        new Step.Together(
+            new Operation.Batch(List.of(new Operation.Check(key, Condition.ABSENT)), List.of())),
+        new Step.Retime(key, Optional.empty(), Step.When.ALWAYS),
+        new Step.Splice(key, 0, Bytes.EMPTY),
+        new Step.AddDecimal(key, BigDecimal.ONE),
+        new Step.Copy(key, other, false, true),
+        new Step.Copy(other, key, false, true));
+  }
+
+  @Test
+  void aKeyOverTheLimitIsRefusedWhereverItStandsAndBeforeTheRights() {
+    limits = limits(4, 8);
+    Key key = Key.utf8("12345");
+    Refusal tooLarge = new Refusal.TooLarge("the key", 5, 4);
+    List<Operation> operations =
+        new ArrayList<>(
+            List.of(
+                new Operation.Get(key),
+                new Operation.GetMany(List.of(Key.utf8("1234"), key)),
+                new Operation.ReadEach(List.of(new Operation.Contains(key))),
+                new Operation.Increment(key, 1),
+                new Operation.SetMany(List.of(set("1234"), set("12345"))),
+                new Operation.Batch(List.of(), List.of(set("12345"))),
+                new Operation.Steps(
+                    List.of(new Operation.Check(key, Condition.ALWAYS)), List.of())));
+    for (Step step : stepsOn(key)) {
+      assertThat(router.refuse(List.of(step))).as("%s", step).contains(tooLarge);
+      operations.add(new Operation.Steps(List.of(), List.of(step)));
+    }
+
+    assertThat(operations).map(this::submit).containsOnly(new Outcome.Refused(tooLarge));
+    assertThat(router.refuseRead(key)).contains(tooLarge);
+    assertThat(recorded).isEmpty();
+  }
+
+  @Test
+  void storedValuesAndNamesFollowTheLimitInForce() {
+    user = User.ANYBODY;
+    Key key = Key.utf8("k");
+    Bytes nine = Bytes.utf8("123456789");
+    List<Step> stores =
+        List.of(
+            new Step.Make(Operation.Set.of(key, nine)),
+            new Step.Make(new Operation.Append(key, nine)),
+            new Step.Splice(key, 0, nine),
+            onHash(new ElementEdit.Put(List.of(new Element(Bytes.EMPTY, nine)), true)),
+            onHash(new ElementEdit.Put(List.of(Element.named(nine)), true)),
+            onHash(new ElementEdit.Increase(nine, 1)),
+            onHash(new ElementEdit.IncreaseDecimal(nine, BigDecimal.ONE)));
+    limits = limits(16, 9);
+    assertThat(router.refuse(stores)).isEmpty();
+
+    limits = limits(16, 8);
+    assertThat(stores)
+        .allSatisfy(step ->
+            assertThat(router.refuse(List.of(step))).containsInstanceOf(Refusal.TooLarge.class));
+    assertThat(router.refuse(List.of(onHash(new ElementEdit.Remove(List.of(nine)))))).isEmpty();
+  }
+
+  private static Step onHash(ElementEdit edit) {
+    return new Step.Alter(Key.utf8("h"), CollectionType.HASH, edit);
+  }
+
+  @Test
+  void aDirectReadRefusesAKeyOverTheLimit() {
+    Router direct =
+        new PlainRouter() {
+          @Override
+          public Glance glance(int shard, Consistency consistency) {
+            return _ -> new Outcome.Unknown("read");
+          }
+        };
+    Caller caller = new Caller(new Origin("resp", "127.0.0.1"), () -> User.ANYBODY);
+    Router.Glance glance =
+        new GuardedRouter(direct, caller, AuditLog.NONE, () -> limits(4, 8))
+            .glance(0, Consistency.LOCAL);
+
+    assertThat(glance.read(new Operation.Get(Key.utf8("1234"))))
+        .isEqualTo(new Outcome.Unknown("read"));
+    assertThat(glance.read(new Operation.Get(Key.utf8("12345"))))
+        .isEqualTo(new Outcome.Refused(new Refusal.TooLarge("the key", 5, 4)));
   }
 }

@@ -71,23 +71,27 @@ public final class BatchRoutes {
         fields -> {
           List<Key> keys = new ArrayList<>();
           for (JsonNode node : fields.list("keys", context.limits().batchOperations())) {
-            keys.add(key(context, node, "keys[%d]".formatted(keys.size())));
+            keys.add(key(node, "keys[%d]".formatted(keys.size())));
           }
           return new Parsed(new Operation.GetMany(keys), keys);
         });
   }
 
   /** A key is a string, or an object with {@code key} or {@code keyBase64}. */
-  private static Key key(RequestContext context, JsonNode node, String where) {
+  private static Key key(JsonNode node, String where) {
     if (node.isTextual()) {
-      return context.key(
+      return RequestContext.nonEmptyKey(
           Utf8.bytes(node.textValue())
               .orElseThrow(() -> Rejection.invalid(where + " has an unpaired surrogate")));
     }
     JsonFields fields = JsonFields.of(node, where);
-    Key key = context.key(fields.bytes("key"));
+    Key key = key(fields);
     fields.end();
     return key;
+  }
+
+  private static Key key(JsonFields fields) {
+    return RequestContext.nonEmptyKey(fields.bytes("key"));
   }
 
   private static CompletionStage<HttpResponse> setMany(RequestContext context) {
@@ -97,7 +101,7 @@ public final class BatchRoutes {
           List<Operation.Set> sets = new ArrayList<>();
           for (JsonNode node : fields.list("sets", context.limits().batchOperations())) {
             JsonFields set = JsonFields.of(node, "sets[%d]".formatted(sets.size()));
-            sets.add(set(context, set));
+            sets.add(set(set));
             set.end();
           }
           return new Parsed(
@@ -105,10 +109,10 @@ public final class BatchRoutes {
         });
   }
 
-  private static Operation.Set set(RequestContext context, JsonFields fields) {
+  private static Operation.Set set(JsonFields fields) {
     return new Operation.Set(
-        context.key(fields.bytes("key")),
-        context.value(fields.bytes("value")),
+        key(fields),
+        fields.bytes("value"),
         RequestContext.expiry(fields.optionalText("ttl")),
         Condition.ALWAYS);
   }
@@ -120,11 +124,11 @@ public final class BatchRoutes {
           int most = context.limits().batchOperations();
           List<Operation.Check> checks = new ArrayList<>();
           for (JsonNode node : fields.optionalList("conditions", most)) {
-            checks.add(check(context, node, "conditions[%d]".formatted(checks.size())));
+            checks.add(check(node, "conditions[%d]".formatted(checks.size())));
           }
           List<Operation.Change> changes = new ArrayList<>();
           for (JsonNode node : fields.list("operations", most)) {
-            changes.add(change(context, node, "operations[%d]".formatted(changes.size())));
+            changes.add(change(node, "operations[%d]".formatted(changes.size())));
           }
           return new Parsed(
               new Operation.Batch(checks, changes),
@@ -132,27 +136,24 @@ public final class BatchRoutes {
         });
   }
 
-  private static Operation.Check check(RequestContext context, JsonNode node, String where) {
+  private static Operation.Check check(JsonNode node, String where) {
     JsonFields fields = JsonFields.of(node, where);
-    Key key = context.key(fields.bytes("key"));
+    Key key = key(fields);
     Condition condition = BatchConditions.condition(fields);
     fields.end();
     return new Operation.Check(key, condition);
   }
 
-  private static Operation.Change change(RequestContext context, JsonNode node, String where) {
+  private static Operation.Change change(JsonNode node, String where) {
     JsonFields fields = JsonFields.of(node, where);
     String op = fields.text("op");
     Operation.Change change =
         switch (op) {
-          case "set" -> set(context, fields);
-          case "delete" -> Operation.Delete.of(context.key(fields.bytes("key")));
+          case "set" -> set(fields);
+          case "delete" -> Operation.Delete.of(key(fields));
           case "incr" ->
-              new Operation.Increment(
-                  context.key(fields.bytes("key")), fields.has("by") ? fields.integer("by") : 1);
-          case "append" ->
-              new Operation.Append(
-                  context.key(fields.bytes("key")), context.value(fields.bytes("value")));
+              new Operation.Increment(key(fields), fields.has("by") ? fields.integer("by") : 1);
+          case "append" -> new Operation.Append(key(fields), fields.bytes("value"));
           default -> throw fields.wrong("op", "is not set, delete, incr or append: '" + op + "'");
         };
     fields.end();

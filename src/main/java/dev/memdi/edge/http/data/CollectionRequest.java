@@ -23,6 +23,7 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.routing.CollectionUse;
+import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,10 +66,7 @@ record CollectionRequest(
   }
 
   private CompletionStage<Outcome.Done> submit(Operation operation) {
-    CollectionUse.refuse(sending.router(), operation)
-        .ifPresent(refusal -> {
-          throw new Rejection(Problem.of(refusal));
-        });
+    context.rejectIf(CollectionUse.refuse(sending.router(), operation));
     return sending.submit(operation);
   }
 
@@ -120,11 +118,9 @@ record CollectionRequest(
     return checked(context.path().bytes(1));
   }
 
+  /** The router checks only names that are stored; HTTP rejects the others too. */
   private Bytes checked(Bytes name) {
-    int limit = context.limits().value();
-    if (name.length() > limit) {
-      throw new Rejection(Problem.of(new Refusal.TooLarge("the " + element, name.length(), limit)));
-    }
+    context.rejectIf(SizeCheck.refuse(type, name, context.limits()));
     return name;
   }
 
@@ -159,7 +155,7 @@ record CollectionRequest(
    */
   CompletionStage<HttpResponse> change(ElementEdit.Put put, List<Bytes> removed) {
     Set<Bytes> added = new HashSet<>();
-    put.elements().forEach(element -> added.add(checked(element.name())));
+    put.elements().forEach(element -> added.add(element.name()));
     for (Bytes name : removed) {
       if (added.contains(checked(name))) {
         throw Rejection.invalid(

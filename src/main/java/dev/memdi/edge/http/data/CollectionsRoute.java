@@ -22,6 +22,7 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
+import dev.memdi.routing.guard.SizeCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +82,7 @@ public final class CollectionsRoute {
     try {
       for (Result.Entry entry :
           body.isEmpty() ? List.<Result.Entry>of() : CopyStream.readPage(new ByteReader(body))) {
-        Key key = context.key(entry.key().bytes());
+        Key key = RequestContext.nonEmptyKey(entry.key().bytes());
         shards
             .computeIfAbsent(sending.router().shardOf(key), _ -> new ArrayList<>())
             .addAll(steps(key, entry, replaced));
@@ -89,9 +90,13 @@ public final class CollectionsRoute {
     } catch (MalformedBytesException e) {
       throw Rejection.invalid("the body is not a page of a backup: " + e.getMessage());
     }
-    return shards.values().stream()
-        .<Operation>map(steps -> new Operation.Steps(List.of(), steps))
-        .toList();
+    List<Operation> writes =
+        shards.values().stream()
+            .<Operation>map(steps -> new Operation.Steps(List.of(), steps))
+            .toList();
+    // before the first write, since a refused request must have changed nothing
+    writes.forEach(write -> context.rejectIf(SizeCheck.refuse(write, context.limits())));
+    return writes;
   }
 
   /** Some keyspaces refuse a deletion that has neither a context nor a condition. */

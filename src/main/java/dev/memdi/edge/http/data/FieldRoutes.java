@@ -85,9 +85,7 @@ public final class FieldRoutes {
     return hash.body(fields -> {
       int most = context.limits().batchOperations();
       List<Element> set = new ArrayList<>();
-      fields
-          .optionalMap("set", most)
-          .forEach((name, value) -> set.add(new Element(name, context.value(value))));
+      fields.optionalMap("set", most).forEach((name, value) -> set.add(new Element(name, value)));
       List<Bytes> removed = fields.optionalStrings("remove", most);
       fields.end();
       if (set.isEmpty() && removed.isEmpty() && !hash.hasTtl()) {

@@ -56,7 +56,7 @@ public final class PlainTextRoutes {
     return context
         .body()
         .read("the form", longestForm(context.limits()))
-        .thenCompose(form -> sending.submit(Operation.Set.of(key, context.value(value(form)))))
+        .thenCompose(form -> sending.submit(Operation.Set.of(key, value(form))))
         .thenApply(
             done -> Responses.text("OK\n").addHeaders(Responses.assurance(done.assurance())));
   }

@@ -94,7 +94,7 @@ public final class UpdateRoutes {
         .thenCompose(body -> {
           JsonFields fields = Json.read(body);
           Condition condition = expected(fields);
-          Bytes value = context.value(fields.bytes("new"));
+          Bytes value = fields.bytes("new");
           fields.end();
           return sending
               .submit(new Operation.Set(key, value, expiry, condition))

@@ -14,6 +14,7 @@ import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -82,23 +83,29 @@ public final class RequestContext {
     return key(path.bytes(0));
   }
 
+  /**
+   * A key in the path or the query. If it is too long, the request is rejected now, before the
+   * client sends a body.
+   */
   public Key key(Bytes bytes) {
+    Key key = nonEmptyKey(bytes);
+    rejectIf(SizeCheck.refuse(key, limits()));
+    return key;
+  }
+
+  /** HTTP has no empty key, since no path could name it. */
+  public static Key nonEmptyKey(Bytes bytes) {
     if (bytes.isEmpty()) {
       throw Rejection.invalid("the key is empty");
-    }
-    if (bytes.length() > limits().key()) {
-      throw new Rejection(
-          Problem.of(new Refusal.TooLarge("the key", bytes.length(), limits().key())));
     }
     return new Key(bytes);
   }
 
-  public Bytes value(Bytes bytes) {
-    if (bytes.length() > limits().value()) {
-      throw new Rejection(
-          Problem.of(new Refusal.TooLarge("the value", bytes.length(), limits().value())));
+  /** Rejects the request if there is a refusal. */
+  public void rejectIf(Optional<Refusal> refusal) {
+    if (refusal.isPresent()) {
+      throw new Rejection(node.problem(refusal.get()));
     }
-    return bytes;
   }
 
   public Optional<String> header(String name) {

@@ -3,7 +3,6 @@ package dev.memdi.edge.http.watch;
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
-import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
@@ -55,11 +54,8 @@ public final class WatchRoute {
     Optional<String> lastSeen = context.header("Last-Event-ID").filter(id -> !id.isEmpty());
     String from = lastSeen.or(() -> context.text("from")).orElse("");
     Router router = context.router();
-    ((GuardedRouter) router) // a GuardedServices has no others
-        .refuseAll(prefix)
-        .ifPresent(refusal -> {
-          throw new Rejection(context.node().problem(refusal));
-        });
+    // GuardedServices has only guarded routers
+    context.rejectIf(((GuardedRouter) router).refuseAll(prefix));
     ReadableKeys readable =
         new ReadableKeys(context.node().caller(), router.keyspace().name(), prefix);
     Keyspace keyspace = router.keyspace();

@@ -39,12 +39,7 @@ public record Call(Command command, List<Bytes> words, Client client, RespBacken
   }
 
   public Key key(int at) {
-    Bytes word = words.get(at);
-    int limit = backend.settings().limits().key();
-    if (word.length() > limit) {
-      throw Errors.of(new Refusal.TooLarge("the key", word.length(), limit));
-    }
-    return new Key(word);
+    return new Key(words.get(at));
   }
 
   /** A step that is refused if its key holds a collection. */

@@ -17,10 +17,12 @@ import dev.memdi.api.Refusal;
 import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -69,9 +71,10 @@ public final class GuardedNode {
     this.node = node;
     this.caller = caller;
     this.audit = audit;
-    this.routers = GuardedRouter.each(node.routers(), caller, audit, node.answerBytes());
-    this.leaderless =
-        GuardedRouter.eachLeaderless(node.routers(), caller, audit, node.answerBytes());
+    Function<Router, GuardedRouter> guard =
+        router -> new GuardedRouter(router, caller, audit, node.limits());
+    this.routers = node.routers().wrapped(guard);
+    this.leaderless = node.routers().leaderlessWrapped(guard);
     this.administration =
         new GuardedAdministration(node.administration(), node.routers()::keyspaces, caller, audit);
     this.last = Rights.of(caller.user());

@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp.command.memdi;
 
-import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.client.protocol.ClientAnswer;
@@ -24,9 +23,10 @@ final class CopiesReader {
     Optional<Refusal> refusal =
         router.isEmpty()
             ? Optional.of(Refusal.Invalid.noKeyspace(asked.keyspace()))
-            : new RequestCheck(call.backend().settings().limits())
-                .refuse(new Operation.Get(asked.key()))
-                .or(() -> router.get().keyspace().refuseLeadersWork("a quorum read"))
+            : router
+                .get()
+                .keyspace()
+                .refuseLeadersWork("a quorum read")
                 .or(() -> router.get().refuseRead(asked.key()));
     answers.owe();
     answers

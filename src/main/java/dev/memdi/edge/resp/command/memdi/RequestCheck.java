@@ -2,7 +2,6 @@ package dev.memdi.edge.resp.command.memdi;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
-import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
@@ -16,20 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Holds requests that come as {@link Operation} to the limits of clients. */
+/**
+ * Bounds the kind of an operation, its number of keys, its page size and its timeout for Java
+ * clients. The router checks the sizes of keys and values.
+ */
 record RequestCheck(Limits limits) {
   Optional<Refusal> refuse(Operation operation) {
     if (operation instanceof Operation.Steps steps && !isEdit(steps)) {
       return Optional.of(new Refusal.Invalid("steps are not served over the network: use a batch"));
-    }
-    for (Key key : operation.keys()) {
-      if (key.bytes().length() > limits.key()) {
-        return Optional.of(new Refusal.TooLarge("the key", key.bytes().length(), limits.key()));
-      }
-    }
-    int longest = longestValue(operation);
-    if (longest > limits.value()) {
-      return Optional.of(new Refusal.TooLarge("the value", longest, limits.value()));
     }
     int parts =
         switch (operation) {
@@ -56,36 +49,6 @@ record RequestCheck(Limits limits) {
                   && all.getFirst().keys().equals(List.of(key));
           default -> false;
         };
-  }
-
-  private static int longestValue(Operation operation) {
-    return switch (operation) {
-      case Operation.Set set -> set.value().length();
-      case Operation.Append append -> append.suffix().length();
-      case Operation.SetMany many -> longestValue(many.sets());
-      case Operation.Batch batch -> longestValue(batch.changes());
-      case Operation.Steps steps ->
-          steps.steps().getFirst() instanceof Step.Alter alter ? longestElement(alter.edit()) : 0;
-      default -> 0;
-    };
-  }
-
-  private static int longestValue(List<? extends Operation> operations) {
-    return operations.stream().mapToInt(RequestCheck::longestValue).max().orElse(0);
-  }
-
-  /** The length of the longest name or value that an edit adds. */
-  private static int longestElement(ElementEdit edit) {
-    return switch (edit) {
-      case ElementEdit.Put(List<Element> elements, _) ->
-          elements.stream()
-              .mapToInt(element -> Math.max(element.name().length(), element.value().length()))
-              .max()
-              .orElse(0);
-      case ElementEdit.Increase(Bytes name, _) -> name.length();
-      case ElementEdit.IncreaseDecimal(Bytes name, _) -> name.length();
-      case ElementEdit.Remove _, ElementEdit.Take _, ElementEdit.Retime _ -> 0;
-    };
   }
 
   /** The same request with a shorter page or timeout if it asks for too much. */
