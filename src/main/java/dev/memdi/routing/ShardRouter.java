@@ -7,7 +7,6 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
-import dev.memdi.api.Durability;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -186,7 +185,7 @@ public final class ShardRouter implements Router {
 
   @Override
   public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-    Optional<Refusal> refusal = refuseMode(request);
+    Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, request);
     if (refusal.isPresent()) {
       whenDone.accept(new Outcome.Refused(refusal.get()));
     } else {
@@ -224,7 +223,7 @@ public final class ShardRouter implements Router {
   }
 
   private Optional<Refusal> refuse(Request request) {
-    Optional<Refusal> mode = refuseMode(request);
+    Optional<Refusal> mode = FeatureCheck.ofKeyspace(keyspace, request);
     if (mode.isPresent()) {
       return mode;
     }
@@ -234,33 +233,6 @@ public final class ShardRouter implements Router {
       case Operation.ReadEach each -> refuseUnlessOfOneShard(each);
       case Operation.Read _, Operation.Change _, Operation.SetMany _ -> Optional.empty();
     };
-  }
-
-  private Optional<Refusal> refuseMode(Request request) {
-    Optional<Refusal> refusal =
-        request.operation() instanceof Operation.Write
-            ? keyspace.refuseMode(request.ack())
-            : keyspace.refuseMode(request.consistency());
-    if (refusal.isPresent()) {
-      return refusal;
-    }
-    Optional<Refusal> context = ContextUse.refuse(keyspace, request.operation());
-    if (context.isPresent()) {
-      return context;
-    }
-    if (request.operation() instanceof Operation.Write
-        && !keyspace.isLeaderless()
-        && !keyspace.durability().gives(request.ack())) {
-      return Optional.of(
-          new Refusal.AckUnavailable(
-              request.ack(),
-              keyspace.durability() == Durability.ASYNC
-                  ? "the log of keyspace %s reaches the disk only after a write is committed"
-                      .formatted(keyspace.name())
-                  : "keyspace %s is held in memory and has no log on disk"
-                      .formatted(keyspace.name())));
-    }
-    return Optional.empty();
   }
 
   private Optional<Refusal> refuseUnlessOfOneShard(Operation operation) {

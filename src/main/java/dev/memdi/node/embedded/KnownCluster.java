@@ -2,7 +2,7 @@ package dev.memdi.node.embedded;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
-import dev.memdi.routing.CollectionUse;
+import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  */
 public record KnownCluster(CompletionStage<Void> seen) {
   void submit(Router router, Request request, Consumer<Outcome> whenDone) {
-    if (CollectionUse.refuse(router, request.operation()).isEmpty()) {
+    if (FeatureCheck.ofCluster(router, request.operation()).isEmpty()) {
       router.submit(request, whenDone);
       return;
     }
@@ -27,7 +27,7 @@ public record KnownCluster(CompletionStage<Void> seen) {
             .orTimeout(request.timeout().toNanos(), TimeUnit.NANOSECONDS)
             .whenComplete((_, _) -> {
               Duration left = request.timeout().minusNanos(System.nanoTime() - begun);
-              CollectionUse.refuse(router, request.operation())
+              FeatureCheck.ofCluster(router, request.operation())
                   .ifPresentOrElse(
                       refusal -> whenDone.accept(new Outcome.Refused(refusal)),
                       () -> router.submit(request.within(left), whenDone));

@@ -22,7 +22,7 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
-import dev.memdi.routing.CollectionUse;
+import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ record CollectionRequest(
   }
 
   private CompletionStage<Outcome.Done> submit(Operation operation) {
-    context.rejectIf(CollectionUse.refuse(sending.router(), operation));
+    context.rejectIf(FeatureCheck.ofCluster(sending.router(), operation));
     return sending.submit(operation);
   }
 

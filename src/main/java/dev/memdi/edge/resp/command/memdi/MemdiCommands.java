@@ -33,7 +33,7 @@ import dev.memdi.edge.resp.dispatch.PacedRequests;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.dispatch.PushedAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.routing.CollectionUse;
+import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.Optional;
@@ -161,7 +161,8 @@ public final class MemdiCommands {
             ? Optional.of(Refusal.Invalid.noKeyspace(asked.keyspace()))
             : check
                 .refuse(asked.request().operation())
-                .or(() -> CollectionUse.refuse(router.orElseThrow(), asked.request().operation()));
+                .or(() ->
+                    FeatureCheck.ofCluster(router.orElseThrow(), asked.request().operation()));
     if (refusal.isPresent()) {
       Outcome refused = new Outcome.Refused(refusal.get());
       answers.end(

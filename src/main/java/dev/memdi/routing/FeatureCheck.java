@@ -1,0 +1,122 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Step;
+import java.util.List;
+import java.util.Optional;
+
+/** Refuses requests that need a feature that their keyspace or an older node does not have. */
+public final class FeatureCheck {
+  private FeatureCheck() {}
+
+  /**
+   * Refuses an operation that a node of an earlier release could not read in its log, such as one
+   * on a hash. Callers ask before they submit.
+   */
+  public static Optional<Refusal> ofCluster(Router router, Operation operation) {
+    int needed = level(operation);
+    if (needed == 0 || router.level() >= needed) {
+      return Optional.empty();
+    }
+    String what = needed == ClusterView.Node.COLLECTIONS ? "hashes and sets" : "these operations";
+    return Optional.of(
+        new Refusal.Unavailable(
+            what
+                + " need all nodes of the cluster to know them: this node is not in it yet, or one"
+                + " has an earlier version"));
+  }
+
+  private static int level(Operation operation) {
+    return switch (operation) {
+      case Operation.Elements _ -> ClusterView.Node.COLLECTIONS;
+      case Operation.UnchangedSince _ -> ClusterView.Node.UNCHANGED_SINCE;
+      case Operation.ReadEach(List<Operation.Read> reads) ->
+          reads.stream().mapToInt(FeatureCheck::level).max().orElse(0);
+      case Operation.Steps steps ->
+          steps.steps().stream().mapToInt(FeatureCheck::level).max().orElse(0);
+      default -> 0;
+    };
+  }
+
+  private static int level(Step step) {
+    return switch (step) {
+      case Step.Inspect _, Step.Alter _, Step.OnStrings _ -> ClusterView.Node.COLLECTIONS;
+      case Step.AsOf _ -> ClusterView.Node.EXACT_EXPIRY;
+      default -> 0;
+    };
+  }
+
+  /** Refuses an ack, a consistency or a causal context that the keyspace does not support. */
+  static Optional<Refusal> ofKeyspace(Keyspace keyspace, Request request) {
+    boolean writes = request.operation() instanceof Operation.Write;
+    Optional<Refusal> mode =
+        writes ? keyspace.refuseMode(request.ack()) : keyspace.refuseMode(request.consistency());
+    if (mode.isPresent() || keyspace.isLeaderless()) {
+      return mode;
+    }
+    if (hasContext(request.operation())) {
+      return Optional.of(
+          new Refusal.Invalid(
+              "keyspace %s has leaders: its keys have one value, and no context"
+                  .formatted(keyspace.name())));
+    }
+    if (writes && !keyspace.durability().gives(request.ack())) {
+      String why =
+          keyspace.durability() == Durability.ASYNC
+              ? "the log of keyspace %s reaches the disk only after a write is committed"
+              : "keyspace %s is held in memory and has no log on disk";
+      return Optional.of(new Refusal.AckUnavailable(request.ack(), why.formatted(keyspace.name())));
+    }
+    return Optional.empty();
+  }
+
+  private static boolean hasContext(Operation operation) {
+    return switch (operation) {
+      case Operation.GetVersions _ -> true;
+      case Operation.Set set -> set.condition() instanceof Condition.Seen;
+      case Operation.Delete delete -> delete.condition() instanceof Condition.Seen;
+      case Operation.SetMany many -> anyHasContext(many.sets());
+      case Operation.Batch batch ->
+          anyCheckHasContext(batch.checks()) || anyHasContext(batch.changes());
+      case Operation.Steps steps ->
+          anyCheckHasContext(steps.checks()) || anyStepHasContext(steps.steps());
+      default -> false;
+    };
+  }
+
+  // Loops and not streams, since every request passes here.
+
+  private static boolean anyHasContext(Iterable<? extends Operation> operations) {
+    for (Operation operation : operations) {
+      if (hasContext(operation)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean anyCheckHasContext(Iterable<Operation.Check> checks) {
+    for (Operation.Check check : checks) {
+      if (check.condition() instanceof Condition.Seen) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean anyStepHasContext(Iterable<Step> steps) {
+    for (Step step : steps) {
+      if ((step instanceof Step.Make make && hasContext(make.change()))
+          || (step instanceof Step.Together together && hasContext(together.batch()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
