@@ -172,8 +172,13 @@ public final class AccessControl implements Access, AutoCloseable {
   private SignIn answer(Origin origin, String name, Optional<Match> match, AddressLimits ifWrong) {
     Optional<Caller> caller =
         match
-            .map(
-                found -> caller(origin, found.account().user().name(), Optional.of(found.secret())))
+            .map(found ->
+                new SignedIn(
+                    users,
+                    found.account().user().name(),
+                    Optional.of(found.secret()),
+                    _ -> User.NOBODY))
+            .map(user -> new Caller(origin, user))
             .filter(found -> !found.user().isAnonymous()); // the file may have changed meanwhile
     if (caller.isPresent()) {
       accepted.increment();
@@ -186,11 +191,6 @@ public final class AccessControl implements Access, AutoCloseable {
     return WRONG;
   }
 
-  @Override
-  public Optional<Caller> certified(Origin origin, String user) {
-    return users.current().account(user).map(_ -> caller(origin, user, Optional.empty()));
-  }
-
   /** Anonymous while there is no such user: it may be added while the connection lives. */
   @Override
   public Caller callerOf(Origin origin, Optional<String> certifiedUser) {
@@ -198,10 +198,6 @@ public final class AccessControl implements Access, AutoCloseable {
         .map(name ->
             new Caller(origin, new SignedIn(users, name, Optional.empty(), UserList::anonymous)))
         .orElseGet(() -> anonymous(origin));
-  }
-
-  private Caller caller(Origin origin, String name, Optional<StoredSecret> secret) {
-    return new Caller(origin, new SignedIn(users, name, secret, _ -> User.NOBODY));
   }
 
   /**

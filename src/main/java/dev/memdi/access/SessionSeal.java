@@ -15,8 +15,6 @@ import javax.crypto.spec.SecretKeySpec;
  * does. A user who may do everything needs no protection from others like him.
  */
 public final class SessionSeal {
-  /** There are no sessions for who has no secret, and may not do everything. */
-  static final SessionSeal NONE = new SessionSeal(List.of());
 
   static final SessionSeal COMMON = new SessionSeal(List.of(Bytes.utf8("common")));
 

@@ -75,11 +75,6 @@ public final class UserFileEditor {
     return read().roles();
   }
 
-  /** Adds a user without grants of its own. */
-  public void add(String name, List<String> roles, String secret) throws IOException {
-    add(name, roles, List.of(), secret);
-  }
-
   /**
    * Adds a user, and creates the file if there is none.
    *

@@ -44,10 +44,6 @@ record TlsContexts(
   /** A client that has signed in an hour ago shows its certificate again. */
   private static final long SESSION_SECONDS = 3600;
 
-  static TlsContexts of(CertificateSet certificates, TlsSettings settings) {
-    return of(certificates, Optional.empty(), settings);
-  }
-
   /**
    * @param server what clients see in place of the node's own certificate
    */

@@ -387,7 +387,7 @@ class AccessControlTest {
     write(shop("writer"));
     AccessControl access = open();
     Caller caller = accepted(signIn(access, HOME, "shop", secret));
-    Caller certified = access.certified(HOME, "shop").orElseThrow();
+    Caller certified = access.callerOf(HOME, Optional.of("shop"));
 
     write(shop("reader"));
     assertThat(caller.user().grants().allows(Verb.WRITE)).isTrue();
@@ -403,7 +403,7 @@ class AccessControlTest {
     write(ada("correct horse"));
     access.tick();
     assertThat(certified.user()).isEqualTo(User.NOBODY);
-    assertThat(access.certified(HOME, "shop")).isEmpty();
+    assertThat(access.callerOf(HOME, Optional.of("shop")).user()).isEqualTo(User.NOBODY);
   }
 
   /** Its connection may live long, and be there first. */

@@ -26,6 +26,50 @@ public final class FixedAccess implements Access {
   private volatile boolean busy;
   private volatile CompletableFuture<Void> checked = CompletableFuture.completedFuture(null);
 
+  /** Everyone may do everything: there are no users. */
+  public static final Access OPEN =
+      new Access() {
+        @Override
+        public Caller anonymous(Origin origin) {
+          return new Caller(origin, () -> User.ANYBODY);
+        }
+
+        @Override
+        public CompletionStage<SignIn> signIn(Origin origin, String user, Bytes secret) {
+          return noUsers();
+        }
+
+        @Override
+        public CompletionStage<SignIn> signIn(Origin origin, Bytes secret) {
+          return noUsers();
+        }
+
+        @Override
+        public Caller callerOf(Origin origin, Optional<String> certifiedUser) {
+          return anonymous(origin);
+        }
+
+        @Override
+        public List<User> users() {
+          return List.of();
+        }
+
+        @Override
+        public Optional<String> reload() {
+          return Optional.of("this node has no file of users (memdi.access.file)");
+        }
+
+        @Override
+        public AuditLog audit() {
+          return AuditLog.NONE;
+        }
+
+        private static CompletionStage<SignIn> noUsers() {
+          return CompletableFuture.completedFuture(
+              new SignIn.Rejected("this node has no users (memdi.access.file)"));
+        }
+      };
+
   private record Account(User user, Bytes secret) {}
 
   /** Adds a user, or replaces the one with this name. The grants are as in {@link Grant#parse}. */
@@ -135,8 +179,11 @@ public final class FixedAccess implements Access {
   }
 
   @Override
-  public Optional<Caller> certified(Origin origin, String user) {
-    return Optional.ofNullable(accounts.get(user)).map(account -> caller(origin, account));
+  public Caller callerOf(Origin origin, Optional<String> certifiedUser) {
+    return certifiedUser
+        .map(accounts::get)
+        .map(account -> caller(origin, account))
+        .orElseGet(() -> anonymous(origin));
   }
 
   @Override

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 class OpenPortsTest {
   @Test
   void portsOnThisMachineOnlyAreNotOpen() {
-    assertThat(warnings("", Access.OPEN)).isEmpty();
-    assertThat(warnings("memdi.node.http.host = localhost", Access.OPEN)).isEmpty();
-    assertThat(warnings("memdi.node.http.host = \"::1\"", Access.OPEN)).isEmpty();
-    assertThat(warnings("memdi.node.http { enabled = off, host = 0.0.0.0 }", Access.OPEN))
+    assertThat(warnings("", FixedAccess.OPEN)).isEmpty();
+    assertThat(warnings("memdi.node.http.host = localhost", FixedAccess.OPEN)).isEmpty();
+    assertThat(warnings("memdi.node.http.host = \"::1\"", FixedAccess.OPEN)).isEmpty();
+    assertThat(warnings("memdi.node.http { enabled = off, host = 0.0.0.0 }", FixedAccess.OPEN))
         .isEmpty();
   }
 
@@ -21,7 +21,7 @@ class OpenPortsTest {
   void eachPortThatOthersReachIsNamedWithWhatToDo() {
     String both = "memdi.node { http.host = 0.0.0.0, resp { enabled = on, host = 0.0.0.0 } }";
 
-    assertThat(warnings(both, Access.OPEN))
+    assertThat(warnings(both, FixedAccess.OPEN))
         .hasSize(2)
         .allSatisfy(line -> assertThat(line).endsWith("memdi user add admin --role admin"))
         .satisfiesExactly(

@@ -31,7 +31,7 @@ class UserFileEditorTest {
 
   private void add(String name) {
     try {
-      new UserFileEditor(file()).add(name, List.of("reader"), secret());
+      new UserFileEditor(file()).add(name, List.of("reader"), List.of(), secret());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -64,14 +64,14 @@ class UserFileEditorTest {
   void changeFailsWhileAnotherProcessDoesNotFinish() throws IOException {
     UserFileEditor editor = new UserFileEditor(file(), Duration.ZERO);
     try (UserFileLock _ = UserFileLock.of(file().toAbsolutePath(), Duration.ZERO)) {
-      assertThatThrownBy(() -> editor.add("shop", List.of("reader"), secret()))
+      assertThatThrownBy(() -> editor.add("shop", List.of("reader"), List.of(), secret()))
           .isInstanceOf(IOException.class)
           .hasMessage(
               "another process is changing %s and does not finish: try again later"
                   .formatted(file()));
       assertThat(file()).doesNotExist();
     }
-    editor.add("shop", List.of("reader"), secret());
+    editor.add("shop", List.of("reader"), List.of(), secret());
     assertThat(editor.users()).hasSize(1);
   }
 

@@ -11,6 +11,7 @@ import dev.memdi.tls.CertificateWriter.Wish;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,7 @@ class LinkTrustTest {
             List.of(own.certificate()),
             own.key(),
             List.of(ca.certificate(), otherCa.certificate())),
+        Optional.empty(),
         SETTINGS);
   }
 
@@ -55,6 +57,7 @@ class LinkTrustTest {
     Issued own = CertificateWriter.signedBy(ca, wish(Use.NODE, "node", NAME));
     return TlsContexts.of(
         new CertificateSet(List.of(own.certificate()), own.key(), List.of(ca.certificate())),
+        Optional.empty(),
         SETTINGS);
   }
 
@@ -95,6 +98,7 @@ class LinkTrustTest {
                 List.of(own.certificate(), between.certificate()),
                 own.key(),
                 List.of(ca.certificate())),
+            Optional.empty(),
             SETTINGS);
     try (LinkEnds ends = new LinkEnds(node, node())) {
       assertThat(ends.shakeHands()).isTrue();

@@ -15,6 +15,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -62,7 +63,8 @@ class NodeTrustTest {
                   .flatMap(End::certificates)
                   .distinct()
                   .toList());
-      return TlsContexts.of(this == NODE ? trustingOurs(set, ca) : set, SETTINGS).remoting();
+      return TlsContexts.of(this == NODE ? trustingOurs(set, ca) : set, Optional.empty(), SETTINGS)
+          .remoting();
     }
 
     private static CertificateSet trustingOurs(CertificateSet set, PemFile ca) throws Exception {

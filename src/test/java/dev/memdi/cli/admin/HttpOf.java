@@ -3,6 +3,7 @@ package dev.memdi.cli.admin;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Memdi;
 import dev.memdi.access.Access;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.link.LoopExecutor;
@@ -23,7 +24,7 @@ public final class HttpOf {
 
   /** Where it is served. */
   public static String url(Memdi node) throws Exception {
-    return url(node, Access.OPEN);
+    return url(node, FixedAccess.OPEN);
   }
 
   public static String url(Memdi node, Access access) throws Exception {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.server.HttpServer;
 import dev.memdi.routing.Routers;
@@ -95,7 +96,7 @@ public abstract class HttpEdgeFixture {
 
   /** Who may use the server: everyone. */
   public Access access() {
-    return Access.OPEN;
+    return FixedAccess.OPEN;
   }
 
   /** Between the signs of life of a watch. */

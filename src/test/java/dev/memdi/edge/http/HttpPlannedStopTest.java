@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.memdi.access.Access;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Outcome;
 import dev.memdi.link.LoopExecutor;
 import dev.memdi.routing.Routers;
@@ -44,7 +44,7 @@ class HttpPlannedStopTest {
                 HttpEdgeFixture.SETTINGS,
                 new Routers(List.of(router)),
                 new FakeAdministration(),
-                Access.OPEN,
+                FixedAccess.OPEN,
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
             .toCompletableFuture()
             .get(30, TimeUnit.SECONDS);

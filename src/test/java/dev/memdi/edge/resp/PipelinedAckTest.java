@@ -3,7 +3,7 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Memdi;
-import dev.memdi.access.Access;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
@@ -57,7 +57,7 @@ class PipelinedAckTest {
         RespNode.start(1, "memdi { cluster.durability = sync, node.data = \"" + directory + "\" }");
     Memdi memdi = node.cluster().node(0);
     Router recorded = new Recorded(memdi.routers().byDefault());
-    port = RespNode.serve(memdi, "", new Routers(List.of(recorded)), Access.OPEN);
+    port = RespNode.serve(memdi, "", new Routers(List.of(recorded)), FixedAccess.OPEN);
   }
 
   @AfterAll

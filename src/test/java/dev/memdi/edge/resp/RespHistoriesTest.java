@@ -3,7 +3,7 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Memdi;
-import dev.memdi.access.Access;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -91,7 +91,7 @@ class RespHistoriesTest {
   private static Verdict judgeWith(UnaryOperator<Router> bug) throws Exception {
     Memdi node = SharedClusters.oneNode().node(0);
     Routers routers = new Routers(List.of(bug.apply(node.routers().byDefault())));
-    int port = RespNode.serve(node, "memdi.requests.timeout = 1m", routers, Access.OPEN);
+    int port = RespNode.serve(node, "memdi.requests.timeout = 1m", routers, FixedAccess.OPEN);
     try (RecordedClients clients = new RecordedClients(() -> port)) {
       clients.awaitProgress(4 * PROGRESS);
       return judge(clients.history());

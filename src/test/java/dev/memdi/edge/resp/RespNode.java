@@ -5,6 +5,7 @@ import dev.memdi.MachineClock;
 import dev.memdi.Memdi;
 import dev.memdi.Ports;
 import dev.memdi.access.Access;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Key;
 import dev.memdi.api.Status;
 import dev.memdi.client.ClientCluster;
@@ -82,7 +83,7 @@ public final class RespNode implements AutoCloseable {
   RespNode server(String settings) {
     Memdi node = cluster.node(0);
     RespNode further = new RespNode(cluster, sockets, false);
-    further.add(serve(node, SETTINGS + settings, node.routers(), Access.OPEN));
+    further.add(serve(node, SETTINGS + settings, node.routers(), FixedAccess.OPEN));
     return further;
   }
 

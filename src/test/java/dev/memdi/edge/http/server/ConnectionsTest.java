@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.memdi.access.Access;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.HttpEdgeFixture;
@@ -192,7 +192,7 @@ public class ConnectionsTest extends HttpEdgeFixture {
                 same,
                 routers(),
                 administration,
-                Access.OPEN,
+                FixedAccess.OPEN,
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 beat())
             .toCompletableFuture();

@@ -1,7 +1,7 @@
 package dev.memdi.edge.http.server;
 
 import com.typesafe.config.ConfigFactory;
-import dev.memdi.access.Access;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.DataPath;
 import dev.memdi.edge.http.FakeAdministration;
@@ -44,7 +44,7 @@ final class OneThreadHost {
             HttpEdgeFixture.SETTINGS,
             new Routers(List.of(router)),
             new FakeAdministration(),
-            Access.OPEN,
+            FixedAccess.OPEN,
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
             Duration.ofMinutes(1))
         .toCompletableFuture()
