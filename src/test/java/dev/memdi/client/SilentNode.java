@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import javax.net.ServerSocketFactory;
@@ -80,7 +81,9 @@ final class SilentNode implements AutoCloseable {
                 "silent",
                 List.of(self),
                 List.of("silent"),
-                0)
+                0,
+                Optional.empty(),
+                false)
             .toBytes();
     out.write(("$" + map.length() + "\r\n").getBytes(StandardCharsets.US_ASCII));
     out.write(map.array(), 0, map.length());

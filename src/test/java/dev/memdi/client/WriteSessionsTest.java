@@ -49,7 +49,9 @@ class WriteSessionsTest {
 
   @Test
   void whoCannotHaveASessionSeldomAsks() {
-    sessions.offered(new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), List.of(), 3), 0);
+    sessions.offered(
+        new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), List.of(), 3, Optional.empty(), false),
+        0);
     assertThat(sessions.isDue(Duration.ofSeconds(59).toNanos())).isFalse();
     assertThat(sessions.isDue(Duration.ofMinutes(1).toNanos())).isTrue();
   }

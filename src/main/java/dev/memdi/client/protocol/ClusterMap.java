@@ -64,29 +64,6 @@ public record ClusterMap(
     leaders = List.copyOf(leaders);
   }
 
-  /** The map of a node that offers no session. */
-  public ClusterMap(
-      String keyspace,
-      RequestOptions defaults,
-      int longestWord,
-      long longestCommand,
-      String self,
-      List<Node> nodes,
-      List<String> leaders,
-      int level) {
-    this(
-        keyspace,
-        defaults,
-        longestWord,
-        longestCommand,
-        self,
-        nodes,
-        leaders,
-        level,
-        Optional.empty(),
-        false);
-  }
-
   public Optional<Node> node(String name) {
     return nodes.stream().filter(node -> node.name().equals(name)).findFirst();
   }

@@ -11,7 +11,6 @@ import dev.memdi.edge.resp.dispatch.CommandBatch;
 import dev.memdi.edge.resp.dispatch.CommandDispatcher;
 import dev.memdi.edge.resp.dispatch.Errors;
 import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.dispatch.ReplyBuilder;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.dispatch.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -99,8 +98,7 @@ final class CommandPipeline {
   /** Starts the next batch. The queue must not be empty. */
   void next() {
     busy = true;
-    CommandBatch.Wish wish = client.wish();
-    CommandBatch batch = new CommandBatch(client.router(), wish);
+    CommandBatch batch = new CommandBatch(client.router(), client.wish());
     Router.@Nullable Glance[] glances = new Router.Glance[client.router().shards()];
     ReplyWriter out = new ReplyWriter(client.version(), usualBytes);
     List<Supplier<Reply>> waiting = new ArrayList<>(); // all replies from the first pending one on
@@ -128,22 +126,7 @@ final class CommandPipeline {
             waiting.add(reply);
           }
         }
-        case Plan.Keyed keyed -> {
-          Outcome outcome = waiting.isEmpty() ? glance(keyed.steps(), wish, glances) : null;
-          if (outcome != null) {
-            answer(ReplyBuilder.of(keyed, new StepAnswers(outcome)), out);
-            break;
-          }
-          Optional<Refusal> refusal = client.router().refuse(keyed.steps());
-          if (refusal.isPresent()) { // by itself, or the router would refuse the whole batch
-            waiting.add(() -> {
-              throw Errors.of(refusal.get());
-            });
-          } else {
-            int number = batch.add(keyed.steps());
-            waiting.add(() -> keyed.reply().apply(batch.answers(number)));
-          }
-        }
+        case Plan.Keyed keyed -> readOrAdd(keyed, batch, glances, out, waiting);
         case Plan.Later _, Plan.Awaited _ -> {
           if (together) {
             throw new IllegalStateException("an asynchronous command must run alone: " + found);
@@ -166,7 +149,28 @@ final class CommandPipeline {
       flushSoon();
     }
     unanswered = waiting.size();
-    batch.begin(() -> onThread(() -> done(out, waiting, count)));
+    batch.begin(() -> onThread(context, () -> done(out, waiting, count)));
+  }
+
+  /** Answers a read from this node's own state if it can. Otherwise adds the steps to the batch. */
+  private void readOrAdd(
+      Plan.Keyed keyed,
+      CommandBatch batch,
+      Router.@Nullable Glance[] glances,
+      ReplyWriter out,
+      List<Supplier<Reply>> waiting) {
+    Outcome outcome = waiting.isEmpty() ? glance(keyed.steps(), batch.wish(), glances) : null;
+    if (outcome != null) {
+      answer(keyed.replyTo(new StepAnswers(outcome)), out);
+      return;
+    }
+    Optional<Refusal> refusal = client.router().refuse(keyed.steps());
+    if (refusal.isPresent()) { // by itself, or the router would refuse the whole batch
+      waiting.add(() -> Reply.error(Errors.line(refusal.get())));
+    } else {
+      int number = batch.add(keyed.steps());
+      waiting.add(() -> keyed.reply().apply(batch.answers(number)));
+    }
   }
 
   private void runAlone(Plan plan, ReplyWriter out) {
@@ -180,7 +184,7 @@ final class CommandPipeline {
                     () -> {
                       throw new IllegalStateException("an asynchronous command failed", failure);
                     })
-                .thenAccept(rest -> onThread(() -> goOn(rest, out)));
+                .thenAccept(rest -> onThread(context, () -> goOn(rest, out)));
       }
       case Plan.Keyed _ -> throw new IllegalStateException("steps must begin their command");
     }
@@ -192,7 +196,7 @@ final class CommandPipeline {
         runAlone(rest.get(), out);
       }
     } catch (RuntimeException e) {
-      done(out, List.of(() -> ReplyBuilder.of(e)), 1);
+      done(out, List.of(() -> Errors.reply(e)), 1);
     }
   }
 
@@ -216,7 +220,7 @@ final class CommandPipeline {
   }
 
   /** Runs {@code work} on the channel's thread; drops it if the server has stopped. */
-  private void onThread(Runnable work) {
+  static void onThread(ChannelHandlerContext context, Runnable work) {
     try {
       context.executor().execute(work);
     } catch (RejectedExecutionException e) {
@@ -253,15 +257,17 @@ final class CommandPipeline {
       context.flush();
     } else if (!flushing) {
       flushing = true;
-      onThread(() -> {
-        flushing = false;
-        context.flush();
-      });
+      onThread(
+          context,
+          () -> {
+            flushing = false;
+            context.flush();
+          });
     }
   }
 
   private void answer(Supplier<Reply> making, ReplyWriter out) {
-    answer(ReplyBuilder.of(making), out);
+    answer(Errors.replyOrError(making), out);
   }
 
   private void answer(Reply reply, ReplyWriter out) {

@@ -1,5 +1,7 @@
 package dev.memdi.edge.resp;
 
+import static dev.memdi.edge.resp.CommandPipeline.onThread;
+
 import dev.memdi.access.Need;
 import dev.memdi.access.Origin;
 import dev.memdi.edge.resp.dispatch.Client;
@@ -21,7 +23,6 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -264,15 +265,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     inbox.close();
     var _ =
         context.writeAndFlush(context.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
-  }
-
-  /** Runs {@code work} on the channel's thread; drops it if the server has stopped. */
-  private static void onThread(ChannelHandlerContext context, Runnable work) {
-    try {
-      context.executor().execute(work);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("dropped a message, since the server has stopped", e);
-    }
   }
 
   /** Sends a message, or disconnects a client whose unread messages take too much memory. */

@@ -72,7 +72,9 @@ class ClientProtocolTest {
             "a",
             List.of(new ClusterMap.Node("a", "::1", 1), new ClusterMap.Node("b", "host", 65_535)),
             List.of("a", "", "b"),
-            ClusterMap.WATCHES);
+            ClusterMap.WATCHES,
+            Optional.empty(),
+            false);
     assertThat(ClusterMap.of(map.toBytes())).isEqualTo(map);
     Bytes later = map.toBytes().concat(Bytes.utf8("what a later version adds"));
     assertThat(ClusterMap.of(later)).isEqualTo(map);
@@ -133,7 +135,8 @@ class ClientProtocolTest {
   /** A node of an earlier version says nothing of its level. */
   @Test
   void earlierNodeHasNoLevel() {
-    ClusterMap map = new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), List.of("a"), 1);
+    ClusterMap map =
+        new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), List.of("a"), 1, Optional.empty(), false);
     byte[] bytes = map.toBytes().array();
     Bytes earlier = Bytes.wrap(Arrays.copyOf(bytes, map.toBytes().length() - 1));
     assertThat(ClusterMap.of(earlier).level()).isZero();

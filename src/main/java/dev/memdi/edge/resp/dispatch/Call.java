@@ -73,4 +73,20 @@ public record Call(Command command, List<Bytes> words, Client client, RespBacken
       throw Errors.of(new Refusal.CrossShard());
     }
   }
+
+  /** Fails unless the argument is 0, the number of the only database. */
+  public void checkDatabase(int at) {
+    if (integer(at) != 0) {
+      throw new CommandException("ERR DB index is out of range");
+    }
+  }
+
+  /** Fails if a subcommand has more than one argument. */
+  public void checkAtMostOneArgument() {
+    if (size() > 3) {
+      throw new CommandException(
+          "ERR unknown subcommand or wrong number of arguments for '%s'. Try %s HELP."
+              .formatted(WireRequest.shortened(word(1)), option(0)));
+    }
+  }
 }

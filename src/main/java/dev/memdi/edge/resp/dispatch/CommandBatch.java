@@ -98,6 +98,10 @@ public final class CommandBatch {
     this.wish = wish;
   }
 
+  public Wish wish() {
+    return wish;
+  }
+
   /** Adds the steps of one command; returns the number for {@link #answers}. */
   public int add(List<Step> ofCommand) {
     if (commands == begins.length) {

@@ -37,8 +37,7 @@ public final class CommandDispatcher {
           found.orElseThrow(
               () -> backend.commands().unknown(request, !backend.access().users().isEmpty()));
       if (!command.takes(request.words().size())) {
-        throw new CommandException(
-            "ERR wrong number of arguments for '" + command.name() + "' command");
+        throw CommandException.arity(command.name());
       }
       Call call = new Call(command, request.words(), client, backend);
       client.node().check(call);
@@ -57,7 +56,7 @@ public final class CommandDispatcher {
       return Plan.now(Reply.error(e.line()));
     } catch (RuntimeException e) {
       LOG.error("the command {} failed with an internal error", request.name(), e);
-      return Plan.now(Reply.error(ReplyBuilder.INTERNAL));
+      return Plan.now(Reply.error(Errors.INTERNAL));
     }
   }
 
@@ -67,12 +66,7 @@ public final class CommandDispatcher {
   public static Plan allowed(Call call) {
     Plan plan = call.command().action().plan(call);
     if (plan instanceof Plan.Keyed keyed) {
-      call.client()
-          .router()
-          .refuse(keyed.steps())
-          .ifPresent(refusal -> {
-            throw Errors.of(refusal);
-          });
+      call.client().router().refuse(keyed.steps()).ifPresent(Errors::raise);
     }
     return plan;
   }

@@ -16,11 +16,8 @@ public final class CommandException extends RuntimeException {
     return new CommandException("ERR value is not an integer or out of range");
   }
 
-  /** For an existing subcommand with wrong arguments. */
-  public static CommandException subcommand(Call call) {
-    return new CommandException(
-        "ERR unknown subcommand or wrong number of arguments for '%s'. Try %s HELP."
-            .formatted(CommandTable.cut(call.word(1)), call.option(0)));
+  public static CommandException arity(String command) {
+    return new CommandException("ERR wrong number of arguments for '" + command + "' command");
   }
 
   /** Whether the user may not do this. */

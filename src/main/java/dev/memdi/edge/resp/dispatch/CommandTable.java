@@ -14,7 +14,6 @@ import java.util.TreeMap;
 
 /** Finds commands by name, for the dispatcher, {@code COMMAND} and docs/redis.md. */
 public final class CommandTable {
-  private static final int SHOWN = 128;
 
   /**
    * Commands for scripts and functions, which are not supported. They have their own error: some
@@ -86,7 +85,8 @@ public final class CommandTable {
     if (commands.containsKey(request.name())) {
       return new CommandException(
           "ERR unknown subcommand '%s'. Try %s HELP."
-              .formatted(cut(words.get(1)), request.name().toUpperCase(Locale.ROOT)));
+              .formatted(
+                  WireRequest.shortened(words.get(1)), request.name().toUpperCase(Locale.ROOT)));
     }
     if (SCRIPTING.contains(request.name())) {
       return new CommandException(
@@ -95,18 +95,14 @@ public final class CommandTable {
     }
     StringBuilder line =
         new StringBuilder("ERR unknown command '")
-            .append(cut(words.getFirst()))
+            .append(WireRequest.shortened(words.getFirst()))
             .append("', with args beginning with: ");
     int begin = line.length();
-    for (int i = 1; !maySecretsBeIn && i < words.size() && line.length() - begin < SHOWN; i++) {
-      line.append('\'').append(cut(words.get(i))).append("' ");
+    for (int i = 1;
+        !maySecretsBeIn && i < words.size() && line.length() - begin < WireRequest.SHOWN;
+        i++) {
+      line.append('\'').append(WireRequest.shortened(words.get(i))).append("' ");
     }
     return new CommandException(line.toString());
-  }
-
-  /** A word, shortened for an error message. */
-  public static String cut(Bytes word) {
-    String text = WireRequest.text(word);
-    return text.length() > SHOWN ? text.substring(0, SHOWN) : text;
   }
 }

@@ -2,13 +2,21 @@ package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Maps failed operations to Redis errors. If an error does not start with {@code UNKNOWN}, the
  * operation was certainly not executed.
  */
 public final class Errors {
+  public static final String INTERNAL = "ERR internal error; see the log of the node for details";
+
   static final String DENIED = "NOPERM ";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
 
   private static final String WRONG_TYPE =
       "WRONGTYPE Operation against a key holding the wrong kind of value";
@@ -21,6 +29,27 @@ public final class Errors {
 
   public static CommandException of(Refusal refusal) {
     return new CommandException(line(refusal));
+  }
+
+  public static void raise(Refusal refusal) {
+    throw of(refusal);
+  }
+
+  /** Creates a reply, and turns any failure into an error reply. */
+  public static Reply replyOrError(Supplier<Reply> reply) {
+    try {
+      return reply.get();
+    } catch (RuntimeException e) { // without a reply, the client would mismatch all later ones
+      return reply(e);
+    }
+  }
+
+  public static Reply reply(RuntimeException failure) {
+    if (failure instanceof CommandException error) {
+      return Reply.error(error.line());
+    }
+    LOG.error("creating a reply failed with an internal error", failure);
+    return Reply.error(INTERNAL);
   }
 
   /** For a transaction of which nothing was executed. */

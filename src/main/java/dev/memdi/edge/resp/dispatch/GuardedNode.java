@@ -16,6 +16,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.edge.resp.protocol.Glob;
+import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -182,7 +183,7 @@ public final class GuardedNode {
   /** What an operator's command concerns. The words after it may be secret. */
   private static String target(Call call) {
     int first = call.command().isSubcommand() ? 2 : 1;
-    return call.size() > first ? CommandTable.cut(call.word(first)) : "";
+    return call.size() > first ? WireRequest.shortened(call.word(first)) : "";
   }
 
   private CommandException denied(Command command, Need need) {

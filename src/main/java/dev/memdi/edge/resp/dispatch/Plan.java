@@ -25,6 +25,11 @@ public sealed interface Plan {
     public Keyed {
       steps = List.copyOf(steps);
     }
+
+    /** The reply to the outcomes of the steps; an error reply if one of them has failed. */
+    public Reply replyTo(StepAnswers answers) {
+      return Errors.replyOrError(() -> reply.apply(answers));
+    }
   }
 
   /** Other asynchronous work, which replies once, on any thread. */
@@ -44,6 +49,14 @@ public sealed interface Plan {
 
   static Plan now(Reply reply) {
     return new Now(() -> reply);
+  }
+
+  /** Runs {@code effect} in the order of commands, and replies with OK. */
+  static Plan ok(Runnable effect) {
+    return new Now(() -> {
+      effect.run();
+      return Reply.OK;
+    });
   }
 
   static Plan one(Step step, Function<StepAnswers, Reply> reply) {

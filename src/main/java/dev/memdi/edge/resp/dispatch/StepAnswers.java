@@ -18,10 +18,6 @@ public final class StepAnswers {
   private final int from;
   private final int to;
 
-  StepAnswers(List<Outcome> outcomes) {
-    this(outcomes.toArray(Outcome[]::new), 0, outcomes.size());
-  }
-
   /** The outcome of a command with a single step. */
   public StepAnswers(Outcome outcome) {
     this(new Outcome[] {outcome}, 0, 1);
@@ -57,6 +53,25 @@ public final class StepAnswers {
     }
     var _ = result(step);
     return true;
+  }
+
+  /** The reply 1 if the condition of the only step held, else 0. */
+  public Reply oneIfHeld() {
+    return Reply.integer(held(0) ? 1 : 0);
+  }
+
+  /** The reply OK; throws unless every step was done. */
+  public Reply ok() {
+    all();
+    return Reply.OK;
+  }
+
+  /** The value that the first step has read before the second one, a write, which may not apply. */
+  public Reply previousValue() {
+    if (held(1)) {
+      all();
+    }
+    return value(0);
   }
 
   /** The refusal of a step, if it was refused. */

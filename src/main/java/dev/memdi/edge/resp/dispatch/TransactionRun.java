@@ -131,7 +131,7 @@ final class TransactionRun {
     for (int i = 0; i < plans.size(); i++) {
       if (plans.get(i) instanceof Plan.Keyed keyed) {
         int end = next + keyed.steps().size();
-        plans.set(i, Plan.now(ReplyBuilder.of(keyed, new StepAnswers(outcomes, next, end))));
+        plans.set(i, Plan.now(keyed.replyTo(new StepAnswers(outcomes, next, end))));
         next = end;
       }
     }
@@ -141,7 +141,7 @@ final class TransactionRun {
   private Plan finish(List<Reply> replies) {
     for (int i = replies.size(); i < plans.size(); i++) {
       switch (plans.get(i)) {
-        case Plan.Now(var reply) -> replies.add(ReplyBuilder.of(reply));
+        case Plan.Now(var reply) -> replies.add(Errors.replyOrError(reply));
         case Plan.Later later -> {
           return await(i, later, () -> finish(replies));
         }

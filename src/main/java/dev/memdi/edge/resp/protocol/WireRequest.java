@@ -12,6 +12,9 @@ import java.util.Locale;
  * @param weight the approximate bytes of memory that it takes
  */
 public record WireRequest(List<Bytes> words, long weight) {
+  /** The most characters of a client's input that an error repeats. */
+  public static final int SHOWN = 128;
+
   private static final int OVERHEAD = 64;
 
   public WireRequest(List<Bytes> words) {
@@ -48,5 +51,11 @@ public record WireRequest(List<Bytes> words, long weight) {
   /** Decodes each byte as one character. */
   public static String text(Bytes word) {
     return new String(word.array(), StandardCharsets.ISO_8859_1);
+  }
+
+  /** A word, shortened for an error message. */
+  public static String shortened(Bytes word) {
+    String text = text(word);
+    return text.length() > SHOWN ? text.substring(0, SHOWN) : text;
   }
 }

@@ -11,7 +11,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StepAnswersTest {
@@ -53,7 +52,7 @@ class StepAnswersTest {
   }
 
   private static StepAnswers answers(Outcome... outcomes) {
-    return new StepAnswers(List.of(outcomes));
+    return new StepAnswers(outcomes, 0, outcomes.length);
   }
 
   private static Outcome done(Result result) {

@@ -13,7 +13,6 @@ import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Errors;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.dispatch.StepAnswers;
-import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +23,6 @@ import java.util.function.Function;
 
 /** A command on the collection that its first key holds. */
 record CollectionCall(Call call, CollectionType type) {
-  private static final int USUAL_COUNT = 10;
 
   /** Smaller collections are scanned at once, as Redis does, and clients may rely on it. */
   private static final int SMALL = 128;
@@ -102,25 +100,9 @@ record CollectionCall(Call call, CollectionType type) {
   /** Replies with a page of elements and a cursor for the next one. */
   Plan scan(Function<Element, List<Reply>> reply) {
     Optional<Bytes> after = call.backend().cursors().resolve(call.word(2));
-    Glob glob = Glob.of(Bytes.utf8("*"));
-    long count = USUAL_COUNT;
-    for (int at = 3; at < call.size(); at += 2) {
-      if (at + 1 == call.size()) {
-        throw CommandException.syntax();
-      }
-      switch (call.option(at)) {
-        case "MATCH" -> glob = Glob.of(call.word(at + 1));
-        case "COUNT" -> {
-          count = call.integer(at + 1);
-          if (count < 1) {
-            throw CommandException.syntax();
-          }
-        }
-        default -> throw CommandException.syntax();
-      }
-    }
-    int limit = (int) Math.min(Math.max(count, SMALL), call.backend().settings().limits().scan());
-    Glob wanted = glob;
+    ScanOptions options = ScanOptions.parse(call, 3, false);
+    long count = Math.max(options.count(), SMALL);
+    int limit = (int) Math.min(count, call.backend().settings().limits().scan());
     return query(
         new ElementQuery.Page(after, limit),
         answers -> {
@@ -131,7 +113,7 @@ record CollectionCall(Call call, CollectionType type) {
                   : "0";
           List<Reply> replies = new ArrayList<>();
           for (Element element : page) {
-            if (wanted.matches(element.name())) {
+            if (options.match().matches(element.name())) {
               replies.addAll(reply.apply(element));
             }
           }

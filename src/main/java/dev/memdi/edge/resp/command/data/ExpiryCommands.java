@@ -12,6 +12,7 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.dispatch.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.HashSet;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class ExpiryCommands {
   private static Plan retime(Call call, Ttl ttl) {
     return Plan.one(
         ttl.exactly(new Step.Retime(call.key(1), Optional.of(ttl.left()), when(call)), call),
-        answers -> Reply.integer(answers.held(0) ? 1 : 0));
+        StepAnswers::oneIfHeld);
   }
 
   private static Step.When when(Call call) {
@@ -73,8 +74,7 @@ public final class ExpiryCommands {
 
   private static Plan persist(Call call) {
     return Plan.one(
-        new Step.Retime(call.key(1), Optional.empty(), Step.When.SOME),
-        answers -> Reply.integer(answers.held(0) ? 1 : 0));
+        new Step.Retime(call.key(1), Optional.empty(), Step.When.SOME), StepAnswers::oneIfHeld);
   }
 
   private static Plan left(Call call, Times times, boolean absolute) {
@@ -103,37 +103,16 @@ public final class ExpiryCommands {
     if (call.size() == 2) {
       return Plan.one(look, answers -> answers.value(0));
     }
-    Step retime =
-        switch (call.option(2)) {
-          case "PERSIST" -> {
-            words(call, 3);
-            yield call.onString(new Step.Retime(key, Optional.empty(), Step.When.SOME));
-          }
-          case "EX" -> always(call, Times.SECONDS.fromNow(words(call, 4), 3));
-          case "PX" -> always(call, Times.MILLIS.fromNow(words(call, 4), 3));
-          case "EXAT" -> always(call, Times.SECONDS.untilPositive(words(call, 4), 3));
-          case "PXAT" -> always(call, Times.MILLIS.untilPositive(words(call, 4), 3));
-          default -> throw CommandException.syntax();
-        };
-    return new Plan.Keyed(
-        List.of(look, retime),
-        answers -> {
-          if (answers.held(1)) {
-            answers.all();
-          }
-          return answers.value(0);
-        });
-  }
-
-  private static Step always(Call call, Ttl ttl) {
-    Step retime = new Step.Retime(call.key(1), Optional.of(ttl.left()), Step.When.ALWAYS);
-    return ttl.exactly(call.onString(retime), call);
-  }
-
-  private static Call words(Call call, int expected) {
-    if (call.size() != expected) {
+    Step retime;
+    if (call.size() == 3 && call.option(2).equals("PERSIST")) {
+      retime = call.onString(new Step.Retime(key, Optional.empty(), Step.When.SOME));
+    } else if (call.size() == 4) {
+      Ttl ttl = Ttl.ofOption(call, 2);
+      Step always = new Step.Retime(key, Optional.of(ttl.left()), Step.When.ALWAYS);
+      retime = ttl.exactly(call.onString(always), call);
+    } else {
       throw CommandException.syntax();
     }
-    return call;
+    return new Plan.Keyed(List.of(look, retime), StepAnswers::previousValue);
   }
 }

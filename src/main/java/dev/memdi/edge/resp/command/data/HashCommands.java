@@ -14,6 +14,7 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.dispatch.StepAnswers;
 import dev.memdi.edge.resp.protocol.Numbers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.math.BigDecimal;
@@ -51,12 +52,7 @@ public final class HashCommands {
   }
 
   private static Plan hmset(CollectionCall hash) {
-    return hash.edit(
-        put(hash),
-        answers -> {
-          answers.all();
-          return Reply.OK;
-        });
+    return hash.edit(put(hash), StepAnswers::ok);
   }
 
   private static Plan hsetnx(CollectionCall hash) {
@@ -83,8 +79,7 @@ public final class HashCommands {
   private static ElementEdit put(CollectionCall hash) {
     Call call = hash.call();
     if (call.size() % 2 != 0) {
-      throw new CommandException(
-          "ERR wrong number of arguments for '" + call.command().name() + "' command");
+      throw CommandException.arity(call.command().name());
     }
     List<Element> fields = new ArrayList<>();
     for (int i = 2; i < call.size(); i += 2) {

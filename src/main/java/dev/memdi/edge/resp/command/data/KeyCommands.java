@@ -11,7 +11,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.edge.resp.command.CommandRow;
-import dev.memdi.edge.resp.command.server.ConnectionCommands;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
@@ -20,6 +19,7 @@ import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.dispatch.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -43,27 +43,22 @@ public final class KeyCommands {
   }
 
   private static Plan del(Call call) {
-    return count(
-        call, key -> new Step.Make(Operation.Delete.of(key)), (answers, at) -> answers.deleted(at));
+    return count(call, key -> new Step.Make(Operation.Delete.of(key)), StepAnswers::deleted);
   }
 
   private static Plan exists(Call call) {
     return count(call, Step.Peek::new, StepAnswers::found);
   }
 
-  /** Whether to count the outcome of a step. */
-  private interface Counts {
-    boolean count(StepAnswers answers, int at);
-  }
-
-  private static Plan count(Call call, Function<Key, Step> step, Counts counts) {
+  private static Plan count(
+      Call call, Function<Key, Step> step, BiPredicate<StepAnswers, Integer> counts) {
     List<Step> steps = call.keys(1).stream().map(step).toList();
     return new Plan.Keyed(
         steps,
         answers -> {
           answers.all();
           return Reply.integer(
-              IntStream.range(0, answers.size()).filter(at -> counts.count(answers, at)).count());
+              IntStream.range(0, answers.size()).filter(at -> counts.test(answers, at)).count());
         });
   }
 
@@ -98,7 +93,7 @@ public final class KeyCommands {
           if (answers.lacked(0)) {
             throw noSuchKey();
           }
-          return Reply.integer(answers.held(0) ? 1 : 0);
+          return answers.oneIfHeld();
         });
   }
 
@@ -124,7 +119,7 @@ public final class KeyCommands {
           if (at == call.size()) {
             throw CommandException.syntax();
           }
-          ConnectionCommands.checkDatabase(call.integer(at));
+          call.checkDatabase(at);
         }
         default -> throw CommandException.syntax();
       }
@@ -136,8 +131,7 @@ public final class KeyCommands {
       throw new CommandException("ERR source and destination objects are the same");
     }
     call.inOneShard(List.of(from, to));
-    return Plan.one(
-        new Step.Copy(from, to, false, replace), answers -> Reply.integer(answers.held(0) ? 1 : 0));
+    return Plan.one(new Step.Copy(from, to, false, replace), StepAnswers::oneIfHeld);
   }
 
   private static Plan cas(Call call) {
@@ -145,11 +139,11 @@ public final class KeyCommands {
         new Step.Make(
             new Operation.Set(
                 call.key(1), call.word(3), Expiry.KEEP, new Condition.Holds(call.word(2))));
-    return Plan.one(step, answers -> Reply.integer(answers.held(0) ? 1 : 0));
+    return Plan.one(step, StepAnswers::oneIfHeld);
   }
 
   private static Plan delifeq(Call call) {
     Step step = new Step.Make(new Operation.Delete(call.key(1), new Condition.Holds(call.word(2))));
-    return Plan.one(step, answers -> Reply.integer(answers.held(0) ? 1 : 0));
+    return Plan.one(step, StepAnswers::oneIfHeld);
   }
 }

@@ -18,7 +18,7 @@ import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandBatch;
-import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.dispatch.Errors;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.protocol.Glob;
@@ -27,12 +27,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Commands on all keys of a keyspace, such as {@code SCAN} and {@code FLUSHDB}. */
 public final class KeyspaceCommands {
   static final int PAGE = 1000;
   private static final int SAMPLE = 64;
-  private static final int USUAL_COUNT = 10;
 
   private KeyspaceCommands() {}
 
@@ -59,48 +59,33 @@ public final class KeyspaceCommands {
   }
 
   private static Plan scan(Call call) {
-    Optional<Key> after = call.backend().cursors().resolve(call.word(1)).map(Key::new);
-    Glob glob = Glob.of(Bytes.utf8("*"));
-    long count = USUAL_COUNT;
-    String type = "";
-    for (int at = 2; at < call.size(); at += 2) {
-      if (at + 1 == call.size()) {
-        throw CommandException.syntax();
-      }
-      switch (call.option(at)) {
-        case "MATCH" -> glob = Glob.of(call.word(at + 1));
-        case "COUNT" -> {
-          count = call.integer(at + 1);
-          if (count < 1) {
-            throw CommandException.syntax();
-          }
-        }
-        case "TYPE" -> type = call.text(at + 1);
-        default -> throw CommandException.syntax();
-      }
-    }
-    int limit = (int) Math.min(count, call.backend().settings().limits().scan());
-    Glob wanted = glob;
-    String ofType = type;
-    Operation page = names(call, wanted.prefix(), after, limit);
+    Cursors cursors = call.backend().cursors();
+    Optional<Key> after = cursors.resolve(call.word(1)).map(Key::new);
+    ScanOptions options = ScanOptions.parse(call, 2, true);
+    int limit = (int) Math.min(options.count(), call.backend().settings().limits().scan());
+    Operation read = names(call, options.match().prefix(), after, limit);
     return later(
         call,
-        page,
-        (result, whenDone) -> {
-          Result.Page found = (Result.Page) result;
-          String next =
-              found.more() && !found.entries().isEmpty()
-                  ? call.backend().cursors().afterKey(found.entries().getLast().key().bytes())
-                  : "0";
+        read,
+        result -> {
+          Result.Page page = (Result.Page) result;
+          String next = lastKey(page).map(key -> cursors.afterKey(key.bytes())).orElse("0");
           List<Reply> keys =
-              found.entries().stream()
-                  .filter(entry -> ofType.isEmpty() || ofType.equalsIgnoreCase(type(page, entry)))
+              page.entries().stream()
+                  .filter(entry -> options.accepts(type(read, entry)))
                   .map(entry -> entry.key().bytes())
-                  .filter(wanted::matches)
+                  .filter(options.match()::matches)
                   .map(Reply::bulk)
                   .toList();
-          whenDone.accept(Reply.array(List.of(Reply.bulk(next), Reply.array(keys))));
+          return Reply.array(List.of(Reply.bulk(next), Reply.array(keys)));
         });
+  }
+
+  /** The key after which the next page starts; empty if this page is the last. */
+  private static Optional<Key> lastKey(Result.Page page) {
+    return page.more() && !page.entries().isEmpty()
+        ? Optional.of(page.entries().getLast().key())
+        : Optional.empty();
   }
 
   /** A page of keys of all types. See {@link #type} for their entries. */
@@ -116,10 +101,8 @@ public final class KeyspaceCommands {
 
   private static Plan keys(Call call) {
     Glob glob = Glob.of(call.word(1));
-    return new Plan.Later(whenDone -> {
-      KeyList found = KeyList.of(call);
-      page(call, glob, Optional.empty(), found, whenDone);
-    });
+    return new Plan.Later(
+        whenDone -> page(call, glob, Optional.empty(), KeyList.of(call), whenDone));
   }
 
   private static void page(
@@ -138,8 +121,8 @@ public final class KeyspaceCommands {
               return;
             }
           }
-          if (page.more() && !page.entries().isEmpty()) {
-            page(call, glob, Optional.of(page.entries().getLast().key()), found, whenDone);
+          if (lastKey(page).isPresent()) {
+            page(call, glob, lastKey(page), found, whenDone);
           } else {
             whenDone.accept(found.reply());
           }
@@ -147,53 +130,40 @@ public final class KeyspaceCommands {
   }
 
   private static Plan dbsize(Call call) {
-    return later(
-        call,
-        new Operation.Count(Bytes.EMPTY),
-        (result, whenDone) -> whenDone.accept(Reply.integer(((Result.Counted) result).keys())));
+    Operation count = new Operation.Count(Bytes.EMPTY);
+    return later(call, count, result -> Reply.integer(((Result.Counted) result).keys()));
   }
 
   private static Plan randomKey(Call call) {
     byte[] anywhere = new byte[2];
     ThreadLocalRandom.current().nextBytes(anywhere);
     Optional<Key> after = Optional.of(new Key(Bytes.wrap(anywhere)));
-    return later(
+    return new Plan.Later(whenDone -> randomKey(call, after, whenDone));
+  }
+
+  /** Picks one of the next keys, or one of the first keys if none follows. */
+  private static void randomKey(Call call, Optional<Key> after, Consumer<Reply> whenDone) {
+    ask(
         call,
-        sample(call, after),
-        (result, whenDone) -> {
-          Result.Page page = (Result.Page) result;
-          if (page.entries().isEmpty()) {
-            ask(
-                call,
-                sample(call, Optional.empty()),
-                whenDone,
-                first -> whenDone.accept(anyOf((Result.Page) first)));
+        names(call, Bytes.EMPTY, after, SAMPLE),
+        whenDone,
+        result -> {
+          List<Result.Entry> entries = ((Result.Page) result).entries();
+          if (!entries.isEmpty()) {
+            int at = ThreadLocalRandom.current().nextInt(entries.size());
+            whenDone.accept(Reply.bulk(entries.get(at).key().bytes()));
+          } else if (after.isPresent()) {
+            randomKey(call, Optional.empty(), whenDone);
           } else {
-            whenDone.accept(anyOf(page));
+            whenDone.accept(Reply.NULL);
           }
         });
   }
 
-  private static Operation sample(Call call, Optional<Key> after) {
-    return names(call, Bytes.EMPTY, after, SAMPLE);
-  }
-
-  private static Reply anyOf(Result.Page page) {
-    if (page.entries().isEmpty()) {
-      return Reply.NULL;
-    }
-    int at = ThreadLocalRandom.current().nextInt(page.entries().size());
-    return Reply.bulk(page.entries().get(at).key().bytes());
-  }
-
-  /** Handles the result of a read. */
-  private interface Next {
-    void with(Result result, Consumer<Reply> whenDone);
-  }
-
-  private static Plan later(Call call, Operation read, Next next) {
+  /** Plans a command that is one read, and not a step of a batch. */
+  static Plan later(Call call, Operation read, Function<Result, Reply> reply) {
     return new Plan.Later(
-        whenDone -> ask(call, read, whenDone, result -> next.with(result, whenDone)));
+        whenDone -> ask(call, read, whenDone, result -> whenDone.accept(reply.apply(result))));
   }
 
   /** Passes the result of a read to {@code next}, or replies with the error. */

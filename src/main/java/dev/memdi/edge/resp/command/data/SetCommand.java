@@ -8,6 +8,7 @@ import dev.memdi.api.Step;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.dispatch.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
 import java.util.Optional;
@@ -45,28 +46,22 @@ final class SetCommand {
         keeps = true;
       }
       default -> {
-        int value = behind(at);
-        argument(at, value);
-        return value;
+        return optionWithValue(at);
       }
     }
     return at;
   }
 
-  private void argument(int at, int value) {
-    switch (call.option(at)) {
-      case "IFEQ" -> when(new Condition.Holds(call.word(value)));
-      case "EX" -> lives(Times.SECONDS.fromNow(call, value));
-      case "PX" -> lives(Times.MILLIS.fromNow(call, value));
-      case "EXAT" -> lives(Times.SECONDS.untilPositive(call, value));
-      case "PXAT" -> lives(Times.MILLIS.untilPositive(call, value));
-      default -> throw CommandException.syntax();
-    }
-  }
-
-  private int behind(int at) {
+  private int optionWithValue(int at) {
     if (at + 1 == call.size()) {
       throw CommandException.syntax();
+    }
+    if (call.option(at).equals("IFEQ")) {
+      when(new Condition.Holds(call.word(at + 1)));
+    } else {
+      Ttl wanted = Ttl.ofOption(call, at);
+      onlyOneExpiry();
+      ttl = Optional.of(wanted);
     }
     return at + 1;
   }
@@ -77,11 +72,6 @@ final class SetCommand {
     }
     conditional = true;
     condition = wanted;
-  }
-
-  private void lives(Ttl wanted) {
-    onlyOneExpiry();
-    ttl = Optional.of(wanted);
   }
 
   private void onlyOneExpiry() {
@@ -95,13 +85,7 @@ final class SetCommand {
     Step set = new Step.Make(change(key));
     if (answersBefore) {
       return new Plan.Keyed(
-          List.of(new Step.Look(key), timed(call.onString(set))),
-          answers -> {
-            if (answers.held(1)) {
-              answers.all();
-            }
-            return answers.value(0);
-          });
+          List.of(new Step.Look(key), timed(call.onString(set))), StepAnswers::previousValue);
     }
     return Plan.one(timed(set), answers -> answers.held(0) ? Reply.OK : Reply.NULL);
   }

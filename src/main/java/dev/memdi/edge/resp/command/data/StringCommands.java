@@ -57,19 +57,14 @@ public final class StringCommands {
   private static Plan setnx(Call call) {
     Step step =
         new Step.Make(new Operation.Set(call.key(1), call.word(2), Expiry.NEVER, Condition.ABSENT));
-    return Plan.one(step, answers -> Reply.integer(answers.held(0) ? 1 : 0));
+    return Plan.one(step, StepAnswers::oneIfHeld);
   }
 
   private static Plan setex(Call call, Times times) {
     Expiry expiry = new Expiry.After(times.fromNow(call, 2).left());
     Step step =
         new Step.Make(new Operation.Set(call.key(1), call.word(3), expiry, Condition.ALWAYS));
-    return Plan.one(
-        step,
-        answers -> {
-          answers.all();
-          return Reply.OK;
-        });
+    return Plan.one(step, StepAnswers::ok);
   }
 
   private static Plan getset(Call call) {
@@ -114,12 +109,7 @@ public final class StringCommands {
       throw Errors.of(Refusal.Busy.FULL); // check first, or some shards would execute their part
     }
     List<Step> steps = shards.values().stream().map(StringCommands::batched).toList();
-    return new Plan.Keyed(
-        steps,
-        answers -> {
-          answers.all();
-          return Reply.OK;
-        });
+    return new Plan.Keyed(steps, StepAnswers::ok);
   }
 
   private static Step batched(List<Operation.Change> changes) {
@@ -135,13 +125,12 @@ public final class StringCommands {
     List<Operation.Check> checks =
         keys.stream().map(key -> new Operation.Check(key, Condition.ABSENT)).toList();
     Step step = new Step.Together(new Operation.Batch(checks, List.copyOf(sets)));
-    return Plan.one(step, answers -> Reply.integer(answers.held(0) ? 1 : 0));
+    return Plan.one(step, StepAnswers::oneIfHeld);
   }
 
   private static List<Operation.Set> pairs(Call call) {
     if (call.size() % 2 == 0) {
-      throw new CommandException(
-          "ERR wrong number of arguments for '" + call.command().name() + "' command");
+      throw CommandException.arity(call.command().name());
     }
     List<Operation.Set> sets = new ArrayList<>();
     for (int i = 1; i < call.size(); i += 2) {

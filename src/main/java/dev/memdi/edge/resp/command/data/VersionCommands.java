@@ -30,23 +30,12 @@ public final class VersionCommands {
 
   private static Plan vget(Call call) {
     Operation read = new Operation.GetVersions(call.key(1));
-    return new Plan.Later(whenDone ->
-        KeyspaceCommands.ask(
-            call,
-            read,
-            call.client().wish().consistency(),
-            whenDone,
-            result -> {
-              Result.Versions all = (Result.Versions) result;
-              whenDone.accept(
-                  Reply.array(
-                      List.of(
-                          Reply.bulk(all.context().text()),
-                          Reply.array(
-                              all.versions().stream()
-                                  .map(version -> Reply.bulk(version.value()))
-                                  .toList()))));
-            }));
+    return KeyspaceCommands.later(call, read, result -> versions((Result.Versions) result));
+  }
+
+  private static Reply versions(Result.Versions all) {
+    List<Reply> values = all.versions().stream().map(one -> Reply.bulk(one.value())).toList();
+    return Reply.array(List.of(Reply.bulk(all.context().text()), Reply.array(values)));
   }
 
   private static Plan vset(Call call) {

@@ -13,7 +13,6 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.CommandTable;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
@@ -121,21 +120,18 @@ public final class AclCommands {
             .orElseThrow(
                 () -> new CommandException("ERR Command '%s' not found".formatted(shown(call, 3))));
     if (!command.takes(words.size())) {
-      throw new CommandException(
-          "ERR wrong number of arguments for '" + command.name() + "' command");
+      throw CommandException.arity(command.name());
     }
     return Plan.now(
         AclDryRun.refusal(call, user, command, words).map(Reply::bulk).orElse(Reply.OK));
   }
 
   private static String shown(Call call, int at) {
-    return CommandTable.cut(call.word(at));
+    return WireRequest.shortened(call.word(at));
   }
 
   private static Plan randomDigits(Call call) {
-    if (call.size() > 3) {
-      throw CommandException.subcommand(call);
-    }
+    call.checkAtMostOneArgument();
     long bits = call.size() == 3 ? call.integer(2) : USUAL_BITS;
     if (bits < 1 || bits > MOST_BITS) {
       throw new CommandException(
@@ -159,9 +155,7 @@ public final class AclCommands {
   }
 
   private static Plan categories(Call call) {
-    if (call.size() > 3) {
-      throw CommandException.subcommand(call);
-    }
+    call.checkAtMostOneArgument();
     if (call.size() == 2) {
       return Plan.now(
           Reply.array(
@@ -173,7 +167,7 @@ public final class AclCommands {
         Category.named(WireRequest.text(call.word(2)))
             .orElseThrow(() ->
                 new CommandException(
-                    "ERR Unknown category '%s'".formatted(CommandTable.cut(call.word(2)))));
+                    "ERR Unknown category '%s'".formatted(WireRequest.shortened(call.word(2)))));
     return Plan.now(CommandCommands.names(call, command -> command.isIn(wanted)));
   }
 }

@@ -2,7 +2,6 @@ package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.access.AuditLog;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.LinkedHashMap;
@@ -17,14 +16,9 @@ final class AclLog {
   private AclLog() {}
 
   static Plan plan(Call call) {
-    if (call.size() > 3) {
-      throw CommandException.subcommand(call);
-    }
+    call.checkAtMostOneArgument();
     if (call.size() == 3 && call.option(2).equals("RESET")) {
-      return new Plan.Now(() -> {
-        call.backend().denials().reset();
-        return Reply.OK;
-      });
+      return Plan.ok(() -> call.backend().denials().reset());
     }
     long most = call.size() == 3 ? Math.max(call.integer(2), 0) : USUAL_ENTRIES;
     return new Plan.Now(() -> {

@@ -24,6 +24,7 @@ import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /**
  * {@code CLIENT}: settings of the current connection, and information about all connections to this
@@ -66,10 +67,7 @@ public final class ClientCommands {
 
   private static Plan setName(Call call) {
     String name = checkedName(call.word(2));
-    return new Plan.Now(() -> {
-      call.client().setName(name);
-      return Reply.OK;
-    });
+    return Plan.ok(() -> call.client().setName(name));
   }
 
   static String checkedName(Bytes word) {
@@ -91,23 +89,18 @@ public final class ClientCommands {
 
   private static Plan setInfo(Call call) {
     String option = call.option(2);
-    if (!option.equals("LIB-NAME") && !option.equals("LIB-VER")) {
-      throw new CommandException("ERR Unrecognized option '" + call.text(2) + "'");
-    }
+    Consumer<String> setter =
+        switch (option) {
+          case "LIB-NAME" -> call.client().facts()::setLibrary;
+          case "LIB-VER" -> call.client().facts()::setLibraryVersion;
+          default -> throw new CommandException("ERR Unrecognized option '" + call.text(2) + "'");
+        };
     if (!isPlain(call.word(3))) {
       throw new CommandException(
           "ERR %s cannot contain spaces, newlines or special characters."
               .formatted(option.toLowerCase(Locale.ROOT)));
     }
-    String value = WireRequest.text(call.word(3));
-    return new Plan.Now(() -> {
-      if (option.equals("LIB-NAME")) {
-        call.client().facts().setLibrary(value);
-      } else {
-        call.client().facts().setLibraryVersion(value);
-      }
-      return Reply.OK;
-    });
+    return Plan.ok(() -> setter.accept(WireRequest.text(call.word(3))));
   }
 
   private static Plan onOrOff(Call call, Mark mark) {
@@ -117,30 +110,15 @@ public final class ClientCommands {
           case "OFF" -> false;
           default -> throw CommandException.syntax();
         };
-    return new Plan.Now(() -> {
-      call.client().facts().mark(mark, on);
-      return Reply.OK;
-    });
+    return Plan.ok(() -> call.client().facts().mark(mark, on));
   }
 
   private static Plan reply(Call call) {
     Client client = call.client();
     return switch (call.option(2)) {
-      case "ON" ->
-          new Plan.Now(() -> {
-            client.silence(false);
-            return Reply.OK;
-          });
-      case "OFF" ->
-          new Plan.Now(() -> {
-            client.silence(true);
-            return Reply.OK;
-          });
-      case "SKIP" ->
-          new Plan.Now(() -> {
-            client.skipNext();
-            return Reply.OK;
-          });
+      case "ON" -> Plan.ok(() -> client.silence(false));
+      case "OFF" -> Plan.ok(() -> client.silence(true));
+      case "SKIP" -> Plan.ok(() -> client.skipNext());
       default -> throw CommandException.syntax();
     };
   }
@@ -151,11 +129,7 @@ public final class ClientCommands {
     }
     Ack ack = choice(call, Ack.values());
     Keyspace keyspace = call.client().router().keyspace();
-    keyspace
-        .refuseMode(ack)
-        .ifPresent(refusal -> {
-          throw Errors.of(refusal);
-        });
+    keyspace.refuseMode(ack).ifPresent(Errors::raise);
     if (!keyspace.isLeaderless() && !keyspace.durability().gives(ack)) {
       throw Errors.of(
           new Refusal.AckUnavailable(
@@ -163,10 +137,7 @@ public final class ClientCommands {
               "the durability of keyspace %s is %s and not sync"
                   .formatted(keyspace.name(), lower(keyspace.durability()))));
     }
-    return new Plan.Now(() -> {
-      call.client().setAck(ack);
-      return Reply.OK;
-    });
+    return Plan.ok(() -> call.client().setAck(ack));
   }
 
   private static Plan consistency(Call call) {
@@ -174,17 +145,8 @@ public final class ClientCommands {
       return new Plan.Now(() -> Reply.bulk(lower(call.client().read())));
     }
     Consistency read = choice(call, Consistency.values());
-    call.client()
-        .router()
-        .keyspace()
-        .refuseMode(read)
-        .ifPresent(refusal -> {
-          throw Errors.of(refusal);
-        });
-    return new Plan.Now(() -> {
-      call.client().setRead(read);
-      return Reply.OK;
-    });
+    call.client().router().keyspace().refuseMode(read).ifPresent(Errors::raise);
+    return Plan.ok(() -> call.client().setRead(read));
   }
 
   private static Plan keyspace(Call call) {
@@ -203,10 +165,7 @@ public final class ClientCommands {
             .router(call.text(2))
             .orElseThrow(
                 () -> new CommandException("ERR there is no keyspace '" + call.text(2) + "'"));
-    return new Plan.Now(() -> {
-      call.client().goTo(router);
-      return Reply.OK;
-    });
+    return Plan.ok(() -> call.client().goTo(router));
   }
 
   private static <E extends Enum<E>> E choice(Call call, E[] choices) {

@@ -124,18 +124,12 @@ public final class ClusterCommands {
 
   private static Plan readOnly(Call call) {
     Redirection redirection = call.backend().redirection();
-    return new Plan.Now(() -> {
-      if (redirection.isOn()) {
-        call.client().readLocally(redirection::isLedElsewhere);
-      }
-      return Reply.OK;
-    });
+    return redirection.isOn()
+        ? Plan.ok(() -> call.client().readLocally(redirection::isLedElsewhere))
+        : Plan.now(Reply.OK);
   }
 
   private static Plan readWrite(Call call) {
-    return new Plan.Now(() -> {
-      call.client().readAtLeaders();
-      return Reply.OK;
-    });
+    return Plan.ok(() -> call.client().readAtLeaders());
   }
 }

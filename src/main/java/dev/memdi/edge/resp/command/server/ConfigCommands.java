@@ -140,9 +140,6 @@ public final class ConfigCommands {
   }
 
   private static Plan resetStat(Call call) {
-    return new Plan.Now(() -> {
-      call.backend().clients().countAnew();
-      return Reply.OK;
-    });
+    return Plan.ok(() -> call.backend().clients().countAnew());
   }
 }

@@ -8,7 +8,6 @@ import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.protocol.Numbers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
 
@@ -30,7 +29,7 @@ public final class ConnectionCommands {
 
   private static Plan ping(Call call) {
     if (call.size() > 2) {
-      throw new CommandException("ERR wrong number of arguments for 'ping' command");
+      throw CommandException.arity("ping");
     }
     Bytes said = call.size() == 2 ? call.word(1) : Bytes.EMPTY;
     if (call.client().isSubscribed() && call.client().version() == 2) {
@@ -40,22 +39,12 @@ public final class ConnectionCommands {
   }
 
   private static Plan quit(Call call) {
-    return new Plan.Now(() -> {
-      call.client().closeSoon();
-      return Reply.OK;
-    });
+    return Plan.ok(call.client()::closeSoon);
   }
 
   private static Plan select(Call call) {
-    long database = Numbers.integer(call.word(1)).orElseThrow(CommandException::notAnInteger);
-    checkDatabase(database);
+    call.checkDatabase(1);
     return Plan.now(Reply.OK);
-  }
-
-  public static void checkDatabase(long database) {
-    if (database != 0) {
-      throw new CommandException("ERR DB index is out of range");
-    }
   }
 
   private static Plan reset(Call call) {

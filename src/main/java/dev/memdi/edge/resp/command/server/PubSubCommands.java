@@ -12,7 +12,6 @@ import dev.memdi.edge.resp.dispatch.ChannelKind;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
-import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.GuardedNode;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.dispatch.Subscriptions;
@@ -119,9 +118,7 @@ public final class PubSubCommands {
   }
 
   private static Plan names(Call call, ChannelKind kind) {
-    if (call.size() > 3) {
-      throw CommandException.subcommand(call);
-    }
+    call.checkAtMostOneArgument();
     Glob glob = Glob.of(call.size() == 3 ? call.word(2) : Bytes.utf8("*"));
     return new Plan.Now(() ->
         Reply.array(

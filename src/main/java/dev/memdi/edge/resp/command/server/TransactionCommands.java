@@ -90,9 +90,6 @@ public final class TransactionCommands {
 
   /** Has no effect in a transaction, whose end clears the watched keys anyway. */
   private static Plan unwatch(Call call) {
-    return new Plan.Now(() -> {
-      call.client().unwatch();
-      return Reply.OK;
-    });
+    return Plan.ok(() -> call.client().unwatch());
   }
 }

@@ -65,13 +65,7 @@ public final class WaitCommands {
     if (timeout < 0) {
       throw new CommandException("ERR timeout is negative");
     }
-    call.client()
-        .router()
-        .keyspace()
-        .refuseLeadersWork("this command")
-        .ifPresent(refusal -> {
-          throw Errors.of(refusal);
-        });
+    call.client().router().keyspace().refuseLeadersWork("this command").ifPresent(Errors::raise);
     long begin = call.backend().clock().nanos();
     long wished = timeout == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeout);
     long patience = call.client().transaction().isPresent() ? 0 : wished; // as in Redis
