@@ -88,7 +88,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext context) throws Exception {
     inbox.close();
-    client().closed(backend.subscriptions());
+    client().channels().close();
+    backend.subscriptions().unsubscribeAll(client());
     backend.clients().remove(client());
     super.channelInactive(context);
   }

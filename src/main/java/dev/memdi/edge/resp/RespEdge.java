@@ -127,7 +127,7 @@ public final class RespEdge {
             live,
             access,
             new DenialLog(access.audit()),
-            new Topology(administration),
+            new Topology(administration, self, leaders),
             new Redirection(resp.redirect(), self, leaders),
             clock,
             StandardCommands.table(),

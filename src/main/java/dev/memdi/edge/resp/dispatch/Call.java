@@ -89,4 +89,9 @@ public record Call(Command command, List<Bytes> words, Client client, RespBacken
               .formatted(WireRequest.shortened(word(1)), option(0)));
     }
   }
+
+  /** Fails unless the client's user may use this command. The router checks its keys. */
+  public void checkRights() {
+    client.node().check(command.name(), command.needs(), words);
+  }
 }

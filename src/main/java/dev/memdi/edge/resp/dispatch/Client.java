@@ -9,7 +9,6 @@ import dev.memdi.config.RequestDefaults;
 import dev.memdi.edge.resp.dispatch.ClientStats.Mark;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.guard.GuardedRouter;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -24,7 +23,7 @@ public final class Client {
   private final LiveSettings settings;
   private final GuardedNode anonymous;
   private final String home;
-  private boolean closed;
+
   private WatchedKeys watched = new WatchedKeys();
   private final Runnable close;
   private final Consumer<Reply> pushes;
@@ -70,9 +69,8 @@ public final class Client {
     this.close = close;
   }
 
-  /** Resets the state to that of a new connection. */
-  public void reset(Subscriptions subscriptions) {
-    hearNothing(subscriptions);
+  /** Resets the state to that of a new connection, except for its subscriptions. */
+  public void reset() {
     name = "";
     version = 2;
     node = anonymous;
@@ -233,32 +231,6 @@ public final class Client {
 
   public void unwatch() {
     watched = new WatchedKeys();
-  }
-
-  /** Throws {@link CommandException} if the user may not hear that. */
-  public void hear(ChannelKind kind, Bytes name, Subscriptions subscriptions) {
-    node.checkSubscribe(kind, name);
-    if (!closed && channels.add(kind, name)) {
-      subscriptions.add(kind, name, this);
-    }
-  }
-
-  public void hearNoMore(ChannelKind kind, Bytes name, Subscriptions subscriptions) {
-    if (channels.remove(kind, name)) {
-      subscriptions.remove(kind, name, this);
-    }
-  }
-
-  /** The connection has closed. A transaction that still runs must not subscribe any more. */
-  public void closed(Subscriptions subscriptions) {
-    closed = true;
-    hearNothing(subscriptions);
-  }
-
-  void hearNothing(Subscriptions subscriptions) {
-    for (ChannelKind kind : ChannelKind.values()) {
-      List.copyOf(channels.names(kind)).forEach(name -> hearNoMore(kind, name, subscriptions));
-    }
   }
 
   public ClientChannels channels() {

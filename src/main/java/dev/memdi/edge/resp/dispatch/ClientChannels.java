@@ -15,7 +15,14 @@ public final class ClientChannels {
   private final Set<Bytes> shardChannels = namesInOrder();
   private volatile int total; // counted, since each command checks it
 
+  private boolean closed;
+
   ClientChannels() {}
+
+  /** Takes no more names: a transaction may still subscribe after its connection has closed. */
+  public void close() {
+    closed = true;
+  }
 
   private static Set<Bytes> namesInOrder() {
     return Collections.synchronizedSet(new LinkedHashSet<>());
@@ -23,7 +30,7 @@ public final class ClientChannels {
 
   /** Returns whether the name is new. */
   boolean add(ChannelKind kind, Bytes name) {
-    boolean isNew = names(kind).add(name);
+    boolean isNew = !closed && names(kind).add(name);
     recount();
     return isNew;
   }

@@ -40,14 +40,17 @@ public final class CommandDispatcher {
         throw CommandException.arity(command.name());
       }
       Call call = new Call(command, request.words(), client, backend);
-      client.node().check(call);
+      call.checkRights();
       if (client.isSubscribed() && client.version() == 2 && !MEANWHILE.contains(command.name())) {
         throw new CommandException(
             ("ERR Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
                     + " are allowed in this context")
                 .formatted(command.name()));
       }
-      backend.redirection().check(call);
+      // SUNSUBSCRIBE is never redirected, since the subscription is on this node
+      if (backend.redirection().isOn() && !command.name().equals("sunsubscribe")) {
+        backend.redirection().check(call.keys(), client, command.has(Command.Flag.READONLY));
+      }
       boolean queued =
           client.transaction().isPresent() && command.turn() != Command.Turn.TRANSACTION;
       return queued ? queue(call) : command.action().plan(call);
@@ -98,7 +101,12 @@ public final class CommandDispatcher {
       throw Errors.of(Refusal.Busy.FULL);
     }
     refuseDenied(call);
-    call.client().transaction().orElseThrow().queue(call);
+    Command command = call.command();
+    var queued =
+        new Transaction.Queued(
+            command.name(), call.words(), command.writes(), command.readsAllKeys());
+    long limit = call.backend().settings().limits().sessionPendingBytes();
+    call.client().transaction().orElseThrow().queue(queued, limit);
     return Plan.now(Reply.QUEUED);
   }
 }

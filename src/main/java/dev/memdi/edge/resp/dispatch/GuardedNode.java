@@ -169,30 +169,29 @@ public final class GuardedNode {
     return rights().meets(need);
   }
 
-  /** Throws {@link CommandException} unless the user may use the command of this call. */
-  public void check(Call call) {
-    Need need = call.command().needs();
+  /** Throws {@link CommandException} unless the user has what a command needs. */
+  public void check(String command, Need need, List<Bytes> words) {
     if (!meets(need)) {
-      throw denied(call.command(), need);
+      throw denied(command, need);
     }
     if (need == Need.OPERATE || need == Need.MANAGE) {
-      audit.record(caller, call.command().name(), target(call), AuditLog.Outcome.DONE);
+      audit.record(caller, command, target(command, words), AuditLog.Outcome.DONE);
     }
   }
 
-  /** What an operator's command concerns. The words after it may be secret. */
-  private static String target(Call call) {
-    int first = call.command().isSubcommand() ? 2 : 1;
-    return call.size() > first ? WireRequest.shortened(call.word(first)) : "";
+  /** The first argument of an operator's command. The words after it may be secret. */
+  private static String target(String command, List<Bytes> words) {
+    int first = command.contains("|") ? 2 : 1; // after the name of a subcommand
+    return words.size() > first ? WireRequest.shortened(words.get(first)) : "";
   }
 
-  private CommandException denied(Command command, Need need) {
+  private CommandException denied(String command, Need need) {
     User user = user();
     if (mustSignIn(user)) {
       return new CommandException("NOAUTH Authentication required.");
     }
-    audit.record(caller, command.name(), "", AuditLog.Outcome.DENIED);
-    String name = command.name().replace('|', ' ').toUpperCase(Locale.ROOT);
+    audit.record(caller, command, "", AuditLog.Outcome.DENIED);
+    String name = command.replace('|', ' ').toUpperCase(Locale.ROOT);
     String grants =
         user.grants().list().stream().map(Object::toString).collect(Collectors.joining(", "));
     return Errors.of(

@@ -35,22 +35,13 @@ public final class Redirection {
     return on ? "cluster" : "standalone";
   }
 
-  public LeaderDirectory leaders() {
-    return leaders;
-  }
-
   /**
    * Throws {@link CommandException} if another node leads the keys, or if they are in different
    * slots.
+   *
+   * @param reads whether the command only reads, so that a replica may serve it
    */
-  public void check(Call call) {
-    if (on && !call.command().name().equals("sunsubscribe")) { // the subscription is on this node
-      check(call.keys(), call);
-    }
-  }
-
-  /** Checks {@code keys} instead of the keys of the call. */
-  public void check(List<Bytes> keys, Call call) {
+  public void check(List<Bytes> keys, Client client, boolean reads) {
     if (!on || keys.isEmpty()) {
       return;
     }
@@ -58,10 +49,10 @@ public final class Redirection {
     if (keys.stream().anyMatch(key -> HashSlot.of(new Key(key)) != slot)) {
       throw new CommandException("CROSSSLOT Keys in request don't hash to the same slot");
     }
-    Keyspace keyspace = call.client().router().keyspace();
+    Keyspace keyspace = client.router().keyspace();
     int shard = keyspace.first() + HashSlot.shardOf(slot, keyspace.shards());
-    boolean reads = call.command().has(Command.Flag.READONLY);
-    if (!(reads && call.client().readsLocally(shard))) {
+
+    if (!(reads && client.readsLocally(shard))) {
       elsewhere(shard)
           .ifPresent(node -> {
             throw new CommandException("MOVED " + slot + " " + node);

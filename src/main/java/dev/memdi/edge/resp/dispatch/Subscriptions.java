@@ -21,7 +21,12 @@ public final class Subscriptions {
   private final ConcurrentMap<Bytes, Set<Client>> patterns = new ConcurrentSkipListMap<>();
   private final ConcurrentMap<Bytes, Set<Client>> shardChannels = new ConcurrentHashMap<>();
 
-  void add(ChannelKind kind, Bytes name, Client client) {
+  /** Throws {@code CommandException} if the client's user may not subscribe to this name. */
+  public void subscribe(Client client, ChannelKind kind, Bytes name) {
+    client.node().checkSubscribe(kind, name);
+    if (!client.channels().add(kind, name)) {
+      return;
+    }
     of(kind)
         .compute(
             name,
@@ -32,7 +37,16 @@ public final class Subscriptions {
             });
   }
 
-  void remove(ChannelKind kind, Bytes name, Client client) {
+  public void unsubscribeAll(Client client) {
+    for (ChannelKind kind : ChannelKind.values()) {
+      List.copyOf(client.channels().names(kind)).forEach(name -> unsubscribe(client, kind, name));
+    }
+  }
+
+  public void unsubscribe(Client client, ChannelKind kind, Bytes name) {
+    if (!client.channels().remove(kind, name)) {
+      return;
+    }
     of(kind)
         .computeIfPresent(
             name,

@@ -1,10 +1,15 @@
 package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.api.Ack;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.edge.resp.command.server.RedisNode;
+import dev.memdi.edge.resp.command.server.SlotMap;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.Router;
 import java.util.List;
@@ -21,13 +26,31 @@ import java.util.stream.Collectors;
  */
 public final class Topology {
   private final Administration administration;
+  private final NodeId self;
+  private final LeaderDirectory leaders;
 
-  public Topology(Administration administration) {
+  public Topology(Administration administration, NodeId self, LeaderDirectory leaders) {
     this.administration = administration;
+    this.self = self;
+    this.leaders = leaders;
+  }
+
+  /** Whether this node has joined its cluster. */
+  public boolean hasJoined() {
+    return !leaders.view().nodes().isEmpty();
+  }
+
+  /** The slots of a keyspace, for a client that has connected to this node at {@code local}. */
+  public CompletionStage<SlotMap> slotMap(Keyspace keyspace, String local) {
+    return shards(keyspace)
+        .thenApply(shards -> {
+          ClusterView view = leaders.view();
+          return SlotMap.of(keyspace, shards, view, RedisNode.self(view, self.name(), local));
+        });
   }
 
   /** The shards as this node's own replicas know them; if it has none of some, the cluster's. */
-  public CompletionStage<List<Status.Shard>> shards(Keyspace keyspace) {
+  private CompletionStage<List<Status.Shard>> shards(Keyspace keyspace) {
     if (keyspace.isLeaderless()) {
       return CompletableFuture.completedStage(List.of()); // each node serves all keys
     }

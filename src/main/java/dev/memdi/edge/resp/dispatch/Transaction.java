@@ -9,31 +9,38 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands between {@code MULTI} and {@code EXEC}. */
 public final class Transaction {
-  private final List<Call> calls = new ArrayList<>();
+  /**
+   * A queued command.
+   *
+   * @param readsAllKeys whether it reads keys that it does not name, such as {@code DBSIZE}
+   */
+  public record Queued(String name, List<Bytes> words, boolean writes, boolean readsAllKeys) {}
+
+  private final List<Queued> commands = new ArrayList<>();
   private boolean broken;
   private boolean writes;
-  private @Nullable Command readAfterWrites; // of all keys
+  private @Nullable Queued readAfterWrites; // of all keys
   private volatile int size;
   private volatile long weight;
 
-  /**
-   * Adds a command; throws {@link CommandException} if the transaction exceeds the limit for a
-   * write.
-   */
-  void queue(Call call) {
-    long most = call.backend().settings().limits().sessionPendingBytes();
-    long heavier = weight + new WireRequest(call.words()).weight();
+  /** Adds a command; throws {@link CommandException} if all would exceed {@code limit} bytes. */
+  void queue(Queued command, long limit) {
+    long heavier = weight + new WireRequest(command.words()).weight();
     weight = heavier;
-    if (heavier > most) {
-      throw Errors.of(new Refusal.TooLarge("the transaction", heavier, most));
+    if (heavier > limit) {
+      throw Errors.of(new Refusal.TooLarge("the transaction", heavier, limit));
     }
-    keepWritesTogether(call.command());
-    calls.add(call);
-    size = calls.size();
+    keepWritesTogether(command);
+    commands.add(command);
+    size = commands.size();
+  }
+
+  List<Queued> commands() {
+    return commands;
   }
 
   /** All writes are one log entry, so a read of other shards can't come between them. */
-  private void keepWritesTogether(Command command) {
+  private void keepWritesTogether(Queued command) {
     if (command.writes() && readAfterWrites != null) {
       throw new CommandException(
           "ERR '%s' can't stand between two writes of a transaction: put it before or after them"
@@ -62,20 +69,5 @@ public final class Transaction {
 
   public boolean isBroken() {
     return broken;
-  }
-
-  /** Whether a queued command may add data although the data memory is full. */
-  public boolean lacksRoom() {
-    return calls.stream().anyMatch(Call::lacksRoom);
-  }
-
-  /** The keys of all queued commands. */
-  public List<Bytes> keys() {
-    return calls.stream().flatMap(call -> call.keys().stream()).toList();
-  }
-
-  /** Executes the commands, if no watched key has changed. */
-  public Plan execute(WatchedKeys watched, Call exec) {
-    return new TransactionRun(calls, watched, exec.client()).plan();
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.dispatch;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
@@ -19,31 +20,45 @@ import java.util.function.Supplier;
  * run in order after it has succeeded. Only a read of all keys, such as {@code DBSIZE}, runs first
  * if it was queued before the writes. Runs on the connection's thread.
  */
-final class TransactionRun {
+public final class TransactionRun {
   private final List<Call> calls;
   private final WatchedKeys watched;
   private final Client client;
   private final List<Plan> plans = new ArrayList<>(); // by command; each becomes its reply
   private long listed; // bytes in the replies to reads of all keys
 
-  TransactionRun(List<Call> calls, WatchedKeys watched, Client client) {
+  private TransactionRun(List<Call> calls, Client client) {
     this.calls = calls;
-    this.watched = watched;
+    this.watched = client.watched();
     this.client = client;
     calls.forEach(call -> plans.add(plan(call)));
   }
 
+  /** Plans {@code EXEC}, which executes the commands if no watched key has changed. */
+  public static Plan exec(Transaction transaction, Client client, RespBackend backend) {
+    List<Call> calls = new ArrayList<>();
+    for (Transaction.Queued queued : transaction.commands()) {
+      Command command = backend.commands().named(queued.name()).orElseThrow();
+      calls.add(new Call(command, queued.words(), client, backend));
+    }
+    if (calls.stream().anyMatch(Call::lacksRoom)) {
+      throw Errors.aborted(Refusal.Busy.FULL);
+    }
+    if (transaction.isBroken()) {
+      throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
+    }
+    List<Bytes> keys = calls.stream().flatMap(call -> call.keys().stream()).toList();
+    backend.redirection().check(keys, client, false);
+    return new TransactionRun(calls, client).readFirst(0);
+  }
+
   private static Plan plan(Call call) {
     try {
-      call.client().node().check(call); // the user may have changed since
+      call.checkRights(); // the user may have changed since
       return CommandDispatcher.allowed(call);
     } catch (CommandException e) {
       return Plan.now(Reply.error(e.line()));
     }
-  }
-
-  Plan plan() {
-    return readFirst(0);
   }
 
   private Plan readFirst(int from) {

@@ -37,7 +37,7 @@ record CollectionCall(Call call, CollectionType type) {
     if (call.client().router().keyspace().isLeaderless()) {
       return Errors.of(Refusal.Invalid.needsLeader("this command"));
     }
-    return call.backend().redirection().leaders().view().nodes().isEmpty()
+    return !call.backend().topology().hasJoined()
         ? Errors.of(new Refusal.Unavailable("this node is not in its cluster yet"))
         : new CommandException(
             "ERR this command needs all nodes of the cluster to know it: a node of an earlier"

@@ -75,7 +75,9 @@ public final class MemdiCommands {
               .formatted(keyspace.name()));
     }
     return new Plan.Later(whenDone ->
-        SlotMap.of(call, keyspace)
+        call.backend()
+            .topology()
+            .slotMap(keyspace, call.client().local())
             .thenAccept(map -> whenDone.accept(Reply.bulk(map(call, keyspace, map).toBytes()))));
   }
 

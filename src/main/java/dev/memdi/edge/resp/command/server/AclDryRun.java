@@ -34,7 +34,7 @@ public final class AclDryRun {
             () -> {});
     Call call = new Call(command, words, tried, asked.backend());
     try {
-      tried.node().check(call);
+      call.checkRights();
     } catch (CommandException e) {
       return Optional.of(e.line());
     }

@@ -12,10 +12,12 @@ import dev.memdi.config.TlsSettings;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Client;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.dispatch.Redirection;
+import dev.memdi.edge.resp.dispatch.Topology;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,9 +61,14 @@ public final class ClusterCommands {
     return Plan.now(Reply.integer(HashSlot.of(new Key(call.word(2)))));
   }
 
-  private static Plan later(Call call, Function<SlotMap, Reply> answer) {
-    return new Plan.Later(
-        whenDone -> SlotMap.of(call).thenAccept(map -> whenDone.accept(answer.apply(map))));
+  private static Plan later(Call call, Function<SlotMap, Reply> reply) {
+    Client client = call.client();
+    Topology topology = call.backend().topology();
+    return new Plan.Later(whenDone ->
+        topology
+            .slotMap(client.router().keyspace(), client.local())
+            .thenApply(reply)
+            .thenAccept(whenDone));
   }
 
   private static Reply slots(SlotMap map) {

@@ -49,7 +49,8 @@ public final class ConnectionCommands {
 
   private static Plan reset(Call call) {
     return new Plan.Now(() -> {
-      call.client().reset(call.backend().subscriptions());
+      call.backend().subscriptions().unsubscribeAll(call.client());
+      call.client().reset();
       return Reply.simple("RESET");
     });
   }

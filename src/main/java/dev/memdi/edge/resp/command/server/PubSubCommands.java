@@ -79,7 +79,7 @@ public final class PubSubCommands {
     return new Plan.Now(() -> {
       List<Reply> told = new ArrayList<>();
       for (Bytes name : names) {
-        call.client().hear(kind, name, call.backend().subscriptions());
+        call.backend().subscriptions().subscribe(call.client(), kind, name);
         told.add(told(kind.subscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
       }
       return new Reply.Pushed(told);
@@ -97,7 +97,7 @@ public final class PubSubCommands {
       List<Bytes> names = named.isEmpty() ? List.copyOf(heard) : named;
       List<Reply> told = new ArrayList<>();
       for (Bytes name : names) {
-        call.client().hearNoMore(kind, name, call.backend().subscriptions());
+        call.backend().subscriptions().unsubscribe(call.client(), kind, name);
         told.add(
             told(kind.unsubscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
       }

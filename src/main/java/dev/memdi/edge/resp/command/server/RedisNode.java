@@ -2,7 +2,6 @@ package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.config.Address;
-import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.RedisAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -25,13 +24,12 @@ public record RedisNode(String name, RedisAddress address, int bus) {
   }
 
   /** This node. If it has no configured address, the one that the client is connected to. */
-  static RedisNode self(ClusterView view, Call call) {
-    String name = call.backend().self().name();
+  public static RedisNode self(ClusterView view, String name, String local) {
     Optional<ClusterView.Node> here = view.named(name);
     RedisAddress address =
         here.flatMap(ClusterView.Node::resp)
             .flatMap(RedisAddress::parse)
-            .or(() -> RedisAddress.parse(call.client().local()))
+            .or(() -> RedisAddress.parse(local))
             .orElse(new RedisAddress("", 0));
     return new RedisNode(name, address, here.map(RedisNode::bus).orElse(0));
   }

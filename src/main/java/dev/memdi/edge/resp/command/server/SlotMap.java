@@ -4,13 +4,11 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;
-import dev.memdi.edge.resp.dispatch.Call;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 
 /**
  * The leaders and replicas of all slots, for clients of Redis Cluster. Every slot has a leader: if
@@ -38,20 +36,11 @@ public record SlotMap(RedisNode self, List<RedisNode> nodes, List<Run> runs) {
     }
   }
 
-  /** That of the client's keyspace. */
-  public static CompletionStage<SlotMap> of(Call call) {
-    return of(call, call.client().router().keyspace());
-  }
-
-  public static CompletionStage<SlotMap> of(Call call, Keyspace keyspace) {
-    return call.backend().topology().shards(keyspace).thenApply(found -> of(call, keyspace, found));
-  }
-
-  private static SlotMap of(Call call, Keyspace keyspace, List<Status.Shard> found) {
+  public static SlotMap of(
+      Keyspace keyspace, List<Status.Shard> found, ClusterView view, RedisNode self) {
     Map<Integer, Status.Shard> shards = new LinkedHashMap<>();
     found.forEach(shard -> shards.put(shard.shard(), shard));
-    ClusterView view = call.backend().redirection().leaders().view();
-    RedisNode self = RedisNode.self(view, call);
+
     Map<String, RedisNode> nodes = new LinkedHashMap<>();
     nodes.put(self.name(), self);
     for (ClusterView.Node node : view.nodes()) {

@@ -4,16 +4,15 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Key;
-import dev.memdi.api.Refusal;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Errors;
 import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.dispatch.Transaction;
+import dev.memdi.edge.resp.dispatch.TransactionRun;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
 
@@ -62,14 +61,7 @@ public final class TransactionCommands {
   private static Plan exec(Call call) {
     Transaction transaction = inTransaction(call, "EXEC");
     try {
-      if (transaction.lacksRoom()) {
-        throw Errors.aborted(Refusal.Busy.FULL);
-      }
-      if (transaction.isBroken()) {
-        throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
-      }
-      call.backend().redirection().check(transaction.keys(), call);
-      return transaction.execute(call.client().watched(), call);
+      return TransactionRun.exec(transaction, call.client(), call.backend());
     } finally { // only now, so that WAIT is planned as a part of the transaction
       call.client().end();
       call.client().unwatch();
