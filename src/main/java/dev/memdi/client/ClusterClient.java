@@ -46,7 +46,6 @@ public final class ClusterClient implements AutoCloseable {
   private final WriteSessions sessions =
       new WriteSessions(System::currentTimeMillis, System.nanoTime());
   private final OpenConnections connections = new OpenConnections();
-  private final LeaderlessRequests leaderless = new LeaderlessRequests(connections, this::execute);
   private final Queue<PendingCall> stranded = new ConcurrentLinkedQueue<>(); // no node is there
   private volatile boolean closed;
 
@@ -108,7 +107,7 @@ public final class ClusterClient implements AutoCloseable {
   /** Executes a request, and calls {@code whenDone} exactly once. Never blocks. */
   public void submit(String keyspace, Request request, Consumer<Outcome> whenDone) {
     if (maps.of(keyspace).leaderless()) {
-      leaderless.submit(keyspace, request, whenDone);
+      submitLeaderless(keyspace, request, connections.count(), whenDone);
       return;
     }
     int shard = maps.shardOf(keyspace, request.operation());
@@ -118,6 +117,39 @@ public final class ClusterClient implements AutoCloseable {
             ? sessions.get(now)
             : Optional.empty();
     execute(new PendingRequest(keyspace, shard, request, session, whenDone, now));
+  }
+
+  /**
+   * Executes a request in a leaderless keyspace. A node that is cut off from the others refuses a
+   * request that needs them; then the next node gets it.
+   *
+   * @param nodes how many nodes may be asked
+   */
+  private void submitLeaderless(
+      String keyspace, Request request, int nodes, Consumer<Outcome> whenDone) {
+    long begun = System.nanoTime();
+    String asked = connections.usual().map(NodeConnection::node).orElse("");
+    Consumer<Outcome> answered =
+        outcome -> {
+          Duration left = request.timeout().minusNanos(System.nanoTime() - begun);
+          if (isUnavailable(outcome)
+              && nodes > 1
+              && left.isPositive()
+              && connections.leave(asked)) {
+            submitLeaderless(keyspace, request.within(left), nodes - 1, whenDone);
+          } else {
+            whenDone.accept(outcome);
+          }
+        };
+    // without a number for the write: no node would know it again
+    execute(
+        new PendingRequest(
+            keyspace, ClientRequest.ANY, request, Optional.empty(), answered, begun));
+  }
+
+  private static boolean isUnavailable(Outcome outcome) {
+    return outcome instanceof Outcome.Refused refused
+        && refused.refusal() instanceof Refusal.Unavailable;
   }
 
   /** The number of shards of a keyspace. */

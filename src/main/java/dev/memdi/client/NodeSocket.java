@@ -5,7 +5,9 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.client.protocol.ClusterMap;
 import java.io.BufferedOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -190,6 +192,26 @@ final class NodeSocket {
       plain.close();
     } catch (IOException e) {
       // it is of no use any more, closed or not
+    }
+  }
+
+  /** The input from a node; knows when the last of it came. */
+  private static final class HeardStream extends FilterInputStream {
+    private volatile long at = System.nanoTime();
+
+    HeardStream(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int read(byte[] bytes, int from, int length) throws IOException {
+      int count = super.read(bytes, from, length);
+      at = System.nanoTime();
+      return count;
+    }
+
+    long at() {
+      return at;
     }
   }
 }

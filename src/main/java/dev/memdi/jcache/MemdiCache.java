@@ -1,10 +1,19 @@
 package dev.memdi.jcache;
 
+import dev.memdi.api.Key;
 import dev.memdi.jcache.EntryChanges.Decision;
+import dev.memdi.jcache.StoredEntries.Page;
+import dev.memdi.jcache.StoredEntries.Stored;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import javax.cache.Cache;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
 import javax.cache.configuration.Configuration;
@@ -27,7 +36,6 @@ final class MemdiCache<K, V> implements Cache<K, V> {
   private final WriteThrough<K, V> writer;
   private final ExpiryRules expiry;
   private final EntryChanges<K, V> changes;
-  private final SeveralEntries<K, V> several;
 
   private volatile boolean closed;
 
@@ -45,7 +53,6 @@ final class MemdiCache<K, V> implements Cache<K, V> {
     this.writer = WriteThrough.of(configuration);
     this.expiry = new ExpiryRules(configuration.getExpiryPolicyFactory().create());
     this.changes = new EntryChanges<>(entries, expiry, writer, listeners, statistics);
-    this.several = new SeveralEntries<>(entries, changes, loader, writer, statistics);
     configuration.getCacheEntryListenerConfigurations().forEach(listeners::add);
   }
 
@@ -76,7 +83,31 @@ final class MemdiCache<K, V> implements Cache<K, V> {
   @Override
   public Map<K, V> getAll(Set<? extends K> keys) {
     check(keys);
-    return several.getAll(keys);
+    long begun = System.nanoTime();
+    Map<K, V> values = new HashMap<>();
+    Set<K> missing = new LinkedHashSet<>();
+    List<K> order = List.copyOf(keys);
+    List<Optional<Stored<K, V>>> found = entries.getAll(order);
+    for (int i = 0; i < order.size(); i++) {
+      Optional<Stored<K, V>> entry = found.get(i);
+      statistics.looked(entry.isPresent(), begun);
+      if (entry.isPresent()) {
+        changes.accessed(entry.get());
+        values.put(order.get(i), entry.get().value());
+      } else {
+        missing.add(order.get(i));
+      }
+    }
+    values.putAll(keep(loader.readAll(missing)));
+    return values;
+  }
+
+  /** Puts into the cache what was loaded, and returns it without keys that have no value. */
+  private Map<K, V> keep(Map<K, V> loaded) {
+    Map<K, V> values = new HashMap<>(loaded);
+    values.values().removeIf(value -> value == null);
+    values.forEach(changes::put);
+    return values;
   }
 
   @Override
@@ -89,7 +120,24 @@ final class MemdiCache<K, V> implements Cache<K, V> {
   public void loadAll(
       Set<? extends K> keys, boolean replace, @Nullable CompletionListener listener) {
     check(keys);
-    several.loadAll(keys, replace, listener);
+    Set<K> wanted = Set.copyOf(keys);
+    Thread.startVirtualThread(() -> {
+      try {
+        keep(loader.loadAll(replace ? wanted : missing(wanted)));
+      } catch (RuntimeException e) {
+        if (listener != null) {
+          listener.onException(e);
+        }
+        return;
+      }
+      if (listener != null) {
+        listener.onCompletion();
+      }
+    });
+  }
+
+  private Set<K> missing(Set<K> wanted) {
+    return wanted.stream().filter(key -> !entries.contains(key)).collect(Collectors.toSet());
   }
 
   @Override
@@ -168,7 +216,15 @@ final class MemdiCache<K, V> implements Cache<K, V> {
   @Override
   public void removeAll() {
     checkOpen();
-    several.removeAll();
+    Optional<Key> after = Optional.empty();
+    do {
+      Page<K, V> page = entries.page(after);
+      Set<K> keys = page.entries().stream().map(Stored::key).collect(Collectors.toSet());
+      if (!keys.isEmpty()) {
+        writer.deleteAll(keys, changes::remove);
+      }
+      after = page.last();
+    } while (after.isPresent());
   }
 
   @Override
@@ -200,13 +256,30 @@ final class MemdiCache<K, V> implements Cache<K, V> {
       Set<? extends K> keys, EntryProcessor<K, V, T> processor, @Nullable Object... arguments) {
     check(keys, processor);
     keys.forEach(this::check);
-    return SeveralEntries.results(keys, key -> invoke(key, processor, arguments));
+    Map<K, EntryProcessorResult<T>> results = new HashMap<>();
+    for (K key : keys) {
+      try {
+        T result = invoke(key, processor, arguments);
+        if (result != null) {
+          results.put(key, () -> result);
+        }
+      } catch (RuntimeException e) {
+        EntryProcessorException failure =
+            e instanceof EntryProcessorException known ? known : new EntryProcessorException(e);
+        results.put(
+            key,
+            () -> {
+              throw failure;
+            });
+      }
+    }
+    return results;
   }
 
   @Override
   public Iterator<Entry<K, V>> iterator() {
     checkOpen();
-    return several.iterator(this::remove);
+    return new Entries();
   }
 
   @Override
@@ -243,7 +316,8 @@ final class MemdiCache<K, V> implements Cache<K, V> {
     synchronized (configuration) {
       configuration.setManagementEnabled(on);
     }
-    ManagementBeans.show(this, "CacheConfiguration", on, new ShownConfiguration(configuration));
+    ManagementBeans.show(
+        this, "CacheConfiguration", on, new ManagementBeans.ShownConfiguration(configuration));
   }
 
   @Override
@@ -290,5 +364,43 @@ final class MemdiCache<K, V> implements Cache<K, V> {
       return type.cast(this);
     }
     throw new IllegalArgumentException("a cache of memdi is no " + type.getName());
+  }
+
+  /** Reads a page at a time. An entry is as it was when its page was read. */
+  private final class Entries implements Iterator<Cache.Entry<K, V>> {
+    private Page<K, V> page = entries.page(Optional.empty());
+    private Iterator<Stored<K, V>> rest = page.entries().iterator();
+    private @Nullable K last;
+
+    @Override
+    public boolean hasNext() {
+      while (!rest.hasNext() && page.last().isPresent()) {
+        page = entries.page(page.last());
+        rest = page.entries().iterator();
+      }
+      return rest.hasNext();
+    }
+
+    @Override
+    public Cache.Entry<K, V> next() {
+      long begun = System.nanoTime();
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      Stored<K, V> next = rest.next();
+      last = next.key();
+      statistics.looked(true, begun);
+      changes.accessed(next);
+      return new CacheEntry<>(next.key(), next.value());
+    }
+
+    @Override
+    public void remove() {
+      if (last == null) {
+        throw new IllegalStateException("there is no entry to remove: call next first");
+      }
+      MemdiCache.this.remove(last);
+      last = null;
+    }
   }
 }

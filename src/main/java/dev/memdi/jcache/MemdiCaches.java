@@ -4,6 +4,9 @@ import dev.memdi.KeyValues;
 import dev.memdi.MemdiClient;
 import dev.memdi.RefusedException;
 import dev.memdi.api.Bytes;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +65,7 @@ public final class MemdiCaches implements CacheManager {
     this.uri = uri;
     this.loader = loader;
     this.properties = properties;
-    this.ofFile = SettingsFile.isAt(uri) ? SettingsFile.read(uri) : new Properties();
+    this.ofFile = isSettingsFile(uri) ? readSettings(uri) : new Properties();
     this.store = store;
   }
 
@@ -81,7 +84,7 @@ public final class MemdiCaches implements CacheManager {
   }
 
   private String nodes() {
-    if (!SettingsFile.isAt(uri)) {
+    if (!isSettingsFile(uri)) {
       return uri.toString();
     }
     String named = setting(MemdiCachingProvider.URI_PROPERTY);
@@ -277,5 +280,25 @@ public final class MemdiCaches implements CacheManager {
       return type.cast(this);
     }
     throw new IllegalArgumentException("these caches are no " + type.getName());
+  }
+
+  /**
+   * Whether the URI names a file with the properties. Hibernate and Spring Boot pass a provider
+   * only URIs of files, and Hibernate passes no properties.
+   */
+  private static boolean isSettingsFile(URI uri) {
+    return uri.isAbsolute()
+        && !uri.getScheme().startsWith("memdi")
+        && uri.toString().endsWith(".properties");
+  }
+
+  private static Properties readSettings(URI uri) {
+    Properties properties = new Properties();
+    try (Reader text = new InputStreamReader(uri.toURL().openStream(), StandardCharsets.UTF_8)) {
+      properties.load(text);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new CacheException("cannot read the settings in " + uri + ": " + e.getMessage(), e);
+    }
+    return properties;
   }
 }

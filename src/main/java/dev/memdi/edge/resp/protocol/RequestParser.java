@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ final class RequestParser {
 
   /** The first byte of a TLS connection; no command starts with it. */
   private static final int TLS = 0x16;
+
+  private static final Set<String> HTTP_METHODS =
+      Set.of("get", "head", "post", "put", "delete", "connect", "options", "trace", "patch", "pri");
 
   private final IntSupplier longestBulk;
   private final long longestRequest;
@@ -148,7 +152,7 @@ final class RequestParser {
       }
       words = InlineWords.of(in.take(withoutReturn(in, end) - in.from));
       in.from = end + 1;
-      if (HttpLine.is(words)) {
+      if (isHttp(words)) {
         throw new ProtocolException("this port does not support HTTP");
       }
       return true;
@@ -253,5 +257,21 @@ final class RequestParser {
 
   private static String printable(char c) {
     return c > ' ' && c < 0x7f ? String.valueOf(c) : "\\x%02x".formatted((int) c);
+  }
+
+  /**
+   * Whether these are the words of an HTTP request line or of a {@code Host} header. Any web page
+   * can make its reader's browser send a request to this port, with commands in its body.
+   */
+  private static boolean isHttp(List<Bytes> words) {
+    if (words.isEmpty()) {
+      return false;
+    }
+    String first = WireRequest.lower(words.getFirst());
+    return first.equals("post")
+        || first.equals("host:")
+        || (HTTP_METHODS.contains(first)
+            && words.size() == 3
+            && WireRequest.text(words.getLast()).startsWith("HTTP/"));
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.command.data;
 import static dev.memdi.edge.resp.command.CommandRow.read;
 import static dev.memdi.edge.resp.command.CommandRow.write;
 
+import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
@@ -11,6 +12,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.api.Step;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.command.KeyList;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -18,11 +20,14 @@ import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.CommandBatch;
+import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.dispatch.Errors;
 import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.dispatch.StepAnswers;
 import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.edge.resp.protocol.Reply;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -31,7 +36,7 @@ import java.util.function.Function;
 
 /** Commands on all keys of a keyspace, such as {@code SCAN} and {@code FLUSHDB}. */
 public final class KeyspaceCommands {
-  static final int PAGE = 1000;
+  private static final int PAGE = 1000;
   private static final int SAMPLE = 64;
 
   private KeyspaceCommands() {}
@@ -42,16 +47,16 @@ public final class KeyspaceCommands {
         readAll("keys", 2, KeyspaceCommands::keys).also(Category.DANGEROUS),
         readAll("randomkey", 1, KeyspaceCommands::randomKey),
         readAll("dbsize", 1, KeyspaceCommands::dbsize).fast().group("server", Category.KEYSPACE),
-        flush("flushdb"),
-        flush("flushall"));
+        flushRow("flushdb"),
+        flushRow("flushall"));
   }
 
   private static CommandRow readAll(String name, int arity, Command.Action action) {
     return read(name, arity, action).keys(Keys.NONE).alone();
   }
 
-  private static CommandRow flush(String name) {
-    return write(name, -1, FlushCommand::plan)
+  private static CommandRow flushRow(String name) {
+    return write(name, -1, KeyspaceCommands::flush)
         .keys(Keys.NONE)
         .noMulti()
         .group("server", Category.KEYSPACE)
@@ -89,7 +94,7 @@ public final class KeyspaceCommands {
   }
 
   /** A page of keys of all types. See {@link #type} for their entries. */
-  static Operation names(Call call, Bytes prefix, Optional<Key> after, int limit) {
+  private static Operation names(Call call, Bytes prefix, Optional<Key> after, int limit) {
     return call.client().router().allowsCollections()
         ? new Operation.Names(prefix, after, limit)
         : new Operation.Scan(prefix, after, limit);
@@ -172,7 +177,7 @@ public final class KeyspaceCommands {
     ask(call, read, call.client().wish().consistency(), whenDone, next);
   }
 
-  static void ask(
+  private static void ask(
       Call call,
       Operation read,
       Consistency consistency,
@@ -192,5 +197,71 @@ public final class KeyspaceCommands {
                     whenDone.accept(Reply.error(Errors.of(unknown).line()));
               }
             });
+  }
+
+  /** {@code FLUSHALL} and {@code FLUSHDB}: delete the keys that the user may read and write. */
+  private static Plan flush(Call call) {
+    boolean plain =
+        call.size() == 1
+            || (call.size() == 2
+                && (call.option(1).equals("SYNC") || call.option(1).equals("ASYNC")));
+    if (!plain) {
+      throw CommandException.syntax();
+    }
+    List<Bytes> prefixes = call.client().router().changeable().inOrder();
+    if (prefixes.isEmpty()) {
+      throw Errors.of(call.client().node().user().denied(Verb.READ, ""));
+    }
+    return new Plan.Later(whenDone -> flush(call, prefixes, Optional.empty(), whenDone));
+  }
+
+  /** Deletes page by page. Keys that are added before the current position in the meantime stay. */
+  private static void flush(
+      Call call, List<Bytes> prefixes, Optional<Key> after, Consumer<Reply> whenDone) {
+    if (prefixes.isEmpty()) {
+      whenDone.accept(Reply.OK);
+      return;
+    }
+    List<Bytes> others = prefixes.subList(1, prefixes.size());
+    int limit = Math.min(PAGE, call.backend().settings().limits().scan());
+    ask(
+        call,
+        names(call, prefixes.getFirst(), after, limit),
+        call.client().router().keyspace().isLeaderless()
+            ? Consistency.LOCAL
+            : Consistency.LINEARIZABLE,
+        whenDone,
+        result -> {
+          Result.Page page = (Result.Page) result;
+          if (page.entries().isEmpty()) {
+            flush(call, others, Optional.empty(), whenDone);
+            return;
+          }
+          List<Step> deletes = new ArrayList<>();
+          page.entries()
+              .forEach(entry -> deletes.add(new Step.Make(Operation.Delete.of(entry.key()))));
+          Key last = page.entries().getLast().key();
+          CommandBatch batch = new CommandBatch(call.client().router(), call.client().wish());
+          int all = batch.add(deletes);
+          batch.begin(() -> {
+            Optional<Reply> error = error(batch.answers(all));
+            if (error.isPresent()) {
+              whenDone.accept(error.get());
+            } else if (page.more()) {
+              flush(call, prefixes, Optional.of(last), whenDone);
+            } else {
+              flush(call, others, Optional.empty(), whenDone);
+            }
+          });
+        });
+  }
+
+  private static Optional<Reply> error(StepAnswers answers) {
+    try {
+      answers.all();
+      return Optional.empty();
+    } catch (CommandException e) {
+      return Optional.of(Reply.error(e.line()));
+    }
   }
 }

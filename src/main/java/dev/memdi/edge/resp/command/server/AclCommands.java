@@ -5,15 +5,20 @@ import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Access;
+import dev.memdi.access.AuditLog;
 import dev.memdi.access.Need;
 import dev.memdi.access.User;
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Client;
+import dev.memdi.edge.resp.dispatch.ClientStats;
 import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.CommandDispatcher;
 import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.dispatch.PushedAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.security.SecureRandom;
@@ -22,6 +27,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -30,6 +36,7 @@ import java.util.function.Function;
 public final class AclCommands {
   private static final int USUAL_BITS = 256;
   private static final int MOST_BITS = 4096;
+  private static final int USUAL_ENTRIES = 10;
 
   private AclCommands() {}
 
@@ -42,7 +49,7 @@ public final class AclCommands {
         server("acl|list", 2, AclCommands::list).admin(Need.MANAGE),
         server("acl|getuser", 3, AclCommands::getUser).admin(Need.MANAGE),
         server("acl|dryrun", -4, AclCommands::dryRun).admin(Need.MANAGE),
-        server("acl|log", -2, AclLog::plan).admin(Need.MANAGE),
+        server("acl|log", -2, AclCommands::log).admin(Need.MANAGE),
         server("acl|genpass", -2, AclCommands::randomDigits).noScript(),
         server("acl|load", 2, AclCommands::load).admin(Need.MANAGE),
         server("acl|save", 2, AclCommands::unsupported).admin(Need.MANAGE),
@@ -122,8 +129,7 @@ public final class AclCommands {
     if (!command.takes(words.size())) {
       throw CommandException.arity(command.name());
     }
-    return Plan.now(
-        AclDryRun.refusal(call, user, command, words).map(Reply::bulk).orElse(Reply.OK));
+    return Plan.now(refusal(call, user, command, words).map(Reply::bulk).orElse(Reply.OK));
   }
 
   private static String shown(Call call, int at) {
@@ -169,5 +175,83 @@ public final class AclCommands {
                 new CommandException(
                     "ERR Unknown category '%s'".formatted(WireRequest.shortened(call.word(2)))));
     return Plan.now(CommandCommands.names(call, command -> command.isIn(wanted)));
+  }
+
+  /** {@code ACL LOG}: the last denials and failed attempts to sign in, with the fields of Redis. */
+  private static Plan log(Call call) {
+    call.checkAtMostOneArgument();
+    if (call.size() == 3 && call.option(2).equals("RESET")) {
+      return Plan.ok(() -> call.backend().denials().reset());
+    }
+    long most = call.size() == 3 ? Math.max(call.integer(2), 0) : USUAL_ENTRIES;
+    return new Plan.Now(() -> {
+      long now = call.backend().clock().epochMillis();
+      List<AuditLog.Entry> entries = call.backend().denials().entries();
+      return Reply.array(entries.stream().limit(most).map(entry -> describe(entry, now)).toList());
+    });
+  }
+
+  private static Reply describe(AuditLog.Entry entry, long now) {
+    String user = entry.user().isEmpty() ? SignInCommands.DEFAULT : entry.user();
+    Reply time = Reply.integer(entry.epochMillis());
+    Map<String, Reply> about = new LinkedHashMap<>();
+    about.put("count", Reply.integer(1));
+    about.put("reason", Reply.bulk(reason(entry)));
+    about.put("context", Reply.bulk("toplevel"));
+    about.put("object", Reply.bulk(entry.target().isEmpty() ? entry.action() : entry.target()));
+    about.put("username", Reply.bulk(user));
+    about.put(
+        "age-seconds",
+        Reply.bulk(String.format(Locale.ROOT, "%.3f", (now - entry.epochMillis()) / 1000.0)));
+    about.put(
+        "client-info",
+        Reply.bulk(
+            "addr=%s cmd=%s user=%s".formatted(entry.origin().address(), entry.action(), user)));
+    about.put("entry-id", time); // the entries have no numbers
+    about.put("timestamp-created", time);
+    about.put("timestamp-last-updated", time);
+    return Reply.map(about);
+  }
+
+  private static String reason(AuditLog.Entry entry) {
+    return switch (entry.action()) {
+      case "read", "write" -> "key";
+      case "publish", "subscribe" -> "channel";
+      case "sign-in" -> "auth";
+      default -> "command";
+    };
+  }
+
+  /**
+   * Plans a command as another user would, without executing it. Returns why the user may not
+   * execute it, or empty if it may. Other errors are ignored.
+   */
+  private static Optional<String> refusal(
+      Call asked, User user, Command command, List<Bytes> words) {
+    Client client = asked.client();
+    Client tried =
+        new Client(
+            client.id(),
+            client.address(),
+            client.local(),
+            new ClientStats(client.facts().wire(), asked.backend().clock().epochMillis()),
+            client.node().tried(user),
+            client.router().keyspace().name(),
+            asked.backend().live(),
+            _ -> {},
+            new PushedAnswers(0, () -> {}),
+            () -> {});
+    Call call = new Call(command, words, tried, asked.backend());
+    try {
+      call.checkRights();
+    } catch (CommandException e) {
+      return Optional.of(e.line());
+    }
+    try {
+      var _ = CommandDispatcher.allowed(call);
+      return Optional.empty();
+    } catch (CommandException e) {
+      return Optional.of(e.line()).filter(_ -> e.isDenial());
+    }
   }
 }

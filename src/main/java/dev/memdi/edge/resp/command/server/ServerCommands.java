@@ -2,20 +2,41 @@ package dev.memdi.edge.resp.command.server;
 
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
+import dev.memdi.access.Need;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.KeyspaceSize;
+import dev.memdi.api.Status;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Client;
+import dev.memdi.edge.resp.dispatch.ClientStats;
+import dev.memdi.edge.resp.dispatch.Clients;
 import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.Router;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** {@code INFO} and {@code TIME}. */
 public final class ServerCommands {
+  private static final String KEYSPACE = "Keyspace";
+  private static final String MEMORY = "Memory";
+  private static final String POLICY = "maxmemory_policy";
+  private static final String NO_EVICTION = "noeviction";
+  private static final Set<String> EVERYTHING = Set.of("all", "default", "everything");
+
   private ServerCommands() {}
 
   public static List<CommandRow> rows() {
     return List.of(
-        server("info", -1, InfoText::plan).alone().also(Category.DANGEROUS),
+        server("info", -1, ServerCommands::info).alone().also(Category.DANGEROUS),
         server("time", 1, ServerCommands::time).fast());
   }
 
@@ -26,5 +47,114 @@ public final class ServerCommands {
           List.of(
               Reply.bulk(Long.toString(now / 1000)), Reply.bulk(Long.toString(now % 1000 * 1000))));
     });
+  }
+
+  /** {@code INFO}: details of this node that need no other node. */
+  private static Plan info(Call call) {
+    Set<String> wanted = new TreeSet<>();
+    for (int at = 1; at < call.size(); at++) {
+      wanted.add(call.option(at).toLowerCase(Locale.ROOT));
+    }
+    boolean all = wanted.isEmpty() || wanted.stream().anyMatch(EVERYTHING::contains);
+    Predicate<String> wants = name -> all || wanted.contains(name.toLowerCase(Locale.ROOT));
+    if (!call.client().node().meets(Need.STATUS)) {
+      return new Plan.Now(() -> text(ofAnyUser(call), wants));
+    }
+    if (!wants.test(KEYSPACE) && !wants.test(MEMORY)) {
+      return new Plan.Now(() -> text(sections(call), wants));
+    }
+    return new Plan.Later(whenDone ->
+        call.client()
+            .node()
+            .administration()
+            .node()
+            .whenComplete((node, failure) ->
+                whenDone.accept(
+                    text(failure == null ? everything(call, node) : ofAnyUser(call), wants))));
+  }
+
+  private static Map<String, Map<String, Object>> everything(Call call, Status.Node node) {
+    Map<String, Map<String, Object>> sections = sections(call);
+    sections.put(MEMORY, memory(node.memory()));
+    sections.put(KEYSPACE, keyspace(node, call.client().router()));
+    return sections;
+  }
+
+  /** What clients look at when they connect; the rest tells of others. */
+  private static Map<String, Map<String, Object>> ofAnyUser(Call call) {
+    Map<String, Map<String, Object>> sections = sections(call);
+    sections.keySet().removeAll(Set.of("Clients", "Stats"));
+    sections.put(MEMORY, Map.of(POLICY, NO_EVICTION));
+    return sections;
+  }
+
+  private static Reply text(Map<String, Map<String, Object>> sections, Predicate<String> wants) {
+    StringBuilder text = new StringBuilder();
+    sections.forEach((name, lines) -> {
+      if (wants.test(name)) {
+        text.append(text.isEmpty() ? "" : "\r\n").append("# ").append(name).append("\r\n");
+        lines.forEach((key, value) -> text.append(key).append(':').append(value).append("\r\n"));
+      }
+    });
+    return Reply.verbatim(text.toString());
+  }
+
+  /** The number of keys in this node's replicas; keys with a TTL are not counted separately. */
+  private static Map<String, Object> keyspace(Status.Node node, Router router) {
+    Keyspace keyspace = router.keyspace();
+    long keys =
+        router
+            .size()
+            .map(KeyspaceSize::keys)
+            .orElseGet(() ->
+                node.replicas().stream()
+                    .filter(replica -> keyspace.holds(replica.shard()))
+                    .mapToLong(Status.Replica::keys)
+                    .sum());
+    return keys == 0 ? Map.of() : Map.of("db0", "keys=" + keys + ",expires=0,avg_ttl=0");
+  }
+
+  /** Memory of the data and its limit; tools compare these two values. */
+  private static Map<String, Object> memory(Status.Memory memory) {
+    Map<String, Object> lines = new LinkedHashMap<>();
+    lines.put("used_memory", memory.used());
+    lines.put("maxmemory", memory.limit());
+    lines.put(POLICY, NO_EVICTION);
+    return lines;
+  }
+
+  private static Map<String, Map<String, Object>> sections(Call call) {
+    RespBackend backend = call.backend();
+    Clients clients = backend.clients();
+    Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
+    Map<String, Object> server = new LinkedHashMap<>();
+    server.put("redis_version", ConnectionCommands.REDIS_VERSION);
+    server.put("redis_mode", backend.redirection().mode());
+    server.put("memdi_version", backend.version());
+    server.put("memdi_node", backend.self().name());
+    server.put("memdi_incarnation", Long.toHexString(backend.self().incarnation()));
+    server.put("tcp_port", backend.settings().node().resp().port());
+    server.put("server_time_usec", backend.clock().epochMillis() * 1000);
+    sections.put("Server", server);
+    Map<String, Object> connected = new LinkedHashMap<>();
+    connected.put("connected_clients", clients.open().size());
+    connected.put("blocked_clients", clients.open().stream().filter(ServerCommands::waits).count());
+    sections.put("Clients", connected);
+    sections.put(MEMORY, Map.of()); // placeholder for the order; filled in from the node's status
+    Map<String, Object> stats = new LinkedHashMap<>();
+    stats.put("total_connections_received", clients.received());
+    stats.put("total_commands_processed", clients.commands());
+    stats.put("memdi_clients_cut_off", clients.cutOff());
+    sections.put("Stats", stats);
+    sections.put("Replication", Map.of("role", "master"));
+    Map<String, Object> cluster = new LinkedHashMap<>();
+    cluster.put("cluster_enabled", backend.redirection().isOn() ? 1 : 0);
+    cluster.put("memdi_shards", call.client().node().shards());
+    sections.put("Cluster", cluster);
+    return sections;
+  }
+
+  private static boolean waits(Client client) {
+    return client.facts().is(ClientStats.Mark.WAITS);
   }
 }
