@@ -3,7 +3,6 @@ package dev.memdi.cli.admin;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,14 +36,6 @@ public final class ChangeSettingCommand extends ClusterCommand {
       paramLabel = "VALUE",
       description = "Its value, as in a configuration file.")
   private Optional<String> value = Optional.empty();
-
-  public ChangeSettingCommand() {
-    this(System.getenv());
-  }
-
-  ChangeSettingCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   public void run(NodeClient node) throws IOException {

@@ -85,14 +85,6 @@ public final class CreateKeyspaceCommand extends ClusterCommand {
 
   @Mixin private QuotaOptions quota = new QuotaOptions();
 
-  public CreateKeyspaceCommand() {
-    this(System.getenv());
-  }
-
-  public CreateKeyspaceCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     Map<String, String> settings = new TreeMap<>(quota.parameters());

@@ -6,7 +6,6 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.ProgressWait;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,14 +41,6 @@ public final class DrainCommand extends ClusterCommand {
   private String name = "";
 
   private boolean wasDraining;
-
-  public DrainCommand() {
-    this(System.getenv());
-  }
-
-  public DrainCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   public void run(NodeClient node) throws IOException, InterruptedException {

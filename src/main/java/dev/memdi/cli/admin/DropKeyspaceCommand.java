@@ -30,14 +30,6 @@ public final class DropKeyspaceCommand extends ClusterCommand {
       description = "Do not ask. Without a terminal, the command needs this option.")
   private boolean yes;
 
-  public DropKeyspaceCommand() {
-    this(System.getenv());
-  }
-
-  public DropKeyspaceCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     if (!yes) {

@@ -3,7 +3,6 @@ package dev.memdi.cli.admin;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -24,14 +23,6 @@ public final class LeadCommand extends ClusterCommand {
 
   @Parameters(index = "1", paramLabel = "NODE", description = "The node that leads it from now on.")
   private String node = "";
-
-  public LeadCommand() {
-    this(System.getenv());
-  }
-
-  public LeadCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   public void run(NodeClient cluster) throws IOException {

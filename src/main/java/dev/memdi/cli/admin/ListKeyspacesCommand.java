@@ -22,14 +22,6 @@ import picocli.CommandLine.Command;
       ""
     })
 public final class ListKeyspacesCommand extends ClusterCommand {
-  public ListKeyspacesCommand() {
-    this(System.getenv());
-  }
-
-  ListKeyspacesCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException, InterruptedException {
     String answer = node.send("GET", "/cluster/keyspaces");

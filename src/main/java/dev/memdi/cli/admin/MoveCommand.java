@@ -3,7 +3,6 @@ package dev.memdi.cli.admin;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -43,14 +42,6 @@ public final class MoveCommand extends ClusterCommand {
       paramLabel = "TO",
       description = "The node that gets it.")
   private String to = "";
-
-  public MoveCommand() {
-    this(System.getenv());
-  }
-
-  public MoveCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   public void run(NodeClient node) throws IOException {

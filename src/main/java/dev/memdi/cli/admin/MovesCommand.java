@@ -6,7 +6,6 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.ProgressWait;
 import dev.memdi.cli.terminal.TextTable;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,14 +17,6 @@ import picocli.CommandLine.Option;
 public final class MovesCommand extends ClusterCommand {
   @Option(names = "--wait", description = "Wait until all moves have ended, and show the progress.")
   private boolean wait;
-
-  public MovesCommand() {
-    this(System.getenv());
-  }
-
-  public MovesCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   public void run(NodeClient node) throws IOException, InterruptedException {

@@ -5,7 +5,6 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TextTable;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code memdi nodes}: lists the nodes of a cluster. */
@@ -23,14 +22,6 @@ import picocli.CommandLine.Command;
       ""
     })
 public final class NodesCommand extends ClusterCommand {
-  public NodesCommand() {
-    this(System.getenv());
-  }
-
-  public NodesCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     String answer = node.send("GET", PlacementAnswer.ROUTE);

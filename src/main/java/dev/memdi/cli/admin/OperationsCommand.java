@@ -5,7 +5,6 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TextTable;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -23,14 +22,6 @@ public final class OperationsCommand extends ClusterCommand {
       paramLabel = "REVISION",
       description = "Leave out what has a lower revision.")
   private long from;
-
-  public OperationsCommand() {
-    this(System.getenv());
-  }
-
-  public OperationsCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   public void run(NodeClient node) throws IOException {

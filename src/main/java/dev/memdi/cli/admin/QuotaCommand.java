@@ -30,14 +30,6 @@ public final class QuotaCommand extends ClusterCommand {
   @Option(names = "--none", description = "Take all limits away.")
   private boolean none;
 
-  public QuotaCommand() {
-    this(System.getenv());
-  }
-
-  QuotaCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     Map<String, String> limits = quota.parameters();

@@ -6,7 +6,6 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.Confirmation;
 import java.io.Console;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -30,14 +29,6 @@ public final class RebuildCatalogCommand extends ClusterCommand {
       names = "--yes",
       description = "Do not ask. Without a terminal, the command needs this option.")
   private boolean yes;
-
-  public RebuildCatalogCommand() {
-    this(System.getenv());
-  }
-
-  RebuildCatalogCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   public void run(NodeClient node) throws IOException {

@@ -4,7 +4,6 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.Confirmation;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,14 +31,6 @@ public final class RemoveCommand extends ClusterCommand {
 
   @Parameters(paramLabel = "NODE", description = "The name of the node.")
   private String name = "";
-
-  public RemoveCommand() {
-    this(System.getenv());
-  }
-
-  public RemoveCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   public void run(NodeClient node) throws IOException {

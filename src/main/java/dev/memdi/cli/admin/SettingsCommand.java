@@ -5,7 +5,6 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TextTable;
 import java.io.IOException;
-import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
@@ -18,14 +17,6 @@ import picocli.CommandLine.Command;
       ""
     })
 public final class SettingsCommand extends ClusterCommand {
-  public SettingsCommand() {
-    this(System.getenv());
-  }
-
-  public SettingsCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     String answer = node.send("GET", "/cluster/settings");

@@ -8,7 +8,6 @@ import dev.memdi.cli.terminal.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -24,14 +23,6 @@ import picocli.CommandLine.Command;
       ""
     })
 public final class ShardsCommand extends ClusterCommand {
-  public ShardsCommand() {
-    this(System.getenv());
-  }
-
-  public ShardsCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     String answer = node.send("GET", PlacementAnswer.ROUTE);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code memdi status}: says whether a cluster is well. */
@@ -17,14 +16,6 @@ import picocli.CommandLine.Command;
       ""
     })
 public final class StatusCommand extends ClusterCommand {
-  public StatusCommand() {
-    this(System.getenv());
-  }
-
-  public StatusCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException, InterruptedException {
     String answer = settled(node, "/cluster/health", report -> report.path("well").asBoolean());

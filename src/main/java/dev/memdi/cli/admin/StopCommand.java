@@ -4,7 +4,6 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.Confirmation;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -25,14 +24,6 @@ public final class StopCommand extends ClusterCommand {
 
   @Parameters(paramLabel = "NODE", description = "The name of the node.")
   private String name = "";
-
-  public StopCommand() {
-    this(System.getenv());
-  }
-
-  public StopCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   public void run(NodeClient cluster) throws IOException {

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
@@ -36,14 +35,6 @@ public final class TopCommand extends ClusterCommand {
 
   /** Moves the cursor to the first line, and clears what is below. */
   private static final String CLEAR = "\u001b[H\u001b[J";
-
-  public TopCommand() {
-    this(System.getenv());
-  }
-
-  public TopCommand(Map<String, String> environment) {
-    super(environment);
-  }
 
   @Override
   public void run(NodeClient node) throws IOException, InterruptedException {

@@ -56,8 +56,6 @@ public final class BackupCommand implements Callable<Integer> {
 
   private static final long PAUSE_MILLIS = 1_000;
 
-  private final Map<String, String> environment;
-
   @Spec private CommandSpec spec;
 
   @Mixin private NodesOption at = new NodesOption();
@@ -73,23 +71,15 @@ public final class BackupCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The backup. It appears when it is complete.")
   private Path file = Path.of("");
 
-  public BackupCommand() {
-    this(System.getenv());
-  }
-
-  public BackupCommand(Map<String, String> environment) {
-    this.environment = environment;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    NodesOption.Nodes nodes = at.nodes(environment, "--from", from);
+    NodesOption.Nodes nodes = at.nodes("--from", from);
     PrintWriter err = spec.commandLine().getErr();
     try {
       if (Files.exists(BackupWriter.target(file)) && !overwrite) {
         throw new IOException(file + " exists; choose another name, or add --overwrite");
       }
-      try (Run run = new Run(nodes.client(environment), new ProgressPrinter(err))) {
+      try (Run run = new Run(nodes.client(), new ProgressPrinter(err))) {
         run.all();
       }
       return ExitCode.OK;

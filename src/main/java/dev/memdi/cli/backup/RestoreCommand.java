@@ -67,8 +67,6 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private static final long MOST_BYTES = 1 << 20;
 
-  private final Map<String, String> environment;
-
   @Spec private CommandSpec spec;
 
   @Mixin private NodesOption at = new NodesOption();
@@ -94,14 +92,6 @@ public final class RestoreCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "A file that memdi backup wrote.")
   private Path file = Path.of("");
 
-  public RestoreCommand() {
-    this(System.getenv());
-  }
-
-  public RestoreCommand(Map<String, String> environment) {
-    this.environment = environment;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     if (check && (to.isPresent() || at.given().isPresent())) {
@@ -114,7 +104,7 @@ public final class RestoreCommand implements Callable<Integer> {
         read();
         return ExitCode.OK;
       }
-      NodeClient node = at.nodes(environment, "--to", to).client(environment);
+      NodeClient node = at.nodes("--to", to).client();
       return restore(node, read(), err);
     } catch (IOException e) {
       err.println("memdi: " + e.getMessage());

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.memdi.cli.keys.CliCommand;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
@@ -14,8 +13,6 @@ import java.net.ConnectException;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -39,7 +36,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public abstract class ClusterCommand implements Callable<Integer> {
-  public static final String VARIABLE = NodesOption.VARIABLE;
 
   /** Longer than a change of leader takes, also on a busy machine. */
   private static final Duration SETTLES_IN = Duration.ofSeconds(2);
@@ -47,8 +43,6 @@ public abstract class ClusterCommand implements Callable<Integer> {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private static final JsonMapper JSON = new JsonMapper();
-
-  private final Map<String, String> environment;
 
   private int exitCode = ExitCode.OK;
 
@@ -59,16 +53,11 @@ public abstract class ClusterCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print the answer of the node, which is JSON.")
   private boolean json;
 
-  public ClusterCommand(Map<String, String> environment) {
-    this.environment = environment;
-  }
-
   @Override
   public Integer call() throws InterruptedException {
-    Map<String, String> environment = environment();
-    NodesOption.Nodes nodes = at.nodes(environment);
+    NodesOption.Nodes nodes = at.nodes();
     try {
-      run(nodes.client(environment));
+      run(nodes.client());
       out().flush();
       return exitCode;
     } catch (IOException e) {
@@ -78,13 +67,8 @@ public abstract class ClusterCommand implements Callable<Integer> {
     }
   }
 
-  /** The variables of the process, or those of the {@code memdi cli} that runs this command. */
-  public final Map<String, String> environment() {
-    return cli().map(CliCommand::environment).orElse(environment);
-  }
-
-  public final Optional<CliCommand> cli() {
-    return CliCommand.above(spec);
+  public final CommandEnvironment environment() {
+    return CommandEnvironment.of(spec);
   }
 
   /** How the command ends after an error. */

@@ -38,8 +38,8 @@ public final class NodesOption {
   private String at = "";
 
   /** Nodes of one cluster, and how to sign in there. */
-  public record Nodes(List<URI> urls, NodeSignIn user) {
-    public NodeClient client(Map<String, String> environment) throws IOException {
+  public record Nodes(List<URI> urls, NodeSignIn user, Map<String, String> environment) {
+    public NodeClient client() throws IOException {
       return new NodeClient(urls, user, ClusterCa.of(environment));
     }
 
@@ -62,31 +62,34 @@ public final class NodesOption {
   }
 
   /** Throws a {@link ParameterException} if the text names no nodes. */
-  public Nodes nodes(Map<String, String> environment) {
+  public Nodes nodes() {
     return given()
-        .map(text -> parse(text, NAME, environment))
-        .orElseGet(() -> parse(environment.getOrDefault(VARIABLE, DEFAULT), VARIABLE, environment));
+        .map(text -> parse(text, NAME))
+        .orElseGet(() -> parse(environment().getOrDefault(VARIABLE, DEFAULT), VARIABLE));
   }
 
-  /** Like {@link #nodes(Map)}, for a command that also has an older name for the option. */
-  public Nodes nodes(Map<String, String> environment, String olderName, Optional<String> older) {
+  /** Like {@link #nodes()}, for a command that also has an older name for the option. */
+  public Nodes nodes(String olderName, Optional<String> older) {
     if (older.isPresent() && given().isPresent()) {
       throw new ParameterException(
           spec.commandLine(), "%s is another name for %s: give one".formatted(olderName, NAME));
     }
-    return older
-        .map(text -> parse(text, olderName, environment))
-        .orElseGet(() -> nodes(environment));
+    return older.map(text -> parse(text, olderName)).orElseGet(this::nodes);
   }
 
-  private Nodes parse(String text, String source, Map<String, String> environment) {
+  private Map<String, String> environment() {
+    return CommandEnvironment.of(spec).variables();
+  }
+
+  private Nodes parse(String text, String source) {
     List<String> each = List.of(text.split(",(?![^/@]*@)")); // a secret may have a comma
     return new Nodes(
         each.stream().map(one -> NodeUrl.of(one, source, spec)).toList(),
         NodeSignIn.of(
             each.stream().flatMap(one -> NodeUrl.user(one).stream()).findFirst(),
-            environment,
-            spec));
+            environment(),
+            spec),
+        environment());
   }
 
   /** Refuses the option before a command that asks no node, which would ignore it. */

@@ -12,10 +12,6 @@ final class AppendKeyCommand extends KeyWriteCommand.OfOneKey {
   @Parameters(index = "1", paramLabel = "TEXT", description = "What to append.")
   private String text = "";
 
-  AppendKeyCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     printValue(node.send("POST", route("/append", Map.of()), text));

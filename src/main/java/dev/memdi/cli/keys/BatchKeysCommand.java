@@ -26,10 +26,6 @@ final class BatchKeysCommand extends KeyCommand {
       description = "The file with the JSON (default: standard input).")
   private Path file = Path.of("-");
 
-  BatchKeysCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   boolean isWrite() {
     return true;

@@ -13,6 +13,7 @@ import dev.memdi.cli.admin.ShardsCommand;
 import dev.memdi.cli.admin.StatusCommand;
 import dev.memdi.cli.admin.StopCommand;
 import dev.memdi.cli.admin.TopCommand;
+import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.StandardStreams;
@@ -54,7 +55,7 @@ import picocli.CommandLine.Spec;
       ""
     },
     mixinStandardHelpOptions = true)
-public final class CliCommand implements Callable<Integer> {
+public final class CliCommand implements Callable<Integer>, CommandEnvironment {
   private final Map<String, String> environment;
   private final StandardStreams streams;
 
@@ -79,11 +80,6 @@ public final class CliCommand implements Callable<Integer> {
     environment.put(KeyCommand.KEYSPACE, name);
   }
 
-  /** The command with all its subcommands. */
-  public static CommandLine create(Map<String, String> environment) {
-    return create(environment, "");
-  }
-
   /** The command with only the subcommand of this name, or else with all. */
   public static CommandLine create(Map<String, String> environment, String name) {
     return create(environment, StandardStreams.ofProcess(), List.of(), name);
@@ -97,9 +93,7 @@ public final class CliCommand implements Callable<Integer> {
   static CommandLine create(
       Map<String, String> environment, StandardStreams streams, List<Object> more, String name) {
     List<Object> all =
-        Stream.of(keyCommands(environment), clusterCommands(environment), more)
-            .flatMap(List::stream)
-            .toList();
+        Stream.of(keyCommands(), clusterCommands(), more).flatMap(List::stream).toList();
     List<Object> named =
         all.stream()
             .filter(each -> each.getClass().getAnnotation(Command.class).name().equals(name))
@@ -113,64 +107,59 @@ public final class CliCommand implements Callable<Integer> {
     return cli.setExpandAtFiles(false).setPosixClusteredShortOptionsAllowed(false);
   }
 
-  private static List<Object> keyCommands(Map<String, String> environment) {
+  private static List<Object> keyCommands() {
     return List.of(
-        new GetKeyCommand(environment),
-        new SetKeyCommand(environment),
-        new DeleteKeyCommand(environment),
-        new IncrementKeyCommand(environment),
-        new AppendKeyCommand(environment),
-        new SwapKeyCommand(environment),
-        new KeyFactCommands.Exists(environment),
-        new KeyFactCommands.Type(environment),
-        new KeyFactCommands.Ttl(environment),
-        new KeyFactCommands.Expire(environment),
-        new KeyFactCommands.Persist(environment),
-        new CollectionCommands.GetField(environment),
-        new CollectionCommands.ListFields(environment),
-        new CollectionCommands.SetFields(environment),
-        new CollectionCommands.DeleteFields(environment),
-        new CollectionCommands.ListMembers(environment),
-        new CollectionCommands.AddMembers(environment),
-        new CollectionCommands.RemoveMembers(environment),
-        new ScanKeysCommand(environment),
-        new MatchKeysCommand(environment),
-        new CountKeysCommand(environment),
-        new WatchKeysCommand(environment),
-        new BatchKeysCommand(environment));
+        new GetKeyCommand(),
+        new SetKeyCommand(),
+        new DeleteKeyCommand(),
+        new IncrementKeyCommand(),
+        new AppendKeyCommand(),
+        new SwapKeyCommand(),
+        new KeyFactCommands.Exists(),
+        new KeyFactCommands.Type(),
+        new KeyFactCommands.Ttl(),
+        new KeyFactCommands.Expire(),
+        new KeyFactCommands.Persist(),
+        new CollectionCommands.GetField(),
+        new CollectionCommands.ListFields(),
+        new CollectionCommands.SetFields(),
+        new CollectionCommands.DeleteFields(),
+        new CollectionCommands.ListMembers(),
+        new CollectionCommands.AddMembers(),
+        new CollectionCommands.RemoveMembers(),
+        new ScanKeysCommand(),
+        new MatchKeysCommand(),
+        new CountKeysCommand(),
+        new WatchKeysCommand(),
+        new BatchKeysCommand());
   }
 
-  private static List<Object> clusterCommands(Map<String, String> environment) {
+  private static List<Object> clusterCommands() {
     return List.of(
-        new PingCommand(environment),
-        new StatusCommand(environment),
-        new NodesCommand(environment),
-        new ShardsCommand(environment),
-        new TopCommand(environment),
-        new LeadCommand(environment),
-        new StopCommand(environment),
-        new MovesCommand(environment),
-        new MoveCommand(environment),
-        new DrainCommand(environment),
-        new RemoveCommand(environment),
-        new OperationsCommand(environment),
-        new SettingsCommand(environment),
+        new PingCommand(),
+        new StatusCommand(),
+        new NodesCommand(),
+        new ShardsCommand(),
+        new TopCommand(),
+        new LeadCommand(),
+        new StopCommand(),
+        new MovesCommand(),
+        new MoveCommand(),
+        new DrainCommand(),
+        new RemoveCommand(),
+        new OperationsCommand(),
+        new SettingsCommand(),
         new KeyspaceCommand());
   }
 
-  /** Finds the {@code memdi cli} that a command belongs to, at any depth. */
-  public static Optional<CliCommand> above(CommandSpec command) {
-    return command.userObject() instanceof CliCommand cli
-        ? Optional.of(cli)
-        : Optional.ofNullable(command.parent()).flatMap(CliCommand::above);
-  }
-
   /** The variables of the process, with the options that stand before the command. */
-  public Map<String, String> environment() {
+  @Override
+  public Map<String, String> variables() {
     return environment;
   }
 
-  StandardStreams streams() {
+  @Override
+  public StandardStreams streams() {
     return streams;
   }
 
@@ -184,7 +173,7 @@ public final class CliCommand implements Callable<Integer> {
     if (streams.in().isEmpty()) {
       throw new ParameterException(spec.commandLine(), "the line has no command");
     }
-    var _ = at.nodes(environment); // refuses a wrong address before the first command
+    var _ = at.nodes(); // refuses a wrong address before the first command
     at.given().ifPresent(urls -> environment.put(NodesOption.VARIABLE, urls));
     PrintWriter out = spec.commandLine().getOut();
     Repl repl = new Repl(environment, streams, out, spec.commandLine().getErr());

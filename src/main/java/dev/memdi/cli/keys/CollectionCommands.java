@@ -32,8 +32,7 @@ final class CollectionCommands {
     @Option(names = "--limit", paramLabel = "N", description = "How many to list (default: all).")
     private long limit = Long.MAX_VALUE;
 
-    Listing(Map<String, String> environment, String elements) {
-      super(environment);
+    Listing(String elements) {
       this.elements = elements;
     }
 
@@ -56,10 +55,6 @@ final class CollectionCommands {
 
   /** Changes the elements of a key in one request. */
   abstract static class Change extends KeyWriteCommand.OfOneKey {
-    Change(Map<String, String> environment) {
-      super(environment);
-    }
-
     /** Prints how many elements were added or removed. */
     final void send(NodeClient node, String elements, ObjectNode body) throws IOException {
       String answer = node.send("POST", route(elements, Map.of()), body.toString());
@@ -88,10 +83,6 @@ final class CollectionCommands {
     @Option(names = "--raw", description = KeyCommand.RAW)
     private boolean raw;
 
-    GetField(Map<String, String> environment) {
-      super(environment);
-    }
-
     @Override
     public void run(NodeClient node) throws IOException {
       String target = target(path(key) + FIELDS + "/" + escape(field), Map.of());
@@ -104,8 +95,8 @@ final class CollectionCommands {
 
   @Command(name = "hgetall", description = "Lists the fields of a hash with their values.")
   static final class ListFields extends Listing {
-    ListFields(Map<String, String> environment) {
-      super(environment, FIELDS);
+    ListFields() {
+      super(FIELDS);
     }
 
     @Override
@@ -130,10 +121,6 @@ final class CollectionCommands {
         description = "Each field with its value.")
     private List<String> pairs = new ArrayList<>();
 
-    SetFields(Map<String, String> environment) {
-      super(environment);
-    }
-
     @Override
     public void run(NodeClient node) throws IOException {
       if (pairs.size() % 2 != 0) {
@@ -153,10 +140,6 @@ final class CollectionCommands {
     @Parameters(index = "1..*", arity = "1..*", paramLabel = "FIELD", description = "The fields.")
     private List<String> fields = new ArrayList<>();
 
-    DeleteFields(Map<String, String> environment) {
-      super(environment);
-    }
-
     @Override
     public void run(NodeClient node) throws IOException {
       send(node, FIELDS, names("remove", fields));
@@ -165,8 +148,8 @@ final class CollectionCommands {
 
   @Command(name = "smembers", description = "Lists the members of a set.")
   static final class ListMembers extends Listing {
-    ListMembers(Map<String, String> environment) {
-      super(environment, MEMBERS);
+    ListMembers() {
+      super(MEMBERS);
     }
 
     @Override
@@ -182,10 +165,6 @@ final class CollectionCommands {
     @Parameters(index = "1..*", arity = "1..*", paramLabel = "MEMBER", description = "The members.")
     private List<String> members = new ArrayList<>();
 
-    AddMembers(Map<String, String> environment) {
-      super(environment);
-    }
-
     @Override
     public void run(NodeClient node) throws IOException {
       send(node, MEMBERS, names("add", members));
@@ -196,10 +175,6 @@ final class CollectionCommands {
   static final class RemoveMembers extends Change {
     @Parameters(index = "1..*", arity = "1..*", paramLabel = "MEMBER", description = "The members.")
     private List<String> members = new ArrayList<>();
-
-    RemoveMembers(Map<String, String> environment) {
-      super(environment);
-    }
 
     @Override
     public void run(NodeClient node) throws IOException {

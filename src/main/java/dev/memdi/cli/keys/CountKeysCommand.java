@@ -12,10 +12,6 @@ final class CountKeysCommand extends KeyCommand {
   @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
   private String prefix = "";
 
-  CountKeysCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     String answer = node.send("GET", target("/kv", Map.of("prefix", prefix, "count", "true")));

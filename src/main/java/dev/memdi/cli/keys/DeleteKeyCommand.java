@@ -53,10 +53,6 @@ final class DeleteKeyCommand extends KeyWriteCommand {
 
   private long deleted;
 
-  DeleteKeyCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     if (keys.isEmpty() == prefix.isEmpty()) {

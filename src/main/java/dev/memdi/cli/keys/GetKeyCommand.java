@@ -32,10 +32,6 @@ final class GetKeyCommand extends KeyCommand {
           "Print all siblings, a line each, and then the context for a write that replaces them.")
   private boolean all;
 
-  GetKeyCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     if (all) {

@@ -18,10 +18,6 @@ final class IncrementKeyCommand extends KeyWriteCommand.OfOneKey {
       description = "What to add (default: 1). For a negative number, put -- before the key.")
   private String by = "1";
 
-  IncrementKeyCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     printValue(node.send("POST", route("/incr", Map.of("by", by))));

@@ -57,13 +57,9 @@ abstract class KeyCommand extends ClusterCommand {
       description = "The keyspace (default: MEMDI_KEYSPACE in the environment, or default).")
   private String keyspace = "";
 
-  KeyCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   /** Empty for the default keyspace. */
   final String keyspace() {
-    return keyspace.isEmpty() ? environment().getOrDefault(KEYSPACE, "") : keyspace;
+    return keyspace.isEmpty() ? environment().variables().getOrDefault(KEYSPACE, "") : keyspace;
   }
 
   /** Whether the command changes something. */
@@ -169,7 +165,7 @@ abstract class KeyCommand extends ClusterCommand {
   }
 
   private StandardStreams streams() {
-    return cli().map(CliCommand::streams).orElseGet(StandardStreams::ofProcess);
+    return environment().streams();
   }
 
   /** Reads a file, or standard input for {@code -}. If that fails, nothing was sent. */

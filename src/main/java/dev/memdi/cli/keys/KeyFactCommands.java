@@ -22,10 +22,6 @@ final class KeyFactCommands {
     @Parameters(arity = "1..*", paramLabel = "KEY", description = "The keys.")
     private List<String> keys = new ArrayList<>();
 
-    Exists(Map<String, String> environment) {
-      super(environment);
-    }
-
     @Override
     public void run(NodeClient node) throws IOException {
       int found = 0;
@@ -43,10 +39,6 @@ final class KeyFactCommands {
     @Parameters(paramLabel = "KEY", description = "The key.")
     private String key = "";
 
-    Type(Map<String, String> environment) {
-      super(environment);
-    }
-
     @Override
     public void run(NodeClient node) throws IOException {
       String answer = facts(this, node, key);
@@ -60,10 +52,6 @@ final class KeyFactCommands {
   static final class Ttl extends KeyCommand {
     @Parameters(paramLabel = "KEY", description = "The key.")
     private String key = "";
-
-    Ttl(Map<String, String> environment) {
-      super(environment);
-    }
 
     @Override
     public void run(NodeClient node) throws IOException {
@@ -91,10 +79,6 @@ final class KeyFactCommands {
         description = "Such as 30s or 2h. A number alone means seconds.")
     private String time = "";
 
-    Expire(Map<String, String> environment) {
-      super(environment);
-    }
-
     @Override
     public void run(NodeClient node) throws IOException {
       String ttl = time.matches("\\d+") ? time + "s" : time;
@@ -104,10 +88,6 @@ final class KeyFactCommands {
 
   @Command(name = "persist", description = "Removes the TTL of a key.")
   static final class Persist extends KeyWriteCommand.OfOneKey {
-    Persist(Map<String, String> environment) {
-      super(environment);
-    }
-
     @Override
     public void run(NodeClient node) throws IOException {
       printOk(node.send("POST", route("/expire", Map.of("ttl", "never"))));

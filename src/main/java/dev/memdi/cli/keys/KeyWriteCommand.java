@@ -17,10 +17,6 @@ abstract class KeyWriteCommand extends KeyCommand {
       description = "What the write waits for: leader, quorum or disk.")
   private String ack = "";
 
-  KeyWriteCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   final boolean isWrite() {
     return true;
@@ -47,10 +43,6 @@ abstract class KeyWriteCommand extends KeyCommand {
   abstract static class OfOneKey extends KeyWriteCommand {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     private String key = "";
-
-    OfOneKey(Map<String, String> environment) {
-      super(environment);
-    }
 
     final String key() {
       return key;

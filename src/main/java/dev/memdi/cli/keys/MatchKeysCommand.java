@@ -20,10 +20,6 @@ final class MatchKeysCommand extends KeyCommand {
       description = "* stands for any text, and ? for one letter (default: *).")
   private String pattern = "*";
 
-  MatchKeysCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     Pattern wanted = regex();

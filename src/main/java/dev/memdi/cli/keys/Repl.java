@@ -37,10 +37,6 @@ final class Repl {
   private final PrintWriter out;
   private final PrintWriter err;
 
-  Repl(Map<String, String> environment, PrintWriter out, PrintWriter err) {
-    this(environment, StandardStreams.ofProcess(), out, err);
-  }
-
   /**
    * @param environment of the commands; {@code use} changes the keyspace in it
    */
@@ -118,8 +114,7 @@ final class Repl {
 
   /** All commands, or only the one of this name. */
   private CommandLine commands(String name) {
-    Object use =
-        new UseKeyspaceCommand(environment, used -> environment.put(KeyCommand.KEYSPACE, used));
+    Object use = new UseKeyspaceCommand(used -> environment.put(KeyCommand.KEYSPACE, used));
     return CliCommand.create(environment, streams, List.of(use), name);
   }
 

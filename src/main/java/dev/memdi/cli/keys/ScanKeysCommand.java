@@ -25,10 +25,6 @@ final class ScanKeysCommand extends KeyCommand {
       description = "How many keys to list (default: ${DEFAULT-VALUE}).")
   private int limit = 100;
 
-  ScanKeysCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     TextTable table = new TextTable("KEY", "VALUE", "REVISION", "TTL");

@@ -65,10 +65,6 @@ final class SetKeyCommand extends KeyWriteCommand.OfOneKey {
       description = KeyWriteCommand.CONTEXT)
   private String context = "";
 
-  SetKeyCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     if (value.isPresent() == file.isPresent()) {

@@ -17,10 +17,6 @@ final class SwapKeyCommand extends KeyWriteCommand.OfOneKey {
   @Parameters(index = "2", paramLabel = "NEW", description = "The new value.")
   private String replacement = "";
 
-  SwapKeyCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException {
     ObjectNode values = JsonNodeFactory.instance.objectNode();

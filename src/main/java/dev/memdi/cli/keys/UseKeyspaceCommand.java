@@ -4,7 +4,6 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -17,8 +16,8 @@ final class UseKeyspaceCommand extends ClusterCommand {
   @Parameters(paramLabel = "KEYSPACE", description = "Its name.")
   private String name = "";
 
-  UseKeyspaceCommand(Map<String, String> environment, Consumer<String> select) {
-    super(environment);
+  UseKeyspaceCommand(Consumer<String> select) {
+
     this.select = select;
   }
 

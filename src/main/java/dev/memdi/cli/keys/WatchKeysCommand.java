@@ -38,10 +38,6 @@ final class WatchKeysCommand extends KeyCommand {
 
   private String token = "";
 
-  WatchKeysCommand(Map<String, String> environment) {
-    super(environment);
-  }
-
   @Override
   public void run(NodeClient node) throws IOException, InterruptedException {
     token = fromStart ? "start" : "";

@@ -1,7 +1,7 @@
 package dev.memdi.cli.local;
 
 import dev.memdi.cli.client.ClusterCa;
-import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodesOption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -173,7 +173,7 @@ final class LocalCluster {
     hints.add(
         "  export %s=%s%s"
             .formatted(
-                ClusterCommand.VARIABLE,
+                NodesOption.VARIABLE,
                 nodes.stream().map(node -> node.url().toString()).collect(Collectors.joining(",")),
                 security.map(files -> " " + files.variables()).orElse("")));
     hints.add("  %s status".formatted(memdi));

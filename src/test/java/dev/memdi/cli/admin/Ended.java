@@ -1,7 +1,10 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.cli.client.CommandEnvironment;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** What a command said, and how it ended. */
@@ -11,14 +14,24 @@ public record Ended(int code, String out, String err) {
     return err.replaceAll("(?m)^.*: (.* in total so far|\\d+ of \\d+ keys? written)\\R", "");
   }
 
+  @CommandLine.Command(name = "memdi")
+  private record Parent(Map<String, String> variables) implements CommandEnvironment {}
+
+  /** Gives a command these environment variables. Otherwise it runs without any. */
+  public static CommandLine with(Map<String, String> variables, Object command) {
+    return new CommandLine(new Parent(variables)).addSubcommand(command);
+  }
+
   public static Ended run(Object command, String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
+    CommandLine parent = command instanceof CommandLine given ? given : with(Map.of(), command);
+    Stream<String> name = parent.getSubcommands().keySet().stream().limit(1);
     int code =
-        new CommandLine(command)
+        parent
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
-            .execute(arguments);
+            .execute(Stream.concat(name, Stream.of(arguments)).toArray(String[]::new));
     return new Ended(code, out.toString(), err.toString());
   }
 }

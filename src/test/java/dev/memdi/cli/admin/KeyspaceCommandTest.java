@@ -8,13 +8,11 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.cli.backup.BackupCommand;
 import dev.memdi.cli.backup.RestoreCommand;
-import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testkit.MemdiTestKit;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -58,13 +56,13 @@ class KeyspaceCommandTest {
     cluster.close();
   }
 
-  private Ended run(ClusterCommand command, String... arguments) {
+  private Ended run(Object command, String... arguments) {
     return Ended.run(
         command,
         Stream.concat(Stream.of("--at", url), Stream.of(arguments)).toArray(String[]::new));
   }
 
-  private String orders(ClusterCommand command, String... arguments) {
+  private String orders(Object command, String... arguments) {
     Ended ended = run(command, arguments);
     assertThat(ended.err()).isEmpty();
     assertThat(ended.code()).isZero();
@@ -72,17 +70,17 @@ class KeyspaceCommandTest {
   }
 
   private void create(String... arguments) {
-    assertThat(orders(new CreateKeyspaceCommand(Map.of()), arguments))
+    assertThat(orders(new CreateKeyspaceCommand(), arguments))
         .isEqualTo("keyspace %s is created\n".formatted(arguments[0]));
   }
 
   private void assertQuota(String name, String expected) {
-    assertThat(orders(new QuotaCommand(Map.of()), name))
+    assertThat(orders(new QuotaCommand(), name))
         .isEqualTo("keyspace %s has %s\n".formatted(name, expected));
   }
 
   private void drop(String name) {
-    assertThat(orders(new DropKeyspaceCommand(Map.of()), name, "--yes"))
+    assertThat(orders(new DropKeyspaceCommand(), name, "--yes"))
         .isEqualTo("keyspace %s is dropped\n".formatted(name));
   }
 
@@ -92,10 +90,10 @@ class KeyspaceCommandTest {
     Await.until(
         "the sizes, which leaders report",
         () -> {
-          String list = orders(new ListKeyspacesCommand(Map.of()));
+          String list = orders(new ListKeyspacesCommand());
           return Await.unless(list.matches("(?s).*carts .* 0     0 B\n.*"), list);
         });
-    assertThat(orders(new ListKeyspacesCommand(Map.of())))
+    assertThat(orders(new ListKeyspacesCommand()))
         .isEqualTo(
             """
             KEYSPACE  MODE        SHARDS  COPIES  DURABILITY  ACK     READ          MERGE  QUOTA    KEYS  SIZE
@@ -104,16 +102,13 @@ class KeyspaceCommandTest {
             presence  leaderless  -       -       memory      quorum  one           last   -        1     6 B
             """);
 
-    assertThat(
-            orders(new QuotaCommand(Map.of()), "carts", "--keys", "9", "--writes-per-second", "5"))
+    assertThat(orders(new QuotaCommand(), "carts", "--keys", "9", "--writes-per-second", "5"))
         .isEqualTo("keyspace carts has a quota of 9 keys, 5 writes per second\n");
     assertQuota("carts", "a quota of 9 keys, 5 writes/s");
     String limits = "keyspace carts has a quota of 9 keys, 5 writes/s\n";
-    assertThat(orders(new QuotaCommand(Map.of()), "carts"))
-        .as("it is only shown")
-        .isEqualTo(limits);
+    assertThat(orders(new QuotaCommand(), "carts")).as("it is only shown").isEqualTo(limits);
 
-    assertThat(orders(new QuotaCommand(Map.of()), "carts", "--none"))
+    assertThat(orders(new QuotaCommand(), "carts", "--none"))
         .isEqualTo("keyspace carts has no quota\n");
     assertQuota("carts", "no quota");
     drop("carts");
@@ -122,11 +117,11 @@ class KeyspaceCommandTest {
   @Test
   void aLeaderlessKeyspaceHasSettingsOfItsOwn() {
     create("notes", "--mode", "leaderless", "--copies", "2", "--merge", "siblings", "--ack", "one");
-    assertThat(orders(new ListKeyspacesCommand(Map.of())))
+    assertThat(orders(new ListKeyspacesCommand()))
         .containsPattern("notes +leaderless +- +2 +memory +one +one +siblings +- +0 +0 B\n");
     assertThat(
             orders(
-                new CreateKeyspaceCommand(Map.of()),
+                new CreateKeyspaceCommand(),
                 "notes",
                 "--mode=leaderless",
                 "--copies=2",
@@ -159,45 +154,44 @@ class KeyspaceCommandTest {
   void aWrongCombinationIsRefused(String options, String why) {
     Ended ended =
         run(
-            new CreateKeyspaceCommand(Map.of()),
+            new CreateKeyspaceCommand(),
             Stream.concat(Stream.of("wrong"), Stream.of(options.split(" ")))
                 .toArray(String[]::new));
     assertThat(ended.code()).isNotZero();
     assertThat(ended.err()).contains(why);
-    assertThat(orders(new ListKeyspacesCommand(Map.of()))).doesNotContain("wrong");
+    assertThat(orders(new ListKeyspacesCommand())).doesNotContain("wrong");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"default", "presence"})
   void aNameOfTheConfigurationIsTaken(String name) {
-    assertThat(run(new CreateKeyspaceCommand(Map.of()), name, "--mode=leaderless").err())
+    assertThat(run(new CreateKeyspaceCommand(), name, "--mode=leaderless").err())
         .isEqualTo("memdi: keyspace %s is in memdi.keyspaces already\n".formatted(name));
   }
 
   @Test
   void whatIsImpossibleIsSaid() {
-    assertThat(run(new DropKeyspaceCommand(Map.of()), "default", "--yes"))
+    assertThat(run(new DropKeyspaceCommand(), "default", "--yes"))
         .satisfies(ended -> assertThat(ended.code()).isEqualTo(1))
         .satisfies(ended -> assertThat(ended.err()).contains("is in memdi.keyspaces"));
-    assertThat(run(new DropKeyspaceCommand(Map.of()), "carts"))
+    assertThat(run(new DropKeyspaceCommand(), "carts"))
         .satisfies(ended -> assertThat(ended.code()).isEqualTo(2))
         .satisfies(ended -> assertThat(ended.err()).contains("add --yes"));
-    assertThat(run(new CreateKeyspaceCommand(Map.of()), "a.b").err()).contains("is no name");
-    assertThat(run(new CreateKeyspaceCommand(Map.of()), "a", "--ack", "disk").err())
+    assertThat(run(new CreateKeyspaceCommand(), "a.b").err()).contains("is no name");
+    assertThat(run(new CreateKeyspaceCommand(), "a", "--ack", "disk").err())
         .contains("needs durability=sync");
-    assertThat(run(new QuotaCommand(Map.of()), "a", "--bytes", "much").err())
+    assertThat(run(new QuotaCommand(), "a", "--bytes", "much").err())
         .contains("is not a size such as 1GiB");
     for (String limit : List.of("--keys", "--bytes", "--writes-per-second")) {
-      assertThat(run(new QuotaCommand(Map.of()), "default", limit, "0").err())
-          .contains("0 is no limit");
+      assertThat(run(new QuotaCommand(), "default", limit, "0").err()).contains("0 is no limit");
     }
-    assertThat(run(new QuotaCommand(Map.of()), "default", "--none", "--keys", "1").err())
+    assertThat(run(new QuotaCommand(), "default", "--none", "--keys", "1").err())
         .contains("--none takes all limits away");
-    assertThat(run(new QuotaCommand(Map.of()), "presence", "--keys", "1").err())
+    assertThat(run(new QuotaCommand(), "presence", "--keys", "1").err())
         .contains("keyspace presence has no leaders, and so no quota");
-    assertThat(run(new DropKeyspaceCommand(Map.of()), "presence", "--yes").err())
+    assertThat(run(new DropKeyspaceCommand(), "presence", "--yes").err())
         .contains("presence is in memdi.keyspaces");
-    assertThat(run(new QuotaCommand(Map.of()), "a"))
+    assertThat(run(new QuotaCommand(), "a"))
         .isEqualTo(new Ended(1, "", "memdi: there is no keyspace a\n"));
   }
 
@@ -208,7 +202,7 @@ class KeyspaceCommandTest {
     create("kept", "--shards", "2");
     drop("gone"); // so that the numbers of the shards have a gap
     set(cluster.node(0).keyspace("kept"), "value");
-    Ended backup = Ended.run(new BackupCommand(Map.of()), "--from", url, file);
+    Ended backup = Ended.run(new BackupCommand(), "--from", url, file);
     assertThat(backup.complaints()).isEmpty();
     assertThat(backup.out())
         .contains("2 keys of 3 shards and 16 partitions (default, kept, presence)");
@@ -217,7 +211,7 @@ class KeyspaceCommandTest {
     create("kept", "--shards", "1");
     KeyValues presence = cluster.node(0).keyspace("presence");
     presence.delete(KEY).toCompletableFuture().get(30, TimeUnit.SECONDS);
-    Ended restore = Ended.run(new RestoreCommand(Map.of()), "--to", url, file);
+    Ended restore = Ended.run(new RestoreCommand(), "--to", url, file);
     assertThat(restore.code()).as(restore.err()).isZero();
     assertThat(presence.get(KEY).toCompletableFuture().get(30, TimeUnit.SECONDS)).isPresent();
 

@@ -7,7 +7,6 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,14 +35,14 @@ class LeaderChangeTest {
   void statusIsWellIfTheShardHasALeaderAgain() {
     answer("/cluster/health", UNWELL, "{\"well\":true,\"summary\":\"All is well.\"}");
 
-    assertThat(run(new StatusCommand(Map.of()))).isEqualTo(new Ended(0, "All is well.\n", ""));
+    assertThat(run(new StatusCommand())).isEqualTo(new Ended(0, "All is well.\n", ""));
   }
 
   @Test
   void statusReportsAProblemThatLasts() {
     answer("/cluster/health", UNWELL, UNWELL);
 
-    assertThat(run(new StatusCommand(Map.of()))).isEqualTo(new Ended(1, "Not well.\n", ""));
+    assertThat(run(new StatusCommand())).isEqualTo(new Ended(1, "Not well.\n", ""));
   }
 
   @Test
@@ -53,7 +52,7 @@ class LeaderChangeTest {
     String placement = "{\"shards\":[{\"keyspace\":\"carts\",\"keys\":%s,\"bytes\":%s}]}";
     answer(PlacementAnswer.ROUTE, placement.formatted("null", "null"), placement.formatted(7, 13));
 
-    assertThat(run(new ListKeyspacesCommand(Map.of())).out()).containsPattern("carts .* 7 +13 B");
+    assertThat(run(new ListKeyspacesCommand()).out()).containsPattern("carts .* 7 +13 B");
   }
 
   @Test
@@ -61,7 +60,7 @@ class LeaderChangeTest {
     String keyspaces = "{\"unused\":[{\"keyspace\":\"carts\",\"nodes\":[\"n1\",\"n2\"]}]}";
     answer("/cluster/keyspaces", keyspaces, keyspaces);
 
-    assertThat(run(new ListKeyspacesCommand(Map.of())).out())
+    assertThat(run(new ListKeyspacesCommand()).out())
         .contains("keyspace carts has unused data on the disks of n1, n2", "keyspace drop carts");
   }
 

@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -120,7 +119,7 @@ class LeaderlessBackupTest {
 
   /** The lines of these keyspaces in the list, without their sizes. */
   private static List<String> listed(String url) {
-    return Ended.run(new ListKeyspacesCommand(Map.of()), "--at", url)
+    return Ended.run(new ListKeyspacesCommand(), "--at", url)
         .out()
         .lines()
         .filter(line -> line.matches("(carts|lists|orders) .*"))
@@ -132,7 +131,7 @@ class LeaderlessBackupTest {
   private static void create(String url, String... arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of("--at", url));
     all.addAll(List.of(arguments));
-    Ended ended = Ended.run(new CreateKeyspaceCommand(Map.of()), all.toArray(String[]::new));
+    Ended ended = Ended.run(new CreateKeyspaceCommand(), all.toArray(String[]::new));
     assertThat(ended.code()).as(ended.err()).isZero();
   }
 

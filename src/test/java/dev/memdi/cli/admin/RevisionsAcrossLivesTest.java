@@ -15,7 +15,6 @@ import dev.memdi.api.Revision;
 import dev.memdi.cli.backup.BackupWriter;
 import dev.memdi.cli.backup.Part;
 import dev.memdi.cli.backup.RestoreCommand;
-import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.testkit.MemdiTestKit;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,7 +22,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -85,11 +83,11 @@ class RevisionsAcrossLivesTest {
   @ParameterizedTest
   @ValueSource(strings = {"leader", "leaderless"})
   void revisionsGrowAndTokenGetsGapInKeyspaceThatIsCreatedAgain(String mode) throws Exception {
-    order(new CreateKeyspaceCommand(Map.of()), mode, "--mode", mode);
+    order(new CreateKeyspaceCommand(), mode, "--mode", mode);
     String token = firstLine("keyspace=" + mode, "id: ");
     long before = write(mode);
-    order(new DropKeyspaceCommand(Map.of()), mode, "--yes");
-    order(new CreateKeyspaceCommand(Map.of()), mode, "--mode", mode);
+    order(new DropKeyspaceCommand(), mode, "--yes");
+    order(new CreateKeyspaceCommand(), mode, "--mode", mode);
     firstLine("keyspace=" + mode, "id: "); // a leaderless keyspace notes changes from now on
 
     assertThat(write(mode)).isGreaterThan(before);
@@ -109,19 +107,19 @@ class RevisionsAcrossLivesTest {
       }
       backup.finish();
     }
-    order(new CreateKeyspaceCommand(Map.of()), "locks", "--shards", "3");
+    order(new CreateKeyspaceCommand(), "locks", "--shards", "3");
 
     Ended restore = Ended.run(new RestoreCommand(), "--to", url, file.toString());
 
     assertThat(restore.complaints()).isEmpty();
     long restored = write("locks");
     assertThat(restored).isGreaterThan(ahead);
-    order(new DropKeyspaceCommand(Map.of()), "locks", "--yes");
-    order(new CreateKeyspaceCommand(Map.of()), "locks", "--shards", "1");
+    order(new DropKeyspaceCommand(), "locks", "--yes");
+    order(new CreateKeyspaceCommand(), "locks", "--shards", "1");
     assertThat(write("locks")).isGreaterThan(restored);
   }
 
-  private void order(ClusterCommand command, String... arguments) {
+  private void order(Object command, String... arguments) {
     Stream<String> all = Stream.concat(Stream.of("--at", url), Stream.of(arguments));
     Ended ended = Ended.run(command, all.toArray(String[]::new));
     assertThat(ended.code()).as(ended.err()).isZero();

@@ -40,10 +40,12 @@ class BackupOverTlsTest {
           .contains("this port needs TLS: use an https URL");
       assertThat(Ended.run(new BackupCommand(), "--from", url, file).err())
           .contains("no secure connection: ", ClusterCa.VARIABLE);
-      assertThat(Ended.run(new BackupCommand(ca), "--from", url, file).code()).isZero();
+      assertThat(Ended.run(Ended.with(ca, new BackupCommand()), "--from", url, file).code())
+          .isZero();
 
       cluster.keyValues(0).delete(key).toCompletableFuture().join();
-      assertThat(Ended.run(new RestoreCommand(ca), "--to", url, file).code()).isZero();
+      assertThat(Ended.run(Ended.with(ca, new RestoreCommand()), "--to", url, file).code())
+          .isZero();
       assertThat(cluster.keyValues(0).get(key).toCompletableFuture().join()).isPresent();
     }
   }

@@ -59,7 +59,9 @@ class KeyspaceBackupTest {
       set(source.node(0).keyspace("cache"), "of cache");
 
       Ended backup =
-          Ended.run(new BackupCommand(Map.of("MEMDI_URL", HttpOf.url(source.node(0)))), file);
+          Ended.run(
+              Ended.with(Map.of("MEMDI_URL", HttpOf.url(source.node(0))), new BackupCommand()),
+              file);
 
       assertThat(backup.code()).as(backup.err()).isZero();
       assertThat(backup.out()).contains("2 keys of 5 shards (default, cache)");

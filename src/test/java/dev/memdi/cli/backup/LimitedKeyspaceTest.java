@@ -8,7 +8,6 @@ import dev.memdi.cli.admin.CreateKeyspaceCommand;
 import dev.memdi.cli.admin.DropKeyspaceCommand;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.HttpOf;
-import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.testkit.MemdiTestKit;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,7 +34,7 @@ class LimitedKeyspaceTest {
   private final HttpClient http = HttpClient.newHttpClient();
   private String url = "";
 
-  private void order(ClusterCommand command, String... arguments) {
+  private void order(Object command, String... arguments) {
     Ended ended =
         Ended.run(
             command,
@@ -44,7 +43,11 @@ class LimitedKeyspaceTest {
   }
 
   private void create(String name) {
-    order(new CreateKeyspaceCommand(ALICE), name, "--mode=leaderless", "--merge=siblings");
+    order(
+        Ended.with(ALICE, new CreateKeyspaceCommand()),
+        name,
+        "--mode=leaderless",
+        "--merge=siblings");
   }
 
   /** What bob is answered. */
@@ -78,16 +81,16 @@ class LimitedKeyspaceTest {
       assertThat(ask("PUT", "b:1", "notes").body()).contains("bob may not write notes/b:1");
 
       String file = folder.resolve("backup").toString();
-      Ended backup = Ended.run(new BackupCommand(ALICE), "--from", url, file);
+      Ended backup = Ended.run(Ended.with(ALICE, new BackupCommand()), "--from", url, file);
       assertThat(backup.out()).as(backup.err()).contains("1 key of 1 shard and 32 partitions");
-      order(new DropKeyspaceCommand(ALICE), "carts", "--yes");
+      order(Ended.with(ALICE, new DropKeyspaceCommand()), "carts", "--yes");
       assertThat(ask("GET", "b:1", "carts").body()).contains("there is no keyspace 'carts'");
-      Ended refused = Ended.run(new RestoreCommand(ALICE), "--to", url, file);
+      Ended refused = Ended.run(Ended.with(ALICE, new RestoreCommand()), "--to", url, file);
       assertThat(refused.err()).contains("has no keyspace carts: nothing was written");
 
       create("carts");
       assertThat(ask("GET", "b:1", "carts").statusCode()).isEqualTo(404);
-      Ended restore = Ended.run(new RestoreCommand(ALICE), "--to", url, file);
+      Ended restore = Ended.run(Ended.with(ALICE, new RestoreCommand()), "--to", url, file);
       assertThat(restore.code()).as(restore.err()).isZero();
       assertThat(ask("GET", "b:1", "carts").body()).isEqualTo("2 apples");
       assertThat(ask("GET", "a:1", "carts").statusCode()).isEqualTo(403);

@@ -64,7 +64,9 @@ class NodeSignInTest {
 
   private Ended backup(String from, Map<String, String> environment) {
     String file = directory.resolve("backup").toString();
-    Ended ended = Ended.run(new BackupCommand(environment), "--overwrite", "--from", from, file);
+    Ended ended =
+        Ended.run(
+            Ended.with(environment, new BackupCommand()), "--overwrite", "--from", from, file);
     assertThat(ended.out() + ended.err()).doesNotContain(SECRET, "gr%C3%BCn", "s3cret", "mdi_1");
     return ended;
   }
@@ -114,10 +116,11 @@ class NodeSignInTest {
   void aRestoreSignsInToo() {
     assertThat(backup(url, GRETA).code()).isZero();
     String file = directory.resolve("backup").toString();
-    assertThat(Ended.run(new RestoreCommand(GRETA), "--to", url, file).code()).isZero();
-    assertThat(Ended.run(new RestoreCommand(Map.of()), "--to", url, file).err())
+    assertThat(Ended.run(Ended.with(GRETA, new RestoreCommand()), "--to", url, file).code())
+        .isZero();
+    assertThat(Ended.run(new RestoreCommand(), "--to", url, file).err())
         .contains("set MEMDI_USER and MEMDI_SECRET");
-    assertThat(Ended.run(new RestoreCommand(Map.of()), "--check", file).code()).isZero();
+    assertThat(Ended.run(new RestoreCommand(), "--check", file).code()).isZero();
   }
 
   /** Java reports these in another way than the answers to requests without a body. */

@@ -125,6 +125,7 @@ class KeyCommandsTest {
     int code =
         new Repl(
                 new TreeMap<>(Map.of("MEMDI_URL", url)),
+                StandardStreams.ofProcess(),
                 new PrintWriter(out, true),
                 new PrintWriter(err, true))
             .run(new ByteArrayInputStream(commands));
@@ -147,6 +148,7 @@ class KeyCommandsTest {
       terminal.endInput();
       new Repl(
               new TreeMap<>(Map.of("MEMDI_URL", url)),
+              StandardStreams.ofProcess(),
               new PrintWriter(out, true),
               new PrintWriter(out, true))
           .run(terminal, history);

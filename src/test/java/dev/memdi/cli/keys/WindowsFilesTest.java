@@ -9,6 +9,7 @@ import dev.memdi.access.UserFileEditor;
 import dev.memdi.cli.backup.BackupReader;
 import dev.memdi.cli.backup.BackupWriter;
 import dev.memdi.cli.backup.Part;
+import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.config.DurableFile;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.FileDisk;
@@ -72,7 +73,8 @@ class WindowsFilesTest {
     try (LineDisciplineTerminal terminal =
         new LineDisciplineTerminal("test", "ansi", OutputStream.nullOutputStream(), UTF_8)) {
       terminal.processInputBytes("exit\n".getBytes(UTF_8));
-      new Repl(new TreeMap<>(), nowhere, nowhere).run(terminal, onWindows(".memdi/history"));
+      new Repl(new TreeMap<>(), StandardStreams.ofProcess(), nowhere, nowhere)
+          .run(terminal, onWindows(".memdi/history"));
     }
 
     assertThat(folder.resolve(".memdi/history")).content().contains("exit");
