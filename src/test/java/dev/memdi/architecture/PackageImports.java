@@ -20,12 +20,14 @@ record PackageImports(String name, List<String> mayImport) {
       List.of(
           room("api"),
           room("compression"),
+          room("json", "api"),
           room("config", "api"),
           room("access", "api", "config"),
           room("cluster", "api", "config"),
           room("tls", "api", "config"),
           room("link", "api", "config", "cluster", "tls"),
-          room("edge.http", "api", "access", "admin", "config", "cluster", "routing", "tls"),
+          room(
+              "edge.http", "api", "json", "access", "admin", "config", "cluster", "routing", "tls"),
           room(
               "edge.resp",
               "api",
@@ -59,6 +61,7 @@ record PackageImports(String name, List<String> mayImport) {
           room(
               "cli",
               "api",
+              "json",
               "access", // the file of users, which nodes read and the command writes
               "compression",
               "config", // a backup is fsynced like the other files that must last

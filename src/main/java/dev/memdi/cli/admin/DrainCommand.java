@@ -1,9 +1,10 @@
 package dev.memdi.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.ProgressWait;
+import dev.memdi.json.PlacementJson;
+import dev.memdi.json.VerdictJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,6 @@ import picocli.CommandLine.Parameters;
       ""
     })
 public final class DrainCommand extends ClusterCommand {
-  private static final String DRAINING = "draining";
 
   /** What a balancer says when it has seen the order. */
   private static final List<String> ANSWERS = List.of("moving", "blocked");
@@ -52,13 +52,13 @@ public final class DrainCommand extends ClusterCommand {
             node,
             undo ? "DELETE" : "POST",
             "/cluster/nodes/%s/drain?timeout=15s".formatted(escape(name)));
-    if (!undo && !wait && !wantsJson() && parse(answer).path("obstacles").isEmpty()) {
+    if (!undo && !wait && !wantsJson() && parse(answer, VerdictJson.class).obstacles().isEmpty()) {
       printLateAnswer(node);
     }
     if (wait) {
       String end =
           new ProgressWait(err())
-              .until(() -> node.send("GET", PlacementAnswer.ROUTE), this::progress);
+              .until(node, PlacementJson.ROUTE, PlacementJson.class, this::progress);
       if (!printed(end)) {
         out().println(name + " has no replica any more.");
       }
@@ -69,11 +69,11 @@ public final class DrainCommand extends ClusterCommand {
   private void printLateAnswer(NodeClient node) throws IOException, InterruptedException {
     long begun = System.nanoTime();
     while (System.nanoTime() - begun < BALANCER_ANSWERS_IN_NANOS) {
-      JsonNode placement = parse(node.send("GET", PlacementAnswer.ROUTE));
-      if (drained(placement).path("holds").asInt() == 0) {
+      PlacementJson placement = node.get(PlacementJson.ROUTE, PlacementJson.class);
+      if (target(placement).filter(target -> target.holds() > 0).isEmpty()) {
         return;
       }
-      if (ANSWERS.contains(placement.path("balancer").path("cause").asText())) {
+      if (placement.balancer().filter(balancer -> ANSWERS.contains(balancer.cause())).isPresent()) {
         PlacementAnswer.printBalancer(placement, out());
         return;
       }
@@ -82,21 +82,18 @@ public final class DrainCommand extends ClusterCommand {
     out().println("The balancer has not answered yet: memdi nodes shows what it does.");
   }
 
-  private JsonNode drained(JsonNode placement) {
-    return placement
-        .path("nodes")
-        .valueStream()
-        .filter(node -> node.path("node").asText().equals(name))
-        .findFirst()
-        .orElse(placement.path("none"));
+  private Optional<PlacementJson.Node> target(PlacementJson placement) {
+    return placement.nodes().stream().filter(node -> node.node().equals(name)).findFirst();
   }
 
-  private Optional<String> progress(JsonNode placement) throws IOException {
-    JsonNode drained = drained(placement);
-    int replicas = drained.path("holds").asInt();
-    boolean isDraining = drained.path("state").asText().equals(DRAINING);
-    boolean isEmpty = isDraining ? drained.path("drained").asBoolean(true) : wasDraining;
-    if (drained.isMissingNode() || (replicas == 0 && isEmpty)) {
+  private Optional<String> progress(PlacementJson placement) throws IOException {
+    Optional<PlacementJson.Node> target = target(placement);
+    if (target.isEmpty()) {
+      return Optional.empty();
+    }
+    int replicas = target.get().holds();
+    boolean isDraining = target.get().state().equals("draining");
+    if (replicas == 0 && (isDraining ? target.get().drained().orElse(true) : wasDraining)) {
       return Optional.empty();
     }
     if (wasDraining && !isDraining) {
@@ -108,8 +105,9 @@ public final class DrainCommand extends ClusterCommand {
             replicas == 0
                 ? name + " may still have a replica of the cluster's catalog"
                 : name + " still has replicas of " + replicas + " shards");
-    for (JsonNode obstacle : placement.path("balancer").path("obstacles")) {
-      text.append(System.lineSeparator()).append("  ").append(obstacle.asText());
+    for (String obstacle :
+        placement.balancer().map(PlacementJson.Balancer::obstacles).orElse(List.of())) {
+      text.append(System.lineSeparator()).append("  ").append(obstacle);
     }
     return Optional.of(text.toString());
   }

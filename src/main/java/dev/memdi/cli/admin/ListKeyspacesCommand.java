@@ -1,15 +1,18 @@
 package dev.memdi.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.json.KeyspacesJson;
+import dev.memdi.json.PlacementJson;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** {@code memdi keyspace list}: lists the keyspaces. */
@@ -24,11 +27,12 @@ import picocli.CommandLine.Command;
 public final class ListKeyspacesCommand extends ClusterCommand {
   @Override
   public void run(NodeClient node) throws IOException, InterruptedException {
-    String answer = node.send("GET", "/cluster/keyspaces");
+    String answer = node.send("GET", KeyspacesJson.ROUTE);
     if (printed(answer)) {
       return;
     }
-    Map<String, Size> sizes = sizes(node);
+    KeyspacesJson list = parse(answer, KeyspacesJson.class);
+    List<PlacementJson.Shard> shards = shards(node);
     TextTable table =
         new TextTable(
             "KEYSPACE",
@@ -42,87 +46,60 @@ public final class ListKeyspacesCommand extends ClusterCommand {
             "QUOTA",
             "KEYS",
             "SIZE");
-    for (JsonNode keyspace : parse(answer).path("keyspaces")) {
-      String name = keyspace.path("keyspace").asText();
-      String mode = keyspace.path("mode").asText("leader"); // earlier nodes don't say it
-      Size size = keyspace.has("keys") ? Size.of(keyspace) : sizes.getOrDefault(name, Size.UNKNOWN);
+    for (KeyspacesJson.Entry keyspace : list.keyspaces()) {
+      List<PlacementJson.Shard> own =
+          shards.stream().filter(shard -> shard.keyspace().equals(keyspace.keyspace())).toList();
       table.add(
-          name,
-          mode,
-          mode.equals("leaderless") ? "" : keyspace.path("shards").asText(),
-          keyspace.path("copies").asText(),
-          keyspace.path("durability").asText(),
-          keyspace.path("ack").asText(),
-          keyspace.path("read").asText(),
-          keyspace.path("merge").asText(),
-          quota(keyspace.path("quota")),
-          size.isKnown() ? size.keys() : "",
-          size.isKnown() ? ProgressPrinter.bytes(size.bytes()) : "");
+          keyspace.keyspace(),
+          keyspace.mode().isEmpty() ? "leader" : keyspace.mode(),
+          keyspace.isLeaderless() ? "" : keyspace.shards(),
+          keyspace.copies(),
+          keyspace.durability(),
+          keyspace.ack(),
+          keyspace.read(),
+          keyspace.merge(),
+          keyspace.quota().map(ListKeyspacesCommand::limits),
+          keyspace.keys().or(() -> sum(own, PlacementJson.Shard::keys)),
+          PlacementAnswer.bytes(keyspace.bytes().or(() -> sum(own, PlacementJson.Shard::bytes))));
     }
     table.print(out());
-    ShardsCommand.explainReferee(sizes.keySet(), out());
-    for (JsonNode unused : parse(answer).path("unused")) {
+    ShardsCommand.explainReferee(shards, out());
+    for (KeyspacesJson.Unused unused : list.unused()) {
       out()
           .printf(
               "Warning: keyspace %1$s has unused data on the disks of %2$s. Correct the"
                   + " configuration to use it again, or delete it: memdi keyspace drop %1$s%n",
-              unused.path("keyspace").asText(),
-              String.join(", ", unused.path("nodes").valueStream().map(JsonNode::asText).toList()));
+              unused.keyspace(), String.join(", ", unused.nodes()));
     }
   }
 
-  /** The size of a keyspace or a shard; negative if it is unknown. */
-  private record Size(long keys, long bytes) {
-    static final Size UNKNOWN = new Size(-1, -1);
-
-    static Size of(JsonNode json) {
-      return json.path("keys").isNumber()
-          ? new Size(json.path("keys").asLong(), json.path("bytes").asLong())
-          : UNKNOWN;
-    }
-
-    boolean isKnown() {
-      return keys >= 0;
-    }
-
-    Size and(Size other) {
-      return isKnown() && other.isKnown()
-          ? new Size(keys + other.keys, bytes + other.bytes)
-          : UNKNOWN;
-    }
-  }
-
-  /** The sizes of the keyspaces with leaders, by name. */
-  private static Map<String, Size> sizes(NodeClient node) throws InterruptedException {
-    Map<String, Size> sizes = new HashMap<>();
+  /** Only a leader reports the size of its shard, so this waits briefly for all leaders. */
+  private static List<PlacementJson.Shard> shards(NodeClient node) throws InterruptedException {
+    Predicate<PlacementJson> hasAllSizes =
+        placement -> placement.shards().stream().allMatch(shard -> shard.keys().isPresent());
     try {
-      String answer = settled(node, PlacementAnswer.ROUTE, ListKeyspacesCommand::hasAllSizes);
-      for (JsonNode shard : parse(answer).path("shards")) {
-        sizes.merge(shard.path("keyspace").asText(), Size.of(shard), Size::and);
-      }
+      String answer = settled(node, PlacementJson.ROUTE, PlacementJson.class, hasAllSizes);
+      return parse(answer, PlacementJson.class).shards();
     } catch (IOException e) {
-      return Map.of(); // the cluster has no majority, say
+      return List.of(); // for example, the cluster has no majority
     }
-    return sizes;
   }
 
-  /** Only a leader reports the size of its shard. */
-  private static boolean hasAllSizes(JsonNode placement) {
-    return placement.path("shards").valueStream().map(Size::of).allMatch(Size::isKnown);
+  /** Returns empty if the size of any shard is unknown. */
+  private static Optional<Long> sum(
+      List<PlacementJson.Shard> shards, Function<PlacementJson.Shard, Optional<Long>> size) {
+    return shards.stream()
+        .map(size)
+        .reduce((sum, next) -> sum.flatMap(a -> next.map(b -> a + b)))
+        .orElse(Optional.empty());
   }
 
-  /** The limits of a quota; empty if it has none. */
-  static String quota(JsonNode quota) {
-    List<String> limits = new ArrayList<>();
-    if (quota.has("bytes")) {
-      limits.add(ProgressPrinter.bytes(quota.path("bytes").asLong()));
-    }
-    if (quota.has("keys")) {
-      limits.add(ProgressPrinter.keys(quota.path("keys").asLong()));
-    }
-    if (quota.has("writesPerSecond")) {
-      limits.add(quota.path("writesPerSecond").asLong() + " writes/s");
-    }
-    return String.join(", ", limits);
+  static String limits(KeyspacesJson.Limits quota) {
+    return Stream.of(
+            quota.bytes().map(ProgressPrinter::bytes),
+            quota.keys().map(ProgressPrinter::keys),
+            quota.writesPerSecond().map(rate -> rate + " writes/s"))
+        .flatMap(Optional::stream)
+        .collect(Collectors.joining(", "));
   }
 }

@@ -1,11 +1,13 @@
 package dev.memdi.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.ProgressWait;
 import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.json.MovesJson;
+import dev.memdi.json.PlacementJson;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,6 +17,8 @@ import picocli.CommandLine.Option;
     name = "moves",
     description = {"Lists the moves of replicas between nodes that have not ended yet.", ""})
 public final class MovesCommand extends ClusterCommand {
+  private static final String ROUTE = "/cluster/moves";
+
   @Option(names = "--wait", description = "Wait until all moves have ended, and show the progress.")
   private boolean wait;
 
@@ -22,58 +26,49 @@ public final class MovesCommand extends ClusterCommand {
   public void run(NodeClient node) throws IOException, InterruptedException {
     String answer =
         wait
-            ? new ProgressWait(err()).until(() -> moves(node), MovesCommand::progress)
-            : moves(node);
+            ? new ProgressWait(err()).until(node, ROUTE, MovesJson.class, MovesCommand::progress)
+            : node.send("GET", ROUTE);
     if (printed(answer)) {
       return;
     }
-    JsonNode moves = parse(answer).path("moves");
+    List<MovesJson.Move> moves = parse(answer, MovesJson.class).moves();
     print(moves);
     if (moves.isEmpty() && !wait) {
-      PlacementAnswer.printBalancer(parse(node.send("GET", PlacementAnswer.ROUTE)), out());
+      PlacementAnswer.printBalancer(node.get(PlacementJson.ROUTE, PlacementJson.class), out());
     }
   }
 
-  private static String moves(NodeClient node) throws IOException {
-    return node.send("GET", "/cluster/moves");
-  }
-
-  private void print(JsonNode moves) {
+  private void print(List<MovesJson.Move> moves) {
     if (moves.isEmpty()) {
       out().println(wait ? "All moves have ended." : "No replica is moving.");
       return;
     }
     TextTable table =
         new TextTable("SHARD", "KEYSPACE", "FROM", "TO", "WHY", "PROGRESS", "BYTES/S", "WAITS FOR");
-    for (JsonNode move : moves) {
+    for (MovesJson.Move move : moves) {
       table.add(
-          move.path("shard").asText(),
-          move.path("keyspace").asText(),
-          PlacementAnswer.names(move.path("from")),
-          PlacementAnswer.names(move.path("to")),
-          PlacementAnswer.reason(move.path("why")),
+          move.shard(),
+          move.keyspace(),
+          String.join(",", move.from()),
+          String.join(",", move.to()),
+          PlacementAnswer.reason(move.why()),
           percent(move),
-          PlacementAnswer.bytes(move.path("bytesPerSecond")),
-          move.path("waitsFor").asText());
+          PlacementAnswer.bytes(move.bytesPerSecond()),
+          move.waitsFor());
     }
     table.print(out());
   }
 
-  private static Optional<String> progress(JsonNode answer) {
-    JsonNode moves = answer.path("moves");
-    JsonNode first = moves.path(0);
-    return moves.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
+  private static Optional<String> progress(MovesJson answer) {
+    String count = answer.moves().size() == 1 ? "1 move" : answer.moves().size() + " moves";
+    return answer.moves().stream()
+        .findFirst()
+        .map(first ->
             "%s under way; shard %s: %s, waits for %s"
-                .formatted(
-                    moves.size() == 1 ? "1 move" : moves.size() + " moves",
-                    first.path("shard").asText(),
-                    percent(first),
-                    first.path("waitsFor").asText()));
+                .formatted(count, first.shard(), percent(first), first.waitsFor()));
   }
 
-  private static String percent(JsonNode move) {
-    return move.has("percent") ? move.path("percent").asInt() + " %" : "?";
+  private static String percent(MovesJson.Move move) {
+    return move.percent().map(percent -> percent + " %").orElse("?");
   }
 }

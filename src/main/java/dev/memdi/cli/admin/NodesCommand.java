@@ -1,9 +1,11 @@
 package dev.memdi.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.api.ClusterPlacement;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.json.PlacementJson;
+import dev.memdi.json.StatusJson;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
@@ -24,30 +26,30 @@ import picocli.CommandLine.Command;
 public final class NodesCommand extends ClusterCommand {
   @Override
   public void run(NodeClient node) throws IOException {
-    String answer = node.send("GET", PlacementAnswer.ROUTE);
+    String answer = node.send("GET", PlacementJson.ROUTE);
     if (printed(answer)) {
       return;
     }
-    JsonNode placement = parse(answer);
+    PlacementJson placement = parse(answer, PlacementJson.class);
     table(placement).print(out());
     PlacementAnswer.printBalancer(placement, out());
-    parse(node.send("GET", "/cluster"))
-        .path("warnings")
-        .forEach(warning -> out().println("warning: " + warning.asText()));
+    for (String warning : node.get("/cluster", StatusJson.Cluster.class).warnings()) {
+      out().println("warning: " + warning);
+    }
   }
 
-  static TextTable table(JsonNode placement) {
+  static TextTable table(PlacementJson placement) {
     TextTable table =
         new TextTable("NODE", "STATE", "ZONE", "MEMORY", "DISK", "REPLICAS", "LEADERS");
-    for (JsonNode each : placement.path("nodes")) {
+    for (PlacementJson.Node node : placement.nodes()) {
       table.add(
-          each.path("node").asText(),
-          state(each),
-          PlacementAnswer.text(each.path("zone")),
-          space(each.path("memory")),
-          space(each.path("disk")),
-          each.path("holds").asText(),
-          each.path("leads").asText());
+          node.node(),
+          state(node),
+          node.zone(),
+          space(node.memory()),
+          space(node.disk()),
+          node.holds(),
+          node.leads());
     }
     return table;
   }
@@ -55,20 +57,18 @@ public final class NodesCommand extends ClusterCommand {
   /**
    * In the words of the console. Membership notices a crash late, but a report is missing at once.
    */
-  private static String state(JsonNode node) {
-    boolean answers =
-        node.path("reachable").asBoolean() && node.path("memory").path("used").isNumber();
-    boolean isEmpty = node.path("drained").asBoolean() && node.path("holds").asInt() == 0;
-    String state = isEmpty ? "drained" : PlacementAnswer.text(node.path("state"));
+  private static String state(PlacementJson.Node node) {
+    boolean answers = node.reachable() && node.memory().used().isPresent();
+    String state = node.drained().orElse(false) && node.holds() == 0 ? "drained" : node.state();
     if (state.isEmpty() || state.equals("in")) {
       return answers ? "up" : PlacementAnswer.NO_ANSWER;
     }
     return answers ? state : state + ", " + PlacementAnswer.NO_ANSWER;
   }
 
-  private static String space(JsonNode space) {
-    String used = PlacementAnswer.bytes(space.path("used"));
-    String capacity = PlacementAnswer.bytes(space.path("capacity"));
+  private static String space(ClusterPlacement.Space space) {
+    String used = PlacementAnswer.bytes(space.used());
+    String capacity = PlacementAnswer.bytes(space.capacity());
     return capacity.isEmpty() ? used : (used.isEmpty() ? "?" : used) + " of " + capacity;
   }
 }

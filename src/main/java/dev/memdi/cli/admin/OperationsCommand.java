@@ -1,9 +1,9 @@
 package dev.memdi.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.json.OperationsJson;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,14 +30,8 @@ public final class OperationsCommand extends ClusterCommand {
       return;
     }
     TextTable table = new TextTable("REVISION", "TIME", "NODE", "USER", "ACTION", "TARGET");
-    for (JsonNode operation : parse(answer).path("operations")) {
-      table.add(
-          operation.path("revision").asText(),
-          operation.path("at").asText(),
-          operation.path("node").asText(),
-          operation.path("user").asText(),
-          operation.path("action").asText(),
-          operation.path("target").asText());
+    for (OperationsJson.Operation done : parse(answer, OperationsJson.class).operations()) {
+      table.add(done.revision(), done.at(), done.node(), done.user(), done.action(), done.target());
     }
     table.print(out());
   }

@@ -1,10 +1,12 @@
 package dev.memdi.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.json.KeyspacesJson;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,20 +49,18 @@ public final class QuotaCommand extends ClusterCommand {
   }
 
   private void show(NodeClient node) throws IOException {
-    String answer = node.send("GET", "/cluster/keyspaces");
-    JsonNode keyspace =
-        parse(answer)
-            .path("keyspaces")
-            .valueStream()
-            .filter(one -> one.path("keyspace").asText().equals(name))
-            .findFirst()
-            .orElseThrow(
-                () -> new NodeClient.RefusedException(404, false, "there is no keyspace " + name));
-    if (!printed(keyspace.toString())) {
-      String limits = ListKeyspacesCommand.quota(keyspace.path("quota"));
+    String answer = node.send("GET", KeyspacesJson.ROUTE);
+    List<KeyspacesJson.Entry> all = parse(answer, KeyspacesJson.class).keyspaces();
+    int index = all.stream().map(KeyspacesJson.Entry::keyspace).toList().indexOf(name);
+    if (index < 0) {
+      throw new NodeClient.RefusedException(404, false, "there is no keyspace " + name);
+    }
+    // --json prints the node's own object, with the fields of later releases
+    if (!printed(parse(answer).at("/keyspaces/" + index).toString())) {
+      Optional<String> limits = all.get(index).quota().map(ListKeyspacesCommand::limits);
       out()
           .printf(
-              "keyspace %s has %s%n", name, limits.isEmpty() ? "no quota" : "a quota of " + limits);
+              "keyspace %s has %s%n", name, limits.map("a quota of "::concat).orElse("no quota"));
     }
   }
 }

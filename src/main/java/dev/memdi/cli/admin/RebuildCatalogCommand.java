@@ -1,13 +1,13 @@
 package dev.memdi.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.api.CatalogState;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.Confirmation;
+import dev.memdi.json.CatalogJson;
 import java.io.Console;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,11 +36,11 @@ public final class RebuildCatalogCommand extends ClusterCommand {
     if (!yes && terminal.isEmpty()) {
       throw wrong("nobody can confirm this here: add --yes");
     }
-    JsonNode catalog = parse(node.send("GET", "/cluster/catalog?timeout=15s"));
-    if (catalog.path("answers").asBoolean()) {
+    CatalogJson catalog = node.get("/cluster/catalog?timeout=15s", CatalogJson.class);
+    if (catalog.answers()) {
       throw new IOException("the catalog has a leader, so there is nothing to rebuild");
     }
-    if (catalog.path("copies").isEmpty()) {
+    if (catalog.copies().isEmpty()) {
       throw new IOException("the node has not joined the cluster yet: try again");
     }
     err().println(loss(catalog));
@@ -56,20 +56,14 @@ public final class RebuildCatalogCommand extends ClusterCommand {
   }
 
   /** What the rebuilt catalog will have, and what it may lack. */
-  private static String loss(JsonNode catalog) {
-    JsonNode newest = catalog.path("copies").path(0);
-    long revision = newest.path("revision").asLong();
+  private static String loss(CatalogJson catalog) {
+    CatalogState.Copy newest = catalog.copies().getFirst();
     String copy =
-        revision == 0
+        newest.revision() == 0
             ? "No node has a copy, so the new catalog will be empty."
             : "The newest copy is that of %s, at revision %d. Changes after it are lost."
-                .formatted(newest.path("node").asText(), revision);
-    String silent =
-        catalog
-            .path("silent")
-            .valueStream()
-            .map(JsonNode::asText)
-            .collect(Collectors.joining(", "));
+                .formatted(newest.node(), newest.revision());
+    String silent = String.join(", ", catalog.silent());
     return silent.isEmpty()
         ? copy + " All nodes have answered."
         : copy + " These nodes did not answer, and may have a newer one: " + silent;

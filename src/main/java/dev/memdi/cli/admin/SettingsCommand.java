@@ -1,11 +1,11 @@
 package dev.memdi.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.json.SettingsJson;
 import java.io.IOException;
-import java.util.stream.Collectors;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** {@code memdi settings}: lists the settings that were changed for the whole cluster. */
@@ -23,21 +23,16 @@ public final class SettingsCommand extends ClusterCommand {
     if (printed(answer)) {
       return;
     }
-    JsonNode settings = parse(answer).path("settings");
+    List<SettingsJson.Setting> settings = parse(answer, SettingsJson.class).settings();
     if (settings.isEmpty()) {
       out().println("No setting was changed for the cluster.");
       return;
     }
     TextTable table = new TextTable("SETTING", "VALUE", "DIFFERS");
-    for (JsonNode setting : settings) {
-      table.add(
-          setting.path("key").asText(),
-          setting.path("value").asText(),
-          setting
-              .path("differing")
-              .valueStream()
-              .map(other -> other.path("node").asText() + "=" + other.path("value").asText())
-              .collect(Collectors.joining(",")));
+    for (SettingsJson.Setting setting : settings) {
+      List<String> differing =
+          setting.differing().stream().map(other -> other.node() + "=" + other.value()).toList();
+      table.add(setting.key(), setting.value(), String.join(",", differing));
     }
     table.print(out());
   }

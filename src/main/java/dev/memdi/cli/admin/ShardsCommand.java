@@ -1,15 +1,14 @@
 package dev.memdi.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.json.PlacementJson;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.Collection;
+import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** {@code memdi shards}: lists the shards of a cluster. */
@@ -25,17 +24,17 @@ import picocli.CommandLine.Command;
 public final class ShardsCommand extends ClusterCommand {
   @Override
   public void run(NodeClient node) throws IOException {
-    String answer = node.send("GET", PlacementAnswer.ROUTE);
+    String answer = node.send("GET", PlacementJson.ROUTE);
     if (!printed(answer)) {
-      JsonNode placement = parse(answer);
+      PlacementJson placement = parse(answer, PlacementJson.class);
       table(placement).print(out());
-      explainReferee(placement.path("shards").findValuesAsText("keyspace"), out());
+      explainReferee(placement.shards(), out());
     }
   }
 
-  /** Explains the keyspace that memdi creates by itself, if it is one of these. */
-  static void explainReferee(Collection<String> keyspaces, PrintWriter out) {
-    if (keyspaces.contains(Keyspace.REFEREE)) {
+  /** Explains the keyspace that memdi creates by itself, if one of the shards belongs to it. */
+  static void explainReferee(List<PlacementJson.Shard> shards, PrintWriter out) {
+    if (shards.stream().anyMatch(shard -> shard.keyspace().equals(Keyspace.REFEREE))) {
       out.printf(
           "The internal keyspace %s has 1 shard. It decides conditional writes in leaderless"
               + " keyspaces.%n",
@@ -43,27 +42,22 @@ public final class ShardsCommand extends ClusterCommand {
     }
   }
 
-  static TextTable table(JsonNode placement) {
+  static TextTable table(PlacementJson placement) {
     TextTable table =
         new TextTable(
             "SHARD", "KEYSPACE", "LEADER", "REPLICAS", "MOVING TO", "KEYS", "SIZE", "LAST CHANGE");
-    for (JsonNode shard : placement.path("shards")) {
+    for (PlacementJson.Shard shard : placement.shards()) {
+      boolean moves = !Set.copyOf(shard.seats()).equals(Set.copyOf(shard.members()));
       table.add(
-          shard.path("shard").asText(),
-          PlacementAnswer.text(shard.path("keyspace")),
-          PlacementAnswer.text(shard.path("leader")),
-          PlacementAnswer.names(shard.path("members")),
-          movingTo(shard),
-          PlacementAnswer.text(shard.path("keys")),
-          PlacementAnswer.bytes(shard.path("bytes")),
-          PlacementAnswer.reason(shard.path("why")));
+          shard.shard(),
+          shard.keyspace(),
+          shard.leader(),
+          String.join(",", shard.members()),
+          moves ? String.join(",", shard.seats()) : "",
+          shard.keys(),
+          PlacementAnswer.bytes(shard.bytes()),
+          PlacementAnswer.reason(shard.why()));
     }
     return table;
-  }
-
-  private static String movingTo(JsonNode shard) {
-    Set<JsonNode> members = shard.path("members").valueStream().collect(Collectors.toSet());
-    Set<JsonNode> seats = shard.path("seats").valueStream().collect(Collectors.toSet());
-    return seats.equals(members) ? "" : PlacementAnswer.names(shard.path("seats"));
   }
 }

@@ -1,8 +1,8 @@
 package dev.memdi.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.json.HealthJson;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
@@ -18,16 +18,16 @@ import picocli.CommandLine.Command;
 public final class StatusCommand extends ClusterCommand {
   @Override
   public void run(NodeClient node) throws IOException, InterruptedException {
-    String answer = settled(node, "/cluster/health", report -> report.path("well").asBoolean());
-    JsonNode health = parse(answer);
+    String answer = settled(node, "/cluster/health", HealthJson.class, HealthJson::well);
+    HealthJson health = parse(answer, HealthJson.class);
     if (!printed(answer)) {
-      out().println(health.path("summary").asText());
-      if (health.path("problems").size() > 1) {
-        health.path("problems").forEach(problem -> out().println("  " + problem.asText()));
+      out().println(health.summary());
+      if (health.problems().size() > 1) {
+        health.problems().forEach(problem -> out().println("  " + problem));
       }
-      health.path("warnings").forEach(warning -> out().println("Warning: " + warning.asText()));
+      health.warnings().forEach(warning -> out().println("Warning: " + warning));
     }
-    if (!health.path("well").asBoolean()) {
+    if (!health.well()) {
       fail();
     }
   }

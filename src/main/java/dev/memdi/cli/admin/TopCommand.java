@@ -1,14 +1,17 @@
 package dev.memdi.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.api.Status;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Retry;
+import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.json.HealthJson;
+import dev.memdi.json.LoadJson;
+import dev.memdi.json.PlacementJson;
 import java.io.Console;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -28,9 +31,6 @@ import picocli.CommandLine.Command;
 public final class TopCommand extends ClusterCommand {
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** For how long a node may fail to answer. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
-
   private static final String LOAD = "/cluster/load";
 
   /** Moves the cursor to the first line, and clears what is below. */
@@ -44,66 +44,49 @@ public final class TopCommand extends ClusterCommand {
     node.send("GET", LOAD); // nodes tell what they did since the last question
     do {
       Thread.sleep(PAUSE);
-      String answer = ask(node, LOAD);
+      String answer = Retry.poll(node, LOAD);
       if (printed(answer)) {
         return;
       }
-      String health = parse(ask(node, "/cluster/health")).path("summary").asText();
-      JsonNode placement = parse(ask(node, PlacementAnswer.ROUTE));
+      HealthJson health = parse(Retry.poll(node, "/cluster/health"), HealthJson.class);
+      PlacementJson placement = parse(Retry.poll(node, PlacementJson.ROUTE), PlacementJson.class);
       unguardedOut().print(repeats ? CLEAR : "");
-      out().println(health);
+      out().println(health.summary());
       out().println();
-      table(parse(answer), placement).print(out());
+      table(parse(answer, LoadJson.class), placement).print(out());
       out().flush();
     } while (repeats);
   }
 
-  /** The node may be the one that restarts. */
-  private static String ask(NodeClient node, String route)
-      throws IOException, InterruptedException {
-    List<String> answers = new ArrayList<>();
-    new Retry(PATIENCE).run(() -> answers.add(node.send("GET", route)));
-    return answers.getFirst();
-  }
-
   /** {@code load} has only the nodes that have answered, and {@code placement} has all. */
-  static TextTable table(JsonNode load, JsonNode placement) {
+  static TextTable table(LoadJson load, PlacementJson placement) {
     TextTable table =
         new TextTable("NODE", "REQUESTS/S", "MEDIAN", "P99", "CPU", "HEAP", "DATA", "LEADS");
-    for (JsonNode node : load.path("nodes")) {
+    for (LoadJson.Node node : load.nodes()) {
       table.add(
-          node.path("node").asText(),
-          node.has("requestsPerSecond") ? number("%.0f", node.path("requestsPerSecond")) : "",
-          latency(node.path("latencyMillis").path("median")),
-          latency(node.path("latencyMillis").path("p99")),
-          node.has("processors") ? number("%.2f cores", node.path("processors")) : "",
-          space(node.path("heap")),
-          space(node.path("memory")),
-          node.path("leads").size());
+          node.node(),
+          number("%.0f", node.requestsPerSecond()),
+          number("%.1f ms", node.latencyMillis().flatMap(LoadJson.Latency::median)),
+          number("%.1f ms", node.latencyMillis().flatMap(LoadJson.Latency::p99)),
+          number("%.2f cores", node.processors()),
+          node.heap().map(TopCommand::space),
+          space(node.memory()),
+          node.leads().size());
     }
-    List<String> answering = load.findValuesAsText("node");
-    for (JsonNode node : placement.path("nodes")) {
-      String name = node.path("node").asText();
-      if (!answering.contains(name)) {
-        table.add(name, PlacementAnswer.NO_ANSWER, "", "", "", "", "", "");
+    List<String> answering = load.nodes().stream().map(LoadJson.Node::node).toList();
+    for (PlacementJson.Node node : placement.nodes()) {
+      if (!answering.contains(node.node())) {
+        table.add(node.node(), PlacementAnswer.NO_ANSWER, "", "", "", "", "", "");
       }
     }
     return table;
   }
 
-  private static String latency(JsonNode millis) {
-    return millis.isNumber() ? number("%.1f ms", millis) : "";
+  private static Optional<String> number(String format, Optional<Double> number) {
+    return number.map(value -> String.format(Locale.ROOT, format, value));
   }
 
-  private static String number(String format, JsonNode number) {
-    return String.format(Locale.ROOT, format, number.asDouble());
-  }
-
-  private static String space(JsonNode space) {
-    return space.isMissingNode()
-        ? ""
-        : PlacementAnswer.bytes(space.path("used"))
-            + " of "
-            + PlacementAnswer.bytes(space.path("limit"));
+  private static String space(Status.Memory memory) {
+    return ProgressPrinter.bytes(memory.used()) + " of " + ProgressPrinter.bytes(memory.limit());
   }
 }

@@ -106,7 +106,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     void all() throws IOException, InterruptedException {
-      SortedMap<Integer, Part.Keyspace> found = node.keyspaces();
+      SortedMap<Integer, Part.Keyspace> found = KeyspaceList.read(node);
       keyspaces = List.copyOf(found.values());
       for (Map.Entry<Integer, Part.Keyspace> keyspace : found.entrySet()) {
         for (int i = 0; i < keyspace.getValue().shards(); i++) {
@@ -180,7 +180,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private void copyOnce(int shard, int expected) throws IOException {
-      try (InputStream in = node.copy(shard)) {
+      try (InputStream in = node.stream("/cluster/shards/" + shard + "/copy?timeout=15s")) {
         CopyStream.Decoder parts = new CopyStream.Decoder(in);
         if (!(parts.next() instanceof CopyStream.Head head) || head.shard() != shard) {
           throw new MalformedBytesException("the answer is not a copy of shard " + shard);

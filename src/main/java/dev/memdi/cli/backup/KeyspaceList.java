@@ -2,44 +2,28 @@ package dev.memdi.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.cli.admin.CreateKeyspaceCommand;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Retry;
+import dev.memdi.json.KeyspacesJson;
 import java.io.IOException;
-import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The keyspaces of a cluster, and how to create them again. */
 public final class KeyspaceList {
-  /** The fields of the list, with the parameters of the route that creates a keyspace. */
-  private static final Map<String, String> OF_ALL =
-      Map.of("mode", "mode", "durability", "durability", "ack", "ack", "read", "read");
-
-  private static final Map<String, String> OF_LEADERLESS =
-      Map.of("copies", "copies", "merge", "merge", "blind", "blind");
-
-  private static final Map<String, String> OF_LEADERS =
-      Map.of("shards", "shards", "onMajorityLoss", "on-majority-loss");
-
-  private static final Map<String, String> OF_QUOTAS =
-      Map.of("bytes", "bytes", "keys", "keys", "writesPerSecond", "writes-per-second");
-
   private KeyspaceList() {}
 
-  /** Reads the answer of a node: the keyspaces by their first shards. */
-  public static SortedMap<Integer, Part.Keyspace> read(String answer) throws IOException {
+  /** Returns the cluster's keyspaces by their first shards. */
+  static SortedMap<Integer, Part.Keyspace> read(NodeClient node) throws IOException {
+    String answer = node.send("GET", KeyspacesJson.ROUTE + "?timeout=15s");
     SortedMap<Integer, Part.Keyspace> keyspaces = new TreeMap<>();
-    for (JsonNode keyspace : ClusterCommand.parse(answer).path("keyspaces")) {
-      String name = keyspace.path("keyspace").asText();
+    for (KeyspacesJson.Entry entry :
+        ClusterCommand.parse(answer, KeyspacesJson.class).keyspaces()) {
       keyspaces.put(
-          keyspace.path("firstShard").asInt(),
-          new Part.Keyspace(
-              name,
-              keyspace.path("shards").asInt(),
-              name.equals(Keyspace.DEFAULT) ? new TreeMap<>() : settings(keyspace)));
+          entry.firstShard(), new Part.Keyspace(entry.keyspace(), entry.shards(), settings(entry)));
     }
     if (keyspaces.isEmpty()) {
       throw new IOException("this is no answer of a memdi node: " + answer.strip());
@@ -47,24 +31,47 @@ public final class KeyspaceList {
     return keyspaces;
   }
 
-  private static SortedMap<String, String> settings(JsonNode keyspace) {
+  /** Returns the parameters of the route that creates the keyspace. */
+  private static SortedMap<String, String> settings(KeyspacesJson.Entry keyspace) {
     SortedMap<String, String> settings = new TreeMap<>();
-    take(keyspace, OF_ALL, settings);
-    take(keyspace, isLeaderless(keyspace) ? OF_LEADERLESS : OF_LEADERS, settings);
-    take(keyspace.path("quota"), OF_QUOTAS, settings);
+    if (keyspace.keyspace().equals(Keyspace.DEFAULT)) {
+      return settings;
+    }
+    settings.put("mode", keyspace.mode());
+    settings.put("durability", keyspace.durability());
+    settings.put("ack", keyspace.ack());
+    settings.put("read", keyspace.read());
+    if (keyspace.isLeaderless()) {
+      keyspace.copies().ifPresent(count -> settings.put("copies", count.toString()));
+      settings.put("merge", keyspace.merge());
+      settings.put("blind", keyspace.blind());
+    } else {
+      settings.put("shards", Integer.toString(keyspace.shards()));
+      settings.put("on-majority-loss", keyspace.onMajorityLoss());
+    }
+    keyspace
+        .quota()
+        .ifPresent(quota -> {
+          quota.bytes().ifPresent(limit -> settings.put("bytes", limit.toString()));
+          quota.keys().ifPresent(limit -> settings.put("keys", limit.toString()));
+          quota
+              .writesPerSecond()
+              .ifPresent(limit -> settings.put("writes-per-second", limit.toString()));
+        });
+    settings.values().removeIf(String::isEmpty);
     return settings;
   }
 
-  private static boolean isLeaderless(JsonNode keyspace) {
-    return keyspace.path("mode").asText().equals("leaderless");
-  }
-
-  private static void take(
-      JsonNode json, Map<String, String> parameters, Map<String, String> settings) {
-    parameters.forEach((field, parameter) ->
-        Optional.of(json.path(field).asText())
-            .filter(text -> !text.isEmpty())
-            .ifPresent(text -> settings.put(parameter, text)));
+  /** Returns the number of keys in the keyspace with that first shard. */
+  static long count(NodeClient node, String keyspace, int firstShard) throws IOException {
+    String read = firstShard < Keyspaces.FIRST_LEADERLESS ? "linearizable" : "local";
+    String answer =
+        node.send("GET", "/kv?count=true&timeout=15s&read=" + read + "&keyspace=" + keyspace);
+    JsonNode count = ClusterCommand.parse(answer).path("count");
+    if (!count.isNumber()) {
+      throw new IOException(node.reached() + " does not answer like a memdi node: " + answer);
+    }
+    return count.asLong();
   }
 
   /** Whether a write of a key is refused, or stands beside others, unless it replaces a context. */
@@ -78,7 +85,7 @@ public final class KeyspaceList {
       throws IOException, InterruptedException {
     boolean[] ordered = {false};
     retry.run(() -> {
-      if (node.keyspaces().values().stream().anyMatch(it -> it.name().equals(keyspace.name()))) {
+      if (read(node).values().stream().anyMatch(it -> it.name().equals(keyspace.name()))) {
         return;
       }
       if (!ordered[0]) {

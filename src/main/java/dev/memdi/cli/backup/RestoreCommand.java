@@ -153,7 +153,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throws InterruptedException {
     Run run = new Run(node, summary.keys(), new ProgressPrinter(err));
     try {
-      SortedMap<Integer, Part.Keyspace> there = node.keyspaces();
+      SortedMap<Integer, Part.Keyspace> there = KeyspaceList.read(node);
       List<String> names = there.values().stream().map(Part.Keyspace::name).toList();
       List<Part.Keyspace> missing =
           summary.header().keyspaces().stream().filter(it -> !names.contains(it.name())).toList();
@@ -171,7 +171,7 @@ public final class RestoreCommand implements Callable<Integer> {
       for (Map.Entry<Integer, Part.Keyspace> keyspace : there.entrySet()) {
         String name = keyspace.getValue().name();
         if (summary.header().names().contains(name)) {
-          present += node.count(name, keyspace.getKey());
+          present += KeyspaceList.count(node, name, keyspace.getKey());
         }
       }
       if (present > 0 && !intoExisting) {
@@ -219,7 +219,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     void all() throws IOException {
-      for (Part.Keyspace keyspace : node.keyspaces().values()) {
+      for (Part.Keyspace keyspace : KeyspaceList.read(node).values()) {
         if (KeyspaceList.wantsContexts(keyspace)) {
           withContexts.add(keyspace.name());
         }

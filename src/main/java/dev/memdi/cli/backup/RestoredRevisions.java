@@ -14,7 +14,8 @@ final class RestoredRevisions {
   /** Only warns if the cluster refuses: earlier releases can't do it, and still take the keys. */
   static void raise(NodeClient node, BackupReader.Summary backup, Retry retry, PrintWriter err)
       throws IOException, InterruptedException {
-    for (Part.Keyspace keyspace : node.keyspaces().headMap(Keyspaces.FIRST_LEADERLESS).values()) {
+    for (Part.Keyspace keyspace :
+        KeyspaceList.read(node).headMap(Keyspaces.FIRST_LEADERLESS).values()) {
       String name = keyspace.name();
       if (!backup.header().names().contains(name)) {
         continue;

@@ -4,9 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.cli.terminal.TerminalText;
+import dev.memdi.json.RecordJson;
+import dev.memdi.json.VerdictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
@@ -41,8 +42,6 @@ public abstract class ClusterCommand implements Callable<Integer> {
   private static final Duration SETTLES_IN = Duration.ofSeconds(2);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
-
-  private static final JsonMapper JSON = new JsonMapper();
 
   private int exitCode = ExitCode.OK;
 
@@ -126,9 +125,9 @@ public abstract class ClusterCommand implements Callable<Integer> {
           NodeUrl.reason(e) + "; the cluster may have got the order all the same", e);
     }
     if (!printed(answer)) {
-      JsonNode done = parse(answer);
-      out().println(done.path("message").asText());
-      done.path("obstacles").forEach(obstacle -> out().println("  " + obstacle.asText()));
+      VerdictJson verdict = parse(answer, VerdictJson.class);
+      out().println(verdict.message());
+      verdict.obstacles().forEach(obstacle -> out().println("  " + obstacle));
       out().flush();
     }
     return answer;
@@ -140,11 +139,13 @@ public abstract class ClusterCommand implements Callable<Integer> {
    *
    * @return the first settled answer, or else the last one
    */
-  public static String settled(NodeClient node, String route, Predicate<JsonNode> isSettled)
+  public static <T> String settled(
+      NodeClient node, String route, Class<T> type, Predicate<T> isSettled)
       throws IOException, InterruptedException {
     long begun = System.nanoTime();
     String answer = node.send("GET", route);
-    while (!isSettled.test(parse(answer)) && System.nanoTime() - begun < SETTLES_IN.toNanos()) {
+    while (!isSettled.test(parse(answer, type))
+        && System.nanoTime() - begun < SETTLES_IN.toNanos()) {
       Thread.sleep(PAUSE);
       answer = node.send("GET", route);
     }
@@ -166,10 +167,15 @@ public abstract class ClusterCommand implements Callable<Integer> {
   /** Reads an answer. */
   public static JsonNode parse(String answer) throws IOException {
     try {
-      return JSON.readTree(answer);
+      return NodeClient.JSON.readTree(answer);
     } catch (JsonProcessingException e) {
       throw new IOException("this is no answer of a memdi node: " + answer.strip(), e);
     }
+  }
+
+  /** Reads a response as one of the records in {@code dev.memdi.json}. */
+  public static <T> T parse(String answer, Class<T> type) throws IOException {
+    return RecordJson.read(parse(answer), type);
   }
 
   /** A name as a part of a path or as the value of a parameter. */

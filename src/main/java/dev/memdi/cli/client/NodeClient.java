@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.memdi.api.Keyspaces;
-import dev.memdi.cli.backup.KeyspaceList;
-import dev.memdi.cli.backup.Part;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,9 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.SortedMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP client for a cluster, for the commands that ask any of its nodes. */
@@ -32,8 +26,7 @@ public final class NodeClient {
   /** The header with what a client has seen of a key. */
   public static final String CONTEXT = "Memdi-Context";
 
-  private static final JsonMapper JSON = new JsonMapper();
-  private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
+  static final JsonMapper JSON = new JsonMapper();
 
   private static final int CONNECT_MILLIS = 5_000;
 
@@ -44,10 +37,6 @@ public final class NodeClient {
   private final NodeSignIn user;
   private final ClusterCa ca;
   private int current; // the node that was reached last
-
-  NodeClient(URI node, NodeSignIn user, ClusterCa ca) {
-    this(List.of(node), user, ca);
-  }
 
   /**
    * @param nodes of one cluster; the first one that can be reached gets the requests
@@ -116,6 +105,11 @@ public final class NodeClient {
     return answer(open(method, target));
   }
 
+  /** Reads a route as one of the records in {@code dev.memdi.json}. */
+  public <T> T get(String target, Class<T> type) throws IOException {
+    return ClusterCommand.parse(send("GET", target), type);
+  }
+
   /** Sends a request with a text, and returns the answer. */
   public String send(String method, String target, String body) throws IOException {
     return answer(open(method, target, Map.of(), TerminalText.encode(body)));
@@ -161,36 +155,11 @@ public final class NodeClient {
     return context;
   }
 
-  /** Opens a stream of server-sent events. */
-  public InputStream events(String target) throws IOException {
+  /** Opens a response that is a stream, such as a watch or the snapshot of a shard. */
+  public InputStream stream(String target) throws IOException {
     HttpURLConnection connection = open("GET", target);
     check(connection);
     return connection.getInputStream();
-  }
-
-  /** Opens a copy of a shard, in the format of {@code api.codec.CopyStream}. */
-  public InputStream copy(int shard) throws IOException {
-    HttpURLConnection connection = open("GET", "/cluster/shards/" + shard + "/copy?timeout=15s");
-    check(connection);
-    return connection.getInputStream();
-  }
-
-  /** Returns the cluster's keyspaces with their first shards, in the order of their shards. */
-  public SortedMap<Integer, Part.Keyspace> keyspaces() throws IOException {
-    return KeyspaceList.read(answer(open("GET", "/cluster/keyspaces?timeout=15s")));
-  }
-
-  /** Returns the number of keys in a keyspace with that first shard. */
-  public long count(String keyspace, int firstShard) throws IOException {
-    String read = firstShard < Keyspaces.FIRST_LEADERLESS ? "linearizable" : "local";
-    HttpURLConnection connection =
-        open("GET", "/kv?count=true&timeout=15s&read=" + read + "&keyspace=" + keyspace);
-    String answer = answer(connection);
-    Matcher count = COUNT.matcher(answer);
-    if (!count.find()) {
-      throw new IOException(nodes.get(current) + " does not answer like a memdi node: " + answer);
-    }
-    return Long.parseLong(count.group(1));
   }
 
   /** Begins a request without a body. */

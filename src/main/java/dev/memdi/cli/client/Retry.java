@@ -14,6 +14,14 @@ public final class Retry {
     this.patience = patience;
   }
 
+  /** Reads a route that a command polls. The node may restart meanwhile. */
+  public static String poll(NodeClient node, String route)
+      throws IOException, InterruptedException {
+    String[] answer = {""};
+    new Retry(Duration.ofSeconds(30)).run(() -> answer[0] = node.send("GET", route));
+    return answer[0];
+  }
+
   /** The request to repeat. It must be idempotent. */
   public interface Attempt {
     void run() throws IOException;

@@ -2,6 +2,7 @@ package dev.memdi.cli.keys;
 
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.json.AccessJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,7 +25,10 @@ final class UseKeyspaceCommand extends ClusterCommand {
   /** Asks for the user's rights, since every user may read these, but not the cluster's state. */
   @Override
   public void run(NodeClient node) throws IOException {
-    List<String> usable = parse(node.send("GET", "/access/me")).findValuesAsText("keyspace");
+    List<String> usable =
+        node.get("/access/me", AccessJson.class).keyspaces().stream()
+            .map(AccessJson.Keys::keyspace)
+            .toList();
     if (!usable.contains(name)) {
       throw new NodeClient.RefusedException(
           400,

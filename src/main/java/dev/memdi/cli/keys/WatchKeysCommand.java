@@ -59,7 +59,7 @@ final class WatchKeysCommand extends KeyCommand {
     try (BufferedReader events =
         new BufferedReader(
             new InputStreamReader(
-                node.events(target("/watch", Map.of("prefix", prefix, "from", token))), UTF_8))) {
+                node.stream(target("/watch", Map.of("prefix", prefix, "from", token))), UTF_8))) {
       Map<String, String> fields = new HashMap<>();
       while (count > 0 && isRead()) {
         String line = events.readLine();

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /** Rows of text for a terminal, in columns that are as wide as their widest cell. */
 public final class TextTable {
@@ -16,7 +17,7 @@ public final class TextTable {
     rows.add(List.of(titles));
   }
 
-  /** Adds a row with a cell for each column. An empty cell is shown as a dash. */
+  /** Adds a row with a cell for each column. An empty text or optional is shown as a dash. */
   public void add(Object... cells) {
     if (cells.length != rows.getFirst().size()) {
       throw new IllegalArgumentException(Arrays.toString(cells));
@@ -26,6 +27,9 @@ public final class TextTable {
 
   /** Control characters could change the terminal. */
   private static String text(Object cell) {
+    if (cell instanceof Optional<?> optional) {
+      return optional.map(TextTable::text).orElse(NOTHING);
+    }
     String text = TerminalText.masked(cell.toString());
     return text.isEmpty() ? NOTHING : text;
   }

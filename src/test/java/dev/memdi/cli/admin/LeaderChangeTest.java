@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.memdi.json.PlacementJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,7 +51,7 @@ class LeaderChangeTest {
     String keyspaces = "{\"keyspaces\":[{\"keyspace\":\"carts\"}]}";
     answer("/cluster/keyspaces", keyspaces, keyspaces);
     String placement = "{\"shards\":[{\"keyspace\":\"carts\",\"keys\":%s,\"bytes\":%s}]}";
-    answer(PlacementAnswer.ROUTE, placement.formatted("null", "null"), placement.formatted(7, 13));
+    answer(PlacementJson.ROUTE, placement.formatted("null", "null"), placement.formatted(7, 13));
 
     assertThat(run(new ListKeyspacesCommand()).out()).containsPattern("carts .* 7 +13 B");
   }

@@ -2,12 +2,12 @@ package dev.memdi.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import dev.memdi.cli.backup.BackupText;
 import dev.memdi.cli.backup.Part;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.json.LoadJson;
+import dev.memdi.json.PlacementJson;
 import dev.memdi.placement.core.ShardAssignment;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -35,6 +35,11 @@ class OperatorTablesTest {
         {"shard": 1, "seats": ["a", "b"], "members": ["a", "c"], "why": "space"}]}
       """;
 
+  private static List<PlacementJson.Shard> shardOf(String keyspace) throws IOException {
+    String json = "{\"keyspace\": \"%s\"}".formatted(keyspace);
+    return List.of(ClusterCommand.parse(json, PlacementJson.Shard.class));
+  }
+
   /** The cells of one column, with its title. */
   private static List<String> column(TextTable table, int index) {
     StringWriter text = new StringWriter();
@@ -44,24 +49,24 @@ class OperatorTablesTest {
 
   @Test
   void nodesHaveTheStatesOfTheConsoleAndAnEmptyOneIsDrained() throws IOException {
-    assertThat(column(NodesCommand.table(ClusterCommand.parse(PLACEMENT)), 1))
+    assertThat(column(NodesCommand.table(ClusterCommand.parse(PLACEMENT, PlacementJson.class)), 1))
         .containsExactly("STATE", "up", "no answer", "down, no answer", "draining", "drained");
   }
 
   @Test
   void shardsSayWhereTheyMoveAndWhy() throws IOException {
-    TextTable table = ShardsCommand.table(ClusterCommand.parse(PLACEMENT));
+    TextTable table = ShardsCommand.table(ClusterCommand.parse(PLACEMENT, PlacementJson.class));
 
     assertThat(column(table, 4)).containsExactly("MOVING TO", "-", "a,b");
     assertThat(column(table, 7)).containsExactly("LAST CHANGE", "-", "more room elsewhere");
   }
 
   @Test
-  void internalKeyspaceIsExplainedWhereItExists() {
+  void internalKeyspaceIsExplainedWhereItExists() throws IOException {
     StringWriter out = new StringWriter();
-    ShardsCommand.explainReferee(List.of("default"), new PrintWriter(out));
+    ShardsCommand.explainReferee(shardOf("default"), new PrintWriter(out));
     assertThat(out.toString()).isEmpty();
-    ShardsCommand.explainReferee(List.of("default", ".referee"), new PrintWriter(out));
+    ShardsCommand.explainReferee(shardOf(".referee"), new PrintWriter(out));
     assertThat(out.toString()).contains("internal keyspace .referee", "conditional writes");
   }
 
@@ -69,7 +74,7 @@ class OperatorTablesTest {
   void everyReasonOfTheBalancerHasWords() {
     for (ShardAssignment.Reason reason : ShardAssignment.Reason.values()) {
       String word = reason.name().toLowerCase(Locale.ROOT);
-      assertThat(PlacementAnswer.reason(new TextNode(word)).equals(word))
+      assertThat(PlacementAnswer.reason(word).equals(word))
           .as(word)
           .isEqualTo(reason == ShardAssignment.Reason.OPERATOR);
     }
@@ -77,11 +82,12 @@ class OperatorTablesTest {
 
   @Test
   void topListsNodesThatDoNotAnswerAndGivesCpuAUnit() throws IOException {
-    JsonNode load =
+    LoadJson load =
         ClusterCommand.parse(
-            "{\"nodes\": [{\"node\": \"a\", \"requestsPerSecond\": 7, \"processors\": 0.02}]}");
+            "{\"nodes\": [{\"node\": \"a\", \"requestsPerSecond\": 7, \"processors\": 0.02}]}",
+            LoadJson.class);
 
-    TextTable table = TopCommand.table(load, ClusterCommand.parse(PLACEMENT));
+    TextTable table = TopCommand.table(load, ClusterCommand.parse(PLACEMENT, PlacementJson.class));
 
     assertThat(column(table, 0)).containsExactly("NODE", "a", "b", "c", "d", "e");
     assertThat(column(table, 1)).startsWith("REQUESTS/S", "7", "no answer");

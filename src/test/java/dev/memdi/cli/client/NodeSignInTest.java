@@ -126,7 +126,7 @@ class NodeSignInTest {
   /** Java reports these in another way than the answers to requests without a body. */
   @Test
   void aWriteThatIsRefusedIsExplainedToo() {
-    NodeClient client = new NodeClient(URI.create(url), NodeSignIn.NONE, ClusterCa.USUAL);
+    NodeClient client = new NodeClient(List.of(URI.create(url)), NodeSignIn.NONE, ClusterCa.USUAL);
     Result.Entry entry =
         new Result.Entry(Key.utf8("k"), Bytes.utf8("v"), new Revision(1), Optional.empty());
     for (List<Result.Entry> entries : List.of(List.of(entry), List.of(entry, entry))) {

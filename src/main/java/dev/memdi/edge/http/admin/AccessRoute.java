@@ -1,22 +1,18 @@
 package dev.memdi.edge.http.admin;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Need;
 import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
-import dev.memdi.api.Bytes;
-import dev.memdi.api.Keyspace;
 import dev.memdi.edge.http.route.RequestContext;
-import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.routing.Router;
-import java.io.IOException;
+import dev.memdi.json.AccessJson;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -31,56 +27,35 @@ public final class AccessRoute {
 
   private static CompletionStage<HttpResponse> rights(RequestContext context) {
     User user = context.node().caller().user();
-    List<Keyspace> keyspaces =
-        context.node().routers().all().stream().map(Router::keyspace).toList();
-    return CompletableFuture.completedFuture(
-        Responses.json(200, json -> write(json, user, keyspaces)));
-  }
-
-  private static void write(JsonGenerator json, User user, List<Keyspace> keyspaces)
-      throws IOException {
     Grants grants = user.grants();
-    json.writeStartObject();
-    json.writeStringField("user", user.isAnonymous() ? null : user.name());
-    json.writeArrayFieldStart("roles");
-    for (String role : user.roles()) {
-      json.writeString(role);
-    }
-    json.writeEndArray();
-    json.writeArrayFieldStart("cluster");
-    for (Verb verb : List.of(Verb.STATUS, Verb.OPERATE, Verb.MANAGE)) {
-      if (grants.allows(verb)) {
-        json.writeString(verb.word());
-      }
-    }
-    json.writeEndArray();
-    json.writeArrayFieldStart("keyspaces");
-    for (Keyspace keyspace : keyspaces) {
-      Prefixes read = grants.keys(Verb.READ, keyspace.name());
-      Prefixes write = grants.keys(Verb.WRITE, keyspace.name());
-      if (!read.isEmpty() || !write.isEmpty()) {
-        json.writeStartObject();
-        json.writeStringField("keyspace", keyspace.name());
-        prefixes(json, Verb.READ, read);
-        prefixes(json, Verb.WRITE, write);
-        json.writeEndObject();
-      }
-    }
-    json.writeEndArray();
-    json.writeObjectFieldStart("channels");
-    prefixes(json, Verb.PUBLISH, grants.channels(Verb.PUBLISH));
-    prefixes(json, Verb.SUBSCRIBE, grants.channels(Verb.SUBSCRIBE));
-    json.writeEndObject();
-    json.writeEndObject();
+    List<String> cluster =
+        Stream.of(Verb.STATUS, Verb.OPERATE, Verb.MANAGE)
+            .filter(grants::allows)
+            .map(Verb::word)
+            .toList();
+    List<AccessJson.Keys> keyspaces =
+        context.node().routers().all().stream()
+            .map(router -> keys(grants, router.keyspace().name()))
+            .filter(keys -> !keys.read().isEmpty() || !keys.write().isEmpty())
+            .toList();
+    var channels =
+        new AccessJson.Channels(
+            texts(grants.channels(Verb.PUBLISH)), texts(grants.channels(Verb.SUBSCRIBE)));
+    String name = user.isAnonymous() ? "" : user.name();
+    return CompletableFuture.completedFuture(
+        AdminRoute.json(
+            200, new AccessJson(name, List.copyOf(user.roles()), cluster, keyspaces, channels)));
   }
 
-  /** They are text, since the file of users is. */
-  private static void prefixes(JsonGenerator json, Verb verb, Prefixes prefixes)
-      throws IOException {
-    json.writeArrayFieldStart(verb.word());
-    for (Bytes prefix : prefixes.inOrder()) {
-      json.writeString(prefix.utf8());
-    }
-    json.writeEndArray();
+  private static AccessJson.Keys keys(Grants grants, String keyspace) {
+    return new AccessJson.Keys(
+        keyspace,
+        texts(grants.keys(Verb.READ, keyspace)),
+        texts(grants.keys(Verb.WRITE, keyspace)));
+  }
+
+  /** Prefixes are always UTF-8, because they come from the file of users. */
+  private static List<String> texts(Prefixes prefixes) {
+    return prefixes.inOrder().stream().map(prefix -> prefix.utf8()).toList();
   }
 }

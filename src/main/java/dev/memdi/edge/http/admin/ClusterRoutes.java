@@ -1,226 +1,173 @@
 package dev.memdi.edge.http.admin;
 
+import static dev.memdi.edge.http.admin.AdminRoute.command;
+import static dev.memdi.edge.http.admin.AdminRoute.query;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.DELETE;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.POST;
+
 import dev.memdi.access.Need;
+import dev.memdi.api.CatalogState;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Status;
 import dev.memdi.edge.http.route.Problem;
-import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
-import dev.memdi.edge.http.route.RequestContext.Sending;
-import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
+import dev.memdi.json.CatalogJson;
+import dev.memdi.json.HealthJson;
+import dev.memdi.json.LoadJson;
+import dev.memdi.json.MovesJson;
+import dev.memdi.json.OperationsJson;
+import dev.memdi.json.PlacementJson;
+import dev.memdi.json.StatusJson;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Router;
-import dev.memdi.routing.StoredData;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
-/** Routes for operators: status of the node and the cluster, leadership transfer, node removal. */
+/** Routes that report on the cluster, and that manage its nodes, its replicas and its catalog. */
 public final class ClusterRoutes {
+  private static final String CATALOG_LOST =
+      "The catalog has no leader: settings, moves and keyspaces can't change. Start the nodes that"
+          + " are down. If a majority of the disks with the catalog is lost for good: memdi catalog"
+          + " rebuild";
+
   private ClusterRoutes() {}
 
   public static List<Route> routes() {
-    Set<String> timeout = Set.of("timeout");
-    return List.of(
-        new Route(HttpMethods.GET, "/status", Need.STATUS, timeout, ClusterRoutes::node),
-        new Route(HttpMethods.GET, "/cluster", Need.STATUS, timeout, ClusterRoutes::cluster),
-        new Route(HttpMethods.GET, "/cluster/health", Need.STATUS, timeout, ClusterRoutes::health),
-        new Route(HttpMethods.GET, "/cluster/losses", Need.STATUS, timeout, ClusterRoutes::losses),
-        new Route(
-            HttpMethods.GET,
+    return Stream.concat(queries(), commands()).toList();
+  }
+
+  private static Stream<Route> queries() {
+    return Stream.of(
+        query(
+            "/status",
+            Need.STATUS,
+            context -> admin(context).node(),
+            (context, node) -> StatusJson.Node.of(node, keyspaceOf(context))),
+        query("/cluster", Need.STATUS, context -> admin(context).cluster(), ClusterRoutes::cluster),
+        query(
+            "/cluster/health",
+            Need.STATUS,
+            context ->
+                admin(context).health(context.backend().settings().get().cluster().replicas()),
+            (_, health) -> health(health)),
+        query(
+            "/cluster/losses",
+            Need.STATUS,
+            context -> admin(context).losses(),
+            (context, losses) -> StatusJson.Losses.of(losses, keyspaceOf(context))),
+        query(
             "/cluster/operations",
             Need.OPERATE,
-            Set.of("from", "timeout"),
-            ClusterRoutes::operations),
-        new Route(
-            HttpMethods.GET, "/cluster/placement", Need.STATUS, timeout, ClusterRoutes::placement),
-        new Route(
-            HttpMethods.GET, "/cluster/keyspaces", Need.STATUS, timeout, ClusterRoutes::keyspaces),
-        new Route(
-            HttpMethods.GET,
+            context -> context.orders().operations(fromRevision(context)),
+            (context, operations) -> OperationsJson.of(operations, fromRevision(context)),
+            "from"),
+        query(
+            PlacementJson.ROUTE,
+            Need.STATUS,
+            context -> admin(context).placement(),
+            (context, placement) -> PlacementJson.of(placement, keyspaceOf(context))),
+        query(
             "/cluster/shards",
             Need.STATUS,
-            Set.of("keyspace", "key", "timeout"),
-            ClusterRoutes::shardOf),
-        new Route(
-            HttpMethods.POST,
-            "/cluster/shards/{n}/leader",
-            Need.OPERATE,
-            Set.of("node", "timeout"),
-            ClusterRoutes::transfer),
-        new Route(HttpMethods.GET, "/cluster/moves", Need.STATUS, timeout, ClusterRoutes::moves),
-        new Route(
-            HttpMethods.POST,
+            ClusterRoutes::shardOfKey,
+            (context, shard) -> StatusJson.Shard.of(shard, keyspaceOf(context)),
+            "keyspace",
+            "key"),
+        query(
             "/cluster/moves",
-            Need.OPERATE,
-            Set.of("shard", "from", "to", "timeout"),
-            ClusterRoutes::move),
-        new Route(
-            HttpMethods.DELETE,
+            Need.STATUS,
+            context -> context.orders().moves(),
+            (context, moves) -> MovesJson.of(moves, keyspaceOf(context))),
+        query(
+            "/cluster/load",
+            Need.STATUS,
+            context -> admin(context).usage(),
+            (_, nodes) -> LoadJson.of(nodes)),
+        query(
+            "/cluster/catalog",
+            Need.STATUS,
+            context -> admin(context).catalogState(),
+            (_, state) -> catalog(state)));
+  }
+
+  private static Stream<Route> commands() {
+    String node = "/cluster/nodes/{name}";
+    return Stream.of(
+        command(POST, "/cluster/shards/{n}/leader", ClusterRoutes::transferLeadership, "node"),
+        command(POST, "/cluster/moves", ClusterRoutes::move, "shard", "from", "to"),
+        command(
+            DELETE,
             "/cluster/moves/{n}",
-            Need.OPERATE,
-            timeout,
-            ClusterRoutes::takeBackMove),
-        new Route(
-            HttpMethods.DELETE,
-            "/cluster/nodes/{name}",
-            Need.OPERATE,
-            Set.of("gone", "timeout"),
-            ClusterRoutes::remove),
-        new Route(
-            HttpMethods.POST,
-            "/cluster/nodes/{name}/stop",
-            Need.OPERATE,
-            timeout,
-            context -> order(context, Administration::stopNode)),
-        new Route(
-            HttpMethods.POST,
-            "/cluster/nodes/{name}/drain",
-            Need.OPERATE,
-            timeout,
-            context -> order(context, Administration::drainNode)),
-        new Route(
-            HttpMethods.DELETE,
-            "/cluster/nodes/{name}/drain",
-            Need.OPERATE,
-            timeout,
-            context -> order(context, Administration::takeBackDrain)));
+            context -> context.orders().takeBackMove(context.path().shard())),
+        command(DELETE, node, ClusterRoutes::remove, "gone"),
+        command(POST, node + "/stop", context -> context.orders().stopNode(name(context))),
+        command(POST, node + "/drain", context -> context.orders().drainNode(name(context))),
+        command(DELETE, node + "/drain", context -> context.orders().takeBackDrain(name(context))),
+        command(POST, "/cluster/catalog/rebuild", context -> admin(context).rebuildCatalog()));
   }
 
-  private static CompletionStage<HttpResponse> node(RequestContext context) {
-    return context
-        .sending()
-        .await(context.node().administration().node(), ProblemType.UNAVAILABLE)
-        .thenApplyAsync(
-            node -> Responses.json(200, json -> json(context).node(json, node)),
-            context.backend().executor());
+  private static Administration admin(RequestContext context) {
+    return context.node().administration();
   }
 
-  private static CompletionStage<HttpResponse> cluster(RequestContext context) {
-    return context
-        .sending()
-        .await(context.node().administration().cluster(), ProblemType.UNAVAILABLE)
-        .thenApplyAsync(
-            cluster ->
-                Responses.json(
-                    200,
-                    json ->
-                        json(context).cluster(json, cluster, context.backend().warnings().get())),
-            context.backend().executor());
+  private static IntFunction<String> keyspaceOf(RequestContext context) {
+    return shard -> context.node().routers().keyspaceOf(shard).map(Keyspace::name).orElse("");
   }
 
-  private static CompletionStage<HttpResponse> health(RequestContext context) {
-    int replicas = context.backend().settings().get().cluster().replicas();
-    return context
-        .sending()
-        .await(context.node().administration().health(replicas), ProblemType.UNAVAILABLE)
-        .thenApply(health -> Responses.json(200, json -> StatusJson.health(json, health)));
+  private static String name(RequestContext context) {
+    return context.path().text();
   }
 
-  private static CompletionStage<HttpResponse> keyspaces(RequestContext context) {
-    List<Router> routers = context.node().routers().all();
-    return context
-        .sending()
-        .await(context.node().administration().storedData(), ProblemType.UNAVAILABLE)
-        .thenApply(StoredData::unusedAt)
-        .thenApplyAsync(
-            unused ->
-                Responses.json(
-                    200,
-                    json ->
-                        KeyspacesJson.write(json, routers, unused, context.backend().settings())),
-            context.backend().executor());
+  private static long fromRevision(RequestContext context) {
+    return context.integer("from").orElse(0L);
   }
 
-  private static StatusJson json(RequestContext context) {
-    return new StatusJson(context.node().routers()::keyspaceOf);
+  private static StatusJson.Cluster cluster(RequestContext context, Status.Cluster cluster) {
+    return StatusJson.Cluster.of(cluster, keyspaceOf(context), context.backend().warnings().get());
   }
 
-  private static CompletionStage<HttpResponse> losses(RequestContext context) {
-    return context
-        .sending()
-        .await(context.node().administration().losses(), ProblemType.UNAVAILABLE)
-        .thenApplyAsync(
-            losses -> Responses.json(200, json -> json(context).losses(json, losses)),
-            context.backend().executor());
+  private static HealthJson health(ClusterHealth health) {
+    return new HealthJson(
+        health.isWell(),
+        health.summary(),
+        health.problems(),
+        health.affected(),
+        health.silent(),
+        health.warnings());
   }
 
-  private static CompletionStage<HttpResponse> operations(RequestContext context) {
-    long from = context.integer("from").orElse(0L);
-    return context
-        .sending()
-        .await(context.orders().operations(from), ProblemType.UNAVAILABLE)
-        .thenApplyAsync(
-            operations -> Responses.json(200, json -> OperationsJson.write(json, operations, from)),
-            context.backend().executor());
+  private static CatalogJson catalog(CatalogState state) {
+    String message = state.answers() ? "The catalog has a leader." : CATALOG_LOST;
+    return new CatalogJson(
+        state.answers(), message, state.generation(), state.copies(), state.silent());
   }
 
-  private static CompletionStage<HttpResponse> placement(RequestContext context) {
-    return context
-        .sending()
-        .await(context.node().administration().placement(), ProblemType.UNAVAILABLE)
-        .thenApplyAsync(
-            placement ->
-                Responses.json(
-                    200,
-                    json ->
-                        PlacementJson.write(json, placement, context.node().routers()::keyspaceOf)),
-            context.backend().executor());
-  }
-
-  private static CompletionStage<HttpResponse> shardOf(RequestContext context) {
-    Key key =
-        context.key(
-            context
-                .bytes("key")
-                .orElseThrow(() ->
-                    Rejection.invalid(
-                        "parameter 'key' is missing: name the key whose shard you look for")));
+  private static CompletionStage<Status.Shard> shardOfKey(RequestContext context) {
+    String missing = "parameter 'key' is missing: name the key whose shard you look for";
+    Key key = context.key(context.bytes("key").orElseThrow(() -> Rejection.invalid(missing)));
     Router router = context.router();
-    router
-        .keyspace()
-        .refuseLeadersWork("a shard")
-        .ifPresent(refusal -> {
-          throw new Rejection(Problem.of(refusal));
-        });
+    var refusal = router.keyspace().refuseLeadersWork("a shard");
+    if (refusal.isPresent()) {
+      throw new Rejection(Problem.of(refusal.get()));
+    }
     int shard = router.keyspace().first() + router.shardOf(key);
-    return context
-        .sending()
-        .await(context.node().administration().cluster(), ProblemType.UNAVAILABLE)
-        .thenApply(cluster ->
-            Responses.json(200, json -> json(context).shard(json, cluster.shard(shard))));
+    return admin(context).cluster().thenApply(cluster -> cluster.shard(shard));
   }
 
-  private static CompletionStage<HttpResponse> transfer(RequestContext context) {
+  private static CompletionStage<Verdict> transferLeadership(RequestContext context) {
     int shard = context.path().shard();
-    String node =
-        context
-            .text("node")
-            .filter(name -> !name.isEmpty())
-            .orElseThrow(() ->
-                Rejection.invalid(
-                    "parameter 'node' is missing: name the node that shall become leader"));
-    Sending sending = context.sending();
-    return sending
-        .await(context.node().administration().transferLeadership(shard, node), ProblemType.UNKNOWN)
-        .thenApply(ClusterRoutes::answer);
+    String node = node(context, "node", "that shall become leader");
+    return admin(context).transferLeadership(shard, node);
   }
 
-  private static CompletionStage<HttpResponse> moves(RequestContext context) {
-    return context
-        .sending()
-        .await(context.orders().moves(), ProblemType.UNAVAILABLE)
-        .thenApplyAsync(
-            moves -> Responses.json(200, json -> json(context).moves(json, moves)),
-            context.backend().executor());
-  }
-
-  private static CompletionStage<HttpResponse> move(RequestContext context) {
+  private static CompletionStage<Verdict> move(RequestContext context) {
     int shard =
         context
             .integer("shard")
@@ -229,10 +176,14 @@ public final class ClusterRoutes {
             .orElseThrow(() -> Rejection.invalid("parameter 'shard' is missing or no shard"));
     String from = node(context, "from", "whose replica moves");
     String to = node(context, "to", "that gets it");
-    return context
-        .sending()
-        .await(context.orders().moveReplica(shard, from, to), ProblemType.UNKNOWN)
-        .thenApply(ClusterRoutes::answer);
+    return context.orders().moveReplica(shard, from, to);
+  }
+
+  private static CompletionStage<Verdict> remove(RequestContext context) {
+    String name = name(context);
+    return context.flag("gone")
+        ? admin(context).removeGoneNode(name)
+        : context.orders().removeNode(name);
   }
 
   private static String node(RequestContext context, String parameter, String which) {
@@ -242,59 +193,5 @@ public final class ClusterRoutes {
         .orElseThrow(() ->
             Rejection.invalid(
                 "parameter '%s' is missing: name the node %s".formatted(parameter, which)));
-  }
-
-  private static CompletionStage<HttpResponse> takeBackMove(RequestContext context) {
-    int shard = context.path().shard();
-    return context
-        .sending()
-        .await(context.orders().takeBackMove(shard), ProblemType.UNKNOWN)
-        .thenApply(ClusterRoutes::answer);
-  }
-
-  private static CompletionStage<HttpResponse> remove(RequestContext context) {
-    String name = context.path().text();
-    boolean gone = context.flag("gone");
-    Sending sending = context.sending();
-    return sending
-        .await(
-            gone
-                ? context.node().administration().removeGoneNode(name)
-                : context.orders().removeNode(name),
-            ProblemType.UNKNOWN)
-        .thenApply(ClusterRoutes::answer);
-  }
-
-  private static CompletionStage<HttpResponse> order(
-      RequestContext context, BiFunction<Administration, String, CompletionStage<Verdict>> order) {
-    String name = context.path().text();
-    return context
-        .sending()
-        .await(order.apply(context.orders(), name), ProblemType.UNKNOWN)
-        .thenApply(ClusterRoutes::answer);
-  }
-
-  static HttpResponse answer(Verdict verdict) {
-    return switch (verdict) {
-      case Verdict.Accepted accepted ->
-          Responses.json(
-              202,
-              json -> {
-                json.writeStartObject();
-                json.writeStringField("message", accepted.message());
-                if (!accepted.obstacles().isEmpty()) {
-                  json.writeArrayFieldStart("obstacles");
-                  for (String obstacle : accepted.obstacles()) {
-                    json.writeString(obstacle);
-                  }
-                  json.writeEndArray();
-                }
-                json.writeEndObject();
-              });
-      case Verdict.NotFound none ->
-          throw new Rejection(Problem.of(ProblemType.NOT_FOUND, none.message()));
-      case Verdict.Impossible impossible ->
-          throw new Rejection(Problem.of(ProblemType.IMPOSSIBLE, impossible.message()));
-    };
   }
 }

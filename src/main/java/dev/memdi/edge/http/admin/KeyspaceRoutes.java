@@ -1,5 +1,10 @@
 package dev.memdi.edge.http.admin;
 
+import static dev.memdi.edge.http.admin.AdminRoute.command;
+import static dev.memdi.edge.http.admin.AdminRoute.query;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.DELETE;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
+
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Need;
@@ -11,22 +16,21 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
 import dev.memdi.config.InvalidConfigException;
-import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.routing.Administration;
+import dev.memdi.json.KeyspacesJson;
+import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.StoredData;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Routes that create and drop keyspaces while the cluster runs. */
+/** Routes that list, create, limit and drop keyspaces while the cluster runs. */
 public final class KeyspaceRoutes {
   private static final String TEMPLATE = "/cluster/keyspaces/{name}";
   private static final String BYTES = "bytes";
@@ -49,40 +53,41 @@ public final class KeyspaceRoutes {
   private KeyspaceRoutes() {}
 
   public static List<Route> routes() {
+    String[] settings =
+        Stream.concat(SETTINGS.stream(), Stream.of("mode", BYTES, KEYS, WRITES))
+            .toArray(String[]::new);
     return List.of(
-        new Route(
-            HttpMethods.PUT,
-            TEMPLATE,
-            Need.OPERATE,
-            Stream.concat(SETTINGS.stream(), Stream.of("mode", BYTES, KEYS, WRITES, "timeout"))
-                .collect(Collectors.toUnmodifiableSet()),
-            KeyspaceRoutes::create),
-        new Route(
-            HttpMethods.PUT,
+        query(
+            KeyspacesJson.ROUTE,
+            Need.STATUS,
+            context -> context.node().administration().storedData(),
+            (context, stored) -> list(context, StoredData.unusedAt(stored))),
+        command(PUT, TEMPLATE, KeyspaceRoutes::create, settings),
+        command(PUT, TEMPLATE + "/quota", KeyspaceRoutes::limit, BYTES, KEYS, WRITES),
+        command(
+            DELETE,
             TEMPLATE + "/quota",
-            Need.OPERATE,
-            Set.of(BYTES, KEYS, WRITES, "timeout"),
-            KeyspaceRoutes::limit),
-        new Route(
-            HttpMethods.DELETE,
-            TEMPLATE + "/quota",
-            Need.OPERATE,
-            Set.of("timeout"),
-            context -> limit(context, Quota.NONE)),
-        new Route(
-            HttpMethods.DELETE, TEMPLATE, Need.OPERATE, Set.of("timeout"), KeyspaceRoutes::drop));
+            context -> context.orders().limitKeyspace(context.path().text(), Quota.NONE)),
+        command(DELETE, TEMPLATE, context -> context.orders().dropKeyspace(context.path().text())));
   }
 
-  private static CompletionStage<HttpResponse> create(RequestContext context) {
-    Administration administration = context.orders();
-    return context
-        .sending()
-        .await(
-            context.choice("mode", Mode.LEADER) == Mode.LEADERLESS
-                ? administration.createKeyspace(leaderless(context))
-                : administration.createKeyspace(wanted(context)),
-            ProblemType.UNKNOWN)
-        .thenApply(ClusterRoutes::answer);
+  private static KeyspacesJson list(RequestContext context, Map<String, List<String>> unused) {
+    List<KeyspacesJson.Entry> keyspaces = new ArrayList<>();
+    for (Router router : context.node().routers().all()) {
+      Keyspace keyspace = context.backend().settings().keyspace(router.keyspace());
+      keyspaces.add(KeyspacesJson.Entry.of(keyspace, router.leaderless(), router.size()));
+    }
+    return new KeyspacesJson(
+        keyspaces,
+        unused.entrySet().stream()
+            .map(entry -> new KeyspacesJson.Unused(entry.getKey(), entry.getValue()))
+            .toList());
+  }
+
+  private static CompletionStage<Verdict> create(RequestContext context) {
+    return context.choice("mode", Mode.LEADER) == Mode.LEADERLESS
+        ? context.orders().createKeyspace(leaderless(context))
+        : context.orders().createKeyspace(wanted(context));
   }
 
   private static String name(RequestContext context) {
@@ -185,26 +190,12 @@ public final class KeyspaceRoutes {
         .orElse(0L);
   }
 
-  private static CompletionStage<HttpResponse> limit(RequestContext context) {
+  private static CompletionStage<Verdict> limit(RequestContext context) {
     Quota quota = quota(context);
     if (quota.equals(Quota.NONE)) {
       throw Rejection.invalid(
           "give a limit, such as %s=1GiB; DELETE takes the quota away".formatted(BYTES));
     }
-    return limit(context, quota);
-  }
-
-  private static CompletionStage<HttpResponse> limit(RequestContext context, Quota quota) {
-    return context
-        .sending()
-        .await(context.orders().limitKeyspace(context.path().text(), quota), ProblemType.UNKNOWN)
-        .thenApply(ClusterRoutes::answer);
-  }
-
-  private static CompletionStage<HttpResponse> drop(RequestContext context) {
-    return context
-        .sending()
-        .await(context.orders().dropKeyspace(context.path().text()), ProblemType.UNKNOWN)
-        .thenApply(ClusterRoutes::answer);
+    return context.orders().limitKeyspace(context.path().text(), quota);
   }
 }

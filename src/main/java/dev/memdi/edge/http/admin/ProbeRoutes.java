@@ -5,8 +5,8 @@ import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
-import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
+import dev.memdi.json.StatusJson;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Probe;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -96,13 +96,7 @@ public final class ProbeRoutes {
   }
 
   private static HttpResponse status(String status) {
-    return Responses.json(
-        200,
-        json -> {
-          json.writeStartObject();
-          json.writeStringField("status", status);
-          json.writeEndObject();
-        });
+    return AdminRoute.json(200, new StatusJson.Probe(status));
   }
 
   private CompletionStage<HttpResponse> metrics(RequestContext context) {

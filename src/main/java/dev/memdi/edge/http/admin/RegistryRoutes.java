@@ -1,6 +1,5 @@
 package dev.memdi.edge.http.admin;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.cluster.discovery.NodeRegistry;
@@ -11,9 +10,8 @@ import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
-import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import java.io.IOException;
+import dev.memdi.json.RegistryJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -92,31 +90,14 @@ public final class RegistryRoutes {
   }
 
   private static HttpResponse nodes(List<NodeRegistry.Entry> nodes) {
-    return Responses.json(
-        200,
-        json -> {
-          json.writeStartObject();
-          json.writeArrayFieldStart("nodes");
-          for (NodeRegistry.Entry node : nodes) {
-            write(json, node);
-          }
-          json.writeEndArray();
-          json.writeEndObject();
-        });
+    return AdminRoute.json(
+        200, new RegistryJson(nodes.stream().map(RegistryRoutes::json).toList()));
   }
 
-  private static void write(JsonGenerator json, NodeRegistry.Entry node) throws IOException {
-    json.writeStartObject();
-    json.writeStringField("name", node.name());
-    json.writeStringField("host", node.address().host());
-    json.writeNumberField("port", node.address().port());
-    if (node.cluster().isPresent()) {
-      json.writeStringField("cluster", node.cluster().get());
-    }
-    if (!node.clusterName().isEmpty()) {
-      json.writeStringField("clusterName", node.clusterName());
-    }
-    json.writeEndObject();
+  private static RegistryJson.Node json(NodeRegistry.Entry node) {
+    Address address = node.address();
+    return new RegistryJson.Node(
+        node.name(), address.host(), address.port(), node.cluster(), node.clusterName());
   }
 
   private static Duration now() {

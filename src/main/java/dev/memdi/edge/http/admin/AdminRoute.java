@@ -1,0 +1,84 @@
+package dev.memdi.edge.http.admin;
+
+import dev.memdi.access.Need;
+import dev.memdi.edge.http.route.Problem;
+import dev.memdi.edge.http.route.ProblemType;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import dev.memdi.json.RecordJson;
+import dev.memdi.json.VerdictJson;
+import dev.memdi.routing.Administration.Verdict;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** Builds the two kinds of admin routes: queries and commands. Both take a {@code timeout}. */
+final class AdminRoute {
+  private AdminRoute() {}
+
+  /** A GET route. It converts the result on the backend's executor, since it may be large. */
+  static <T> Route query(
+      String path,
+      Need need,
+      Function<RequestContext, CompletionStage<T>> ask,
+      BiFunction<RequestContext, T, Record> toJson,
+      String... parameters) {
+    return new Route(
+        HttpMethods.GET,
+        path,
+        need,
+        withTimeout(parameters),
+        context ->
+            context
+                .sending()
+                .await(ask.apply(context), ProblemType.UNAVAILABLE)
+                .thenApplyAsync(
+                    result -> json(200, toJson.apply(context, result)),
+                    context.backend().executor()));
+  }
+
+  /** A route for an operator's command. An invalid timeout is rejected before the command runs. */
+  static Route command(
+      HttpMethod method,
+      String path,
+      Function<RequestContext, CompletionStage<Verdict>> run,
+      String... parameters) {
+    return new Route(
+        method, path, Need.OPERATE, withTimeout(parameters), context -> respond(context, run));
+  }
+
+  static CompletionStage<HttpResponse> respond(
+      RequestContext context, Function<RequestContext, CompletionStage<Verdict>> run) {
+    return context
+        .sending()
+        .await(run.apply(context), ProblemType.UNKNOWN)
+        .thenApply(AdminRoute::response);
+  }
+
+  static HttpResponse json(int status, Record body) {
+    return Responses.json(status, json -> RecordJson.write(json, body));
+  }
+
+  private static HttpResponse response(Verdict verdict) {
+    return switch (verdict) {
+      case Verdict.Accepted accepted ->
+          json(202, new VerdictJson(accepted.message(), accepted.obstacles()));
+      case Verdict.NotFound none ->
+          throw new Rejection(Problem.of(ProblemType.NOT_FOUND, none.message()));
+      case Verdict.Impossible impossible ->
+          throw new Rejection(Problem.of(ProblemType.IMPOSSIBLE, impossible.message()));
+    };
+  }
+
+  private static Set<String> withTimeout(String... parameters) {
+    return Stream.concat(Stream.of(parameters), Stream.of("timeout")).collect(Collectors.toSet());
+  }
+}
