@@ -73,9 +73,9 @@ public interface NodeReport {
   }
 
   /** The node has got a copy of the catalog that lists its present incarnation. */
-  default void catalogCopied() {}
+  default void catalogCached() {}
 
-  /** Whether {@link #catalogCopied} has happened, or the node takes no part in a catalog. */
+  /** Whether {@link #catalogCached} has happened, or the node takes no part in a catalog. */
   default boolean hasCatalog() {
     return true;
   }

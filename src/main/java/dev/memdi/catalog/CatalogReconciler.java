@@ -99,7 +99,7 @@ final class CatalogReconciler {
   /** A shard whose node has left may be on any node, or a later node of that name would get it. */
   private static Optional<Operation.Write> seatsOfGone(ClusterCatalog catalog) {
     for (var shard : catalog.startingWith(ClusterCatalog.SHARD).entrySet()) {
-      if (AssignmentEntries.seats(shard.getValue().entry()).nodes().stream()
+      if (AssignmentEntries.assignment(shard.getValue().entry()).nodes().stream()
           .anyMatch(catalog::isGone)) {
         Revision revision = shard.getValue().revision();
         return Optional.of(

@@ -338,7 +338,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   }
 
   @Override
-  public void catalogCopied() {
+  public void catalogCached() {
     hasCatalog = true;
   }
 

@@ -288,7 +288,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private void announce(ClusterCatalog changed) {
     ActorRef<Command> self = getContext().getSelf();
-    self.tell(new SeatsChanged(changed.seats(), changed.draining()));
+    self.tell(new SeatsChanged(changed.assignments(), changed.draining()));
     self.tell(new KeyspacesChanged(changed.keyspaces()));
     self.tell(new QuotasChanged(changed.quotas()));
     self.tell(new CatalogEvent(new CatalogReplica.Followed(changed)));

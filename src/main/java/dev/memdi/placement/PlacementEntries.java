@@ -200,7 +200,7 @@ final class PlacementEntries {
   }
 
   private static ShardAssignment shardSeats(CatalogEntry shard, long since) {
-    Seats seats = AssignmentEntries.seats(shard);
+    Seats seats = AssignmentEntries.assignment(shard);
     return new ShardAssignment(
         List.copyOf(seats.nodes()),
         seats.lead(),

@@ -36,7 +36,7 @@ class KeyspaceRecoveryTest {
             OnMajorityLoss.WAIT,
             Ack.QUORUM,
             Consistency.LINEARIZABLE),
-        List.of(new CreatedKeyspace.Founder(new NodeId("b", 7), "b:1")));
+        List.of(new CreatedKeyspace.InitialVoter(new NodeId("b", 7), "b:1")));
   }
 
   /** The catalog after these writes. */

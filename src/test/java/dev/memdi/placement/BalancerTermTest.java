@@ -121,7 +121,7 @@ class BalancerTermTest {
   }
 
   private Set<String> seats() {
-    return catalog.seats().getOrDefault(0, Seats.ANYWHERE).nodes();
+    return catalog.assignments().getOrDefault(0, Seats.ANYWHERE).nodes();
   }
 
   @Test

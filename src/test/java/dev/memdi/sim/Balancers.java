@@ -186,9 +186,9 @@ final class Balancers {
     Optional<ClusterCatalog> changed = CatalogCopies.after(catalog, write);
     if (changed.isEmpty()) {
       coverage.count("plan refused");
-    } else if (!changed.get().seats().equals(catalog.seats())) {
+    } else if (!changed.get().assignments().equals(catalog.assignments())) {
       coverage.count("seats planned");
-      cluster.seat(changed.get().seats());
+      cluster.seat(changed.get().assignments());
     }
     catalog = changed.orElse(catalog);
   }
@@ -201,7 +201,7 @@ final class Balancers {
         AssignmentEntries.with(
             before,
             new Seats(seats, seats.first()),
-            AssignmentEntries.seats(before).nodes(),
+            AssignmentEntries.assignment(before).nodes(),
             AssignmentEntries.OPERATOR,
             clock(0).epochMillis());
     write(new Operation.Set(key, after.toBytes(), Expiry.NEVER, catalog.unchanged(key)));

@@ -68,7 +68,9 @@ class DroppedLeaderlessTest {
             Consistency.ONE,
             Siblings.HIDDEN,
             LeaderlessKeyspace.EVERYWHERE),
-        lives().stream().map(life -> new CreatedKeyspace.Founder(life.id(), "any:1")).toList());
+        lives().stream()
+            .map(life -> new CreatedKeyspace.InitialVoter(life.id(), "any:1"))
+            .toList());
   }
 
   private void hears(Cluster.Life life, int next, List<CreatedKeyspace> keyspaces) {

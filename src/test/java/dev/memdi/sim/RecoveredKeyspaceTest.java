@@ -79,7 +79,7 @@ class RecoveredKeyspaceTest {
             Ack.QUORUM,
             Consistency.LINEARIZABLE),
         cluster.lives().stream()
-            .map(life -> new CreatedKeyspace.Founder(life.id(), address(life)))
+            .map(life -> new CreatedKeyspace.InitialVoter(life.id(), address(life)))
             .toList());
   }
 

@@ -51,8 +51,8 @@ class StoppedLeaderlessTest {
             Consistency.ONE,
             Siblings.HIDDEN,
             LeaderlessKeyspace.EVERYWHERE);
-    List<CreatedKeyspace.Founder> founders =
-        lives.stream().map(life -> new CreatedKeyspace.Founder(life.id(), "any:1")).toList();
+    List<CreatedKeyspace.InitialVoter> founders =
+        lives.stream().map(life -> new CreatedKeyspace.InitialVoter(life.id(), "any:1")).toList();
     CreatedKeyspaces created =
         new CreatedKeyspaces(
             "a", Keyspaces.FIRST_CREATED + 1, List.of(new CreatedKeyspace(carts, founders)));

@@ -135,8 +135,8 @@ public final class CatalogAdministration implements CommandExecutor {
   }
 
   /** Begins an order: its time runs from now. */
-  private CommandRouter begin() {
-    return new CommandRouter(parts.router(), parts.copy(), Deadline.after(timeout, clock));
+  private CatalogClient begin() {
+    return new CatalogClient(parts.router(), parts.copy(), Deadline.after(timeout, clock));
   }
 
   private KeyspaceChanges keyspaces() {
@@ -205,7 +205,7 @@ public final class CatalogAdministration implements CommandExecutor {
   /** Fails if nobody can tell whether it was done. */
   private CompletionStage<Verdict> write(
       BiFunction<ClusterCatalog, Status.Cluster, ReplicaMoves.Plan> planner) {
-    CommandRouter router = begin();
+    CatalogClient router = begin();
     return router
         .read("")
         .thenCompose(

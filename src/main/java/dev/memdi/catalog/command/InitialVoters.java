@@ -19,7 +19,7 @@ final class InitialVoters {
    * Nodes in different zones, if there are enough; of each zone those with the fewest replicas, and
    * of these the first by name. Nodes that an operator empties come last.
    */
-  static List<CreatedKeyspace.Founder> of(
+  static List<CreatedKeyspace.InitialVoter> of(
       ClusterCatalog catalog, Status.Cluster cluster, int expect) {
     List<Status.Member> others =
         cluster.nodes().stream()
@@ -29,8 +29,8 @@ final class InitialVoters {
                     .thenComparing(Status.Member::id))
             .collect(Collectors.toCollection(ArrayList::new));
     List<String> zones = new ArrayList<>();
-    List<CreatedKeyspace.Founder> founders = new ArrayList<>();
-    while (founders.size() < expect && !others.isEmpty()) {
+    List<CreatedKeyspace.InitialVoter> initialVoters = new ArrayList<>();
+    while (initialVoters.size() < expect && !others.isEmpty()) {
       Status.Member next =
           Collections.min(
               others,
@@ -39,9 +39,9 @@ final class InitialVoters {
                       node -> Collections.frequency(zones, zone(catalog, node.id()))));
       others.remove(next);
       zones.add(zone(catalog, next.id()));
-      founders.add(new CreatedKeyspace.Founder(next.id(), next.address()));
+      initialVoters.add(new CreatedKeyspace.InitialVoter(next.id(), next.address()));
     }
-    return founders;
+    return initialVoters;
   }
 
   private static String zone(ClusterCatalog catalog, NodeId node) {

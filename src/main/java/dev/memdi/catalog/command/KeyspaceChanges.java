@@ -31,7 +31,7 @@ final class KeyspaceChanges {
 
   private final Administration administration;
   private final Supplier<CompletionStage<CatalogState>> copies;
-  private final CommandRouter router;
+  private final CatalogClient router;
   private final ClusterSettings settings;
   private final BooleanSupplier createsLeaderless;
 
@@ -42,7 +42,7 @@ final class KeyspaceChanges {
   KeyspaceChanges(
       Administration administration,
       Supplier<CompletionStage<CatalogState>> copies,
-      CommandRouter router,
+      CatalogClient router,
       ClusterSettings settings,
       BooleanSupplier createsLeaderless) {
     this.administration = administration;

@@ -85,14 +85,14 @@ final class KeyspacePlan {
     if (wanted.isOnDisk() && !configured.areOnDisk()) {
       return onlyInMemory(name);
     }
-    List<CreatedKeyspace.Founder> founders = InitialVoters.of(catalog, cluster, expect);
+    List<CreatedKeyspace.InitialVoter> initialVoters = InitialVoters.of(catalog, cluster, expect);
     int least = expect / 2 + 1;
-    if (founders.size() < least) {
+    if (initialVoters.size() < least) {
       return Step.impossible(
           "a keyspace needs %d nodes that answer (a majority of memdi.cluster.expect), not %d"
-              .formatted(least, founders.size()));
+              .formatted(least, initialVoters.size()));
     }
-    return created(new CreatedKeyspace(wanted.from(present.next()), founders));
+    return created(new CreatedKeyspace(wanted.from(present.next()), initialVoters));
   }
 
   /** What to answer if there is a keyspace of that name. */
@@ -123,7 +123,7 @@ final class KeyspacePlan {
     CreatedKeyspaces after =
         new CreatedKeyspaces(
             present.isEmpty()
-                ? Long.toHexString(created.founders().getFirst().id().incarnation())
+                ? Long.toHexString(created.initialVoters().getFirst().id().incarnation())
                 : present.origin(),
             created.end(),
             present.inOrder(),
@@ -158,11 +158,11 @@ final class KeyspacePlan {
     if (wanted.isOnDisk() && !configured.areOnDisk()) {
       return onlyInMemory(name);
     }
-    List<CreatedKeyspace.Founder> founders =
+    List<CreatedKeyspace.InitialVoter> initialVoters =
         InitialVoters.of(catalog, cluster, cluster.nodes().size());
-    return founders.isEmpty()
+    return initialVoters.isEmpty()
         ? Step.impossible("no node answers")
-        : created(new CreatedKeyspace(wanted.from(present.next()), founders));
+        : created(new CreatedKeyspace(wanted.from(present.next()), initialVoters));
   }
 
   /** A keyspace that is created again must not find settings of the one before. */

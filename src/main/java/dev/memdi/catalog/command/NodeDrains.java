@@ -28,7 +28,7 @@ final class NodeDrains {
   private static final Duration BALANCER_ANSWERS_IN = Duration.ofSeconds(3);
 
   private final Supplier<CompletionStage<Status.Cluster>> cluster;
-  private final CommandRouter router;
+  private final CatalogClient router;
   private final Clock clock;
   private final NodeWrites writes;
   private final RepeatedCommands orders;
@@ -38,7 +38,7 @@ final class NodeDrains {
    */
   NodeDrains(
       Supplier<CompletionStage<Status.Cluster>> cluster,
-      CommandRouter router,
+      CatalogClient router,
       Clock clock,
       RepeatedCommands orders) {
     this.cluster = cluster;

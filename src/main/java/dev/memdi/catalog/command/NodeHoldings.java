@@ -34,7 +34,7 @@ final class NodeHoldings {
               .map(replica -> replica.node().name())
               .collect(Collectors.toSet()));
     }
-    Map<Integer, Seats> seats = catalog.seats();
+    Map<Integer, Seats> seats = catalog.assignments();
     add(
         Keyspaces.SYSTEM_SHARD,
         seats.getOrDefault(Keyspaces.SYSTEM_SHARD, Seats.ANYWHERE).nodes()); // nobody reports it

@@ -31,7 +31,7 @@ final class NodeRemovals {
   private static final long BALANCER_SAYS_SO_MILLIS = 60_000;
 
   private final Administration administration;
-  private final CommandRouter router;
+  private final CatalogClient router;
   private final Clock clock;
   private final NodeWrites writes;
   private final RepeatedCommands orders;
@@ -40,7 +40,7 @@ final class NodeRemovals {
    * @param administration removes nodes at once
    */
   NodeRemovals(
-      Administration administration, CommandRouter router, Clock clock, RepeatedCommands orders) {
+      Administration administration, CatalogClient router, Clock clock, RepeatedCommands orders) {
     this.administration = administration;
     this.router = router;
     this.clock = clock;

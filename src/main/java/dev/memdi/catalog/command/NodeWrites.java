@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 
 /** Changes the entries of nodes at an operator's order. */
 final class NodeWrites {
-  private final CommandRouter router;
+  private final CatalogClient router;
 
-  NodeWrites(CommandRouter router) {
+  NodeWrites(CatalogClient router) {
     this.router = router;
   }
 

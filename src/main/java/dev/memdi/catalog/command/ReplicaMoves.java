@@ -58,7 +58,7 @@ final class ReplicaMoves {
     for (Map.Entry<Integer, CatalogEntry> entry : catalog.shards().entrySet()) {
       Status.Shard shard = cluster.shard(entry.getKey());
       SortedSet<String> voters = members(shard, true);
-      SortedSet<String> wanted = AssignmentEntries.seats(entry.getValue()).nodes();
+      SortedSet<String> wanted = AssignmentEntries.assignment(entry.getValue()).nodes();
       if (!voters.isEmpty() && !voters.equals(wanted)) {
         moves.add(
             progress.of(
@@ -136,7 +136,7 @@ final class ReplicaMoves {
         catalog,
         number,
         before,
-        AssignmentEntries.seats(entry).nodes(),
+        AssignmentEntries.assignment(entry).nodes(),
         epochMillis,
         "shard %d stays on %s".formatted(number, text(before)));
   }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param settings of this node, which checks the values
  */
-record SettingChanges(LiveSettings settings, CommandRouter router) {
+record SettingChanges(LiveSettings settings, CatalogClient router) {
 
   /** Fails if nobody can tell whether it was done. */
   CompletionStage<Verdict> change(String key, Optional<String> value) {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
  * @param expect the lowest number of nodes that the cluster has
  */
 record UnusedDataDrop(
-    Administration administration, CommandRouter router, int expect, String name) {
+    Administration administration, CatalogClient router, int expect, String name) {
   /**
    * @param otherwise the answer if no node has such data
    */

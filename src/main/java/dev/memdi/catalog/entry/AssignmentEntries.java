@@ -38,7 +38,7 @@ public final class AssignmentEntries {
   }
 
   /** The seats, of which one leads in any case. */
-  public static Seats seats(CatalogEntry shard) {
+  public static Seats assignment(CatalogEntry shard) {
     SortedSet<String> nodes = names(shard, SEATS);
     String lead = shard.field("lead");
     return new Seats(nodes, nodes.isEmpty() || nodes.contains(lead) ? lead : nodes.first());

@@ -103,9 +103,9 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
    * The nodes that should hold the replicas of a shard, by the number of the shard. Shards for
    * which nothing was decided are missing.
    */
-  public Map<Integer, Seats> seats() {
+  public Map<Integer, Seats> assignments() {
     Map<Integer, Seats> seats = new TreeMap<>();
-    shards().forEach((shard, entry) -> seats.put(shard, AssignmentEntries.seats(entry)));
+    shards().forEach((shard, entry) -> seats.put(shard, AssignmentEntries.assignment(entry)));
     return seats;
   }
 

@@ -17,36 +17,38 @@ import java.util.stream.Stream;
 /**
  * A keyspace that was created at run time.
  *
- * @param founders the processes that found its shards; without leaders, all that were there
+ * @param initialVoters the processes that found its shards; without leaders, all that were there
  * @param leaderless its settings if it has no leaders
  */
 public record CreatedKeyspace(
-    Keyspace keyspace, List<Founder> founders, Optional<LeaderlessKeyspace> leaderless) {
-  private static final String FOUNDERS = "founders";
+    Keyspace keyspace, List<InitialVoter> initialVoters, Optional<LeaderlessKeyspace> leaderless) {
+  private static final String INITIAL_VOTERS = "founders";
 
   /** A node's process, and where others reach it. */
-  public record Founder(NodeId id, String address) {
+  public record InitialVoter(NodeId id, String address) {
     @Override
     public String toString() {
       return id + "@" + address;
     }
 
-    public static String text(List<Founder> founders) {
-      return founders.stream().map(Founder::toString).collect(Collectors.joining(","));
+    public static String text(List<InitialVoter> initialVoters) {
+      return initialVoters.stream().map(InitialVoter::toString).collect(Collectors.joining(","));
     }
 
     /** Throws an {@link IllegalArgumentException} if the text is none of {@link #text}. */
-    public static List<Founder> list(String text) {
-      return text.isEmpty() ? List.of() : Stream.of(text.split(",")).map(Founder::parse).toList();
+    public static List<InitialVoter> list(String text) {
+      return text.isEmpty()
+          ? List.of()
+          : Stream.of(text.split(",")).map(InitialVoter::parse).toList();
     }
 
-    private static Founder parse(String text) {
+    private static InitialVoter parse(String text) {
       int address = text.lastIndexOf('@');
       int incarnation = text.lastIndexOf('#', address);
       if (incarnation < 1) {
         throw new IllegalArgumentException("'%s' is no founder".formatted(text));
       }
-      return new Founder(
+      return new InitialVoter(
           new NodeId(
               text.substring(0, incarnation),
               Long.parseUnsignedLong(text.substring(incarnation + 1, address), 16)),
@@ -55,17 +57,17 @@ public record CreatedKeyspace(
   }
 
   public CreatedKeyspace {
-    founders = List.copyOf(founders);
+    initialVoters = List.copyOf(initialVoters);
   }
 
   /** One with leaders. */
-  public CreatedKeyspace(Keyspace keyspace, List<Founder> founders) {
-    this(keyspace, founders, Optional.empty());
+  public CreatedKeyspace(Keyspace keyspace, List<InitialVoter> initialVoters) {
+    this(keyspace, initialVoters, Optional.empty());
   }
 
   /** One without leaders. */
-  public CreatedKeyspace(LeaderlessKeyspace keyspace, List<Founder> founders) {
-    this(keyspace.view(), founders, Optional.of(keyspace));
+  public CreatedKeyspace(LeaderlessKeyspace keyspace, List<InitialVoter> initialVoters) {
+    this(keyspace.view(), initialVoters, Optional.of(keyspace));
   }
 
   public String name() {
@@ -84,7 +86,8 @@ public record CreatedKeyspace(
 
   public CatalogEntry toEntry() {
     if (leaderless.isPresent()) {
-      return LeaderlessEntries.entry(leaderless.get()).with(FOUNDERS, Founder.text(founders));
+      return LeaderlessEntries.entry(leaderless.get())
+          .with(INITIAL_VOTERS, InitialVoter.text(initialVoters));
     }
     return QuotaEntries.entry(keyspace.quota())
         .with("first", Integer.toString(keyspace.first()))
@@ -93,12 +96,12 @@ public record CreatedKeyspace(
         .with("on-majority-loss", word(keyspace.onMajorityLoss()))
         .with("ack", word(keyspace.ack()))
         .with("read", word(keyspace.read()))
-        .with(FOUNDERS, Founder.text(founders));
+        .with(INITIAL_VOTERS, InitialVoter.text(initialVoters));
   }
 
   /** The same keyspace with another quota. */
   public CreatedKeyspace with(Quota quota) {
-    return new CreatedKeyspace(keyspace.with(quota), founders);
+    return new CreatedKeyspace(keyspace.with(quota), initialVoters);
   }
 
   /** Empty if the entry is not that of a keyspace, as this version knows them. */
@@ -107,7 +110,8 @@ public record CreatedKeyspace(
       if (LeaderlessEntries.isOne(entry)) {
         return Optional.of(
             new CreatedKeyspace(
-                LeaderlessEntries.keyspace(name, entry), Founder.list(entry.field(FOUNDERS))));
+                LeaderlessEntries.keyspace(name, entry),
+                InitialVoter.list(entry.field(INITIAL_VOTERS))));
       }
       Keyspace keyspace =
           new Keyspace(
@@ -123,7 +127,9 @@ public record CreatedKeyspace(
           ? Optional.of(
               new CreatedKeyspace(
                   keyspace,
-                  Stream.of(entry.field(FOUNDERS).split(",")).map(Founder::parse).toList()))
+                  Stream.of(entry.field(INITIAL_VOTERS).split(","))
+                      .map(InitialVoter::parse)
+                      .toList()))
           : Optional.empty();
     } catch (IllegalArgumentException e) { // a later version may have other durabilities
       return Optional.empty();

@@ -48,7 +48,7 @@ public final class PartitionEntries {
                 .collect(Collectors.joining(",")));
   }
 
-  public static List<String> seats(CatalogEntry partition) {
+  public static List<String> assigned(CatalogEntry partition) {
     return names(partition, SEATS);
   }
 

@@ -243,13 +243,15 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
     } catch (IOException e) {
       return fail("the newest cached catalog is damaged: " + e.getMessage());
     }
-    List<CreatedKeyspace.Founder> founders =
+    List<CreatedKeyspace.InitialVoter> initialVoters =
         answering().stream()
             .limit(around.expect())
-            .map(node -> new CreatedKeyspace.Founder(node.id(), node.address()))
+            .map(node -> new CreatedKeyspace.InitialVoter(node.id(), node.address()))
             .toList();
     begin(Phase.FOUND);
-    ask(answering(), node -> new GenerationMessage.Found(node, generation(), founders, answers));
+    ask(
+        answering(),
+        node -> new GenerationMessage.Found(node, generation(), initialVoters, answers));
     return this;
   }
 

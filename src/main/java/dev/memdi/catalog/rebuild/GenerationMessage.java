@@ -28,10 +28,13 @@ sealed interface GenerationMessage {
 
   /** The catalog is founded again, by these processes. */
   record Found(
-      NodeId to, int generation, List<CreatedKeyspace.Founder> founders, ActorRef<Answer> replyTo)
+      NodeId to,
+      int generation,
+      List<CreatedKeyspace.InitialVoter> initialVoters,
+      ActorRef<Answer> replyTo)
       implements Question {
     public Found {
-      founders = List.copyOf(founders);
+      initialVoters = List.copyOf(initialVoters);
     }
   }
 

@@ -96,7 +96,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   private final ActorRef<GenerationMessage.Answer> replies;
   private final ActorLocator locator;
   private final MessageSender sender;
-  private final NotedGeneration noted;
+  private final GenerationFile noted;
   private int promised;
   private ClusterCatalog copy;
   private GenerationAnswers others;
@@ -110,12 +110,12 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Parts parts,
-      GenerationNote note,
+      PersistedGeneration note,
       ClusterCatalog copy) {
     super(context);
     this.timers = timers;
     this.parts = parts;
-    this.noted = new NotedGeneration(parts.file(), note);
+    this.noted = new GenerationFile(parts.file(), note);
     this.copy = copy;
     this.others = GenerationAnswers.none(parts.self());
     this.replies = context.messageAdapter(GenerationMessage.Answer.class, Heard::new);
@@ -127,7 +127,8 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
    * @param note what the node noted in its earlier runs
    * @param copy the copy of the catalog that it had
    */
-  public static Behavior<Command> create(Parts parts, GenerationNote note, ClusterCatalog copy) {
+  public static Behavior<Command> create(
+      Parts parts, PersistedGeneration note, ClusterCatalog copy) {
     return Behaviors.withTimers(
         timers -> Behaviors.setup(context -> new Generations(context, timers, parts, note, copy)));
   }
@@ -198,10 +199,10 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
           replyTo.tell(told());
         }
       }
-      case GenerationMessage.Found(NodeId to, int generation, var founders, var replyTo) -> {
+      case GenerationMessage.Found(NodeId to, int generation, var initialVoters, var replyTo) -> {
         if (to.equals(parts.self())) {
           if (rules.mayFound(noted.number(), promised, generation)) {
-            accept(generation, founders);
+            accept(generation, initialVoters);
           }
           replyTo.tell(told());
         }
@@ -225,10 +226,10 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
     }
   }
 
-  private void accept(int generation, List<CreatedKeyspace.Founder> founders) {
-    if (noted.moveTo(generation, founders)) { // if not, whoever told it tells it again
+  private void accept(int generation, List<CreatedKeyspace.InitialVoter> initialVoters) {
+    if (noted.moveTo(generation, initialVoters)) { // if not, whoever told it tells it again
       takesPart = true;
-      parts.valid().accept(new ValidGeneration(noted.note(), founders));
+      parts.valid().accept(new ValidGeneration(noted.note(), initialVoters));
     }
   }
 
@@ -245,7 +246,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
       timers.startSingleTimer(LookAgain.class, new LookAgain(), left.get());
     } else if (left.isPresent()) {
       takesPart = true;
-      noted.forgetFounders();
+      noted.forgetInitialVoters();
       parts.valid().accept(new ValidGeneration(noted.note(), List.of()));
     }
   }

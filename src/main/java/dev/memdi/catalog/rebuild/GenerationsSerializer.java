@@ -58,10 +58,10 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
       case GenerationMessage.Found found -> {
         StatusCodec.writeNodeId(found.to(), out);
         out.putVarint(found.generation());
-        out.putVarint(found.founders().size());
-        for (CreatedKeyspace.Founder founder : found.founders()) {
-          StatusCodec.writeNodeId(founder.id(), out);
-          out.putText(founder.address());
+        out.putVarint(found.initialVoters().size());
+        for (CreatedKeyspace.InitialVoter voter : found.initialVoters()) {
+          StatusCodec.writeNodeId(voter.id(), out);
+          out.putText(voter.address());
         }
         refs.write(found.replyTo(), out);
       }
@@ -85,7 +85,7 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
           new GenerationMessage.Prepare(StatusCodec.readNodeId(in), generation(in), refs.read(in));
       case FOUND ->
           new GenerationMessage.Found(
-              StatusCodec.readNodeId(in), generation(in), founders(in), refs.read(in));
+              StatusCodec.readNodeId(in), generation(in), initialVoters(in), refs.read(in));
       case READ_COPY -> new GenerationMessage.ReadCopy(refs.read(in));
       case TOLD ->
           new GenerationMessage.Told(
@@ -103,13 +103,13 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
     return (int) in.takeUpTo(Integer.MAX_VALUE, "generation");
   }
 
-  private static List<CreatedKeyspace.Founder> founders(ByteReader in) {
+  private static List<CreatedKeyspace.InitialVoter> initialVoters(ByteReader in) {
     int count = in.takeCount("founders");
-    List<CreatedKeyspace.Founder> founders = new ArrayList<>();
+    List<CreatedKeyspace.InitialVoter> initialVoters = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       NodeId id = StatusCodec.readNodeId(in);
-      founders.add(new CreatedKeyspace.Founder(id, in.takeText()));
+      initialVoters.add(new CreatedKeyspace.InitialVoter(id, in.takeText()));
     }
-    return founders;
+    return initialVoters;
   }
 }

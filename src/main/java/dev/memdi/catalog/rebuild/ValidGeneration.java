@@ -7,10 +7,11 @@ import java.util.List;
  * The generation of the catalog that this node has to take part in. The node deletes its replicas
  * of earlier ones.
  *
- * @param founders the processes that found it, if it is new
+ * @param initialVoters the processes that found it, if it is new
  */
-public record ValidGeneration(GenerationNote note, List<CreatedKeyspace.Founder> founders) {
+public record ValidGeneration(
+    PersistedGeneration note, List<CreatedKeyspace.InitialVoter> initialVoters) {
   public ValidGeneration {
-    founders = List.copyOf(founders);
+    initialVoters = List.copyOf(initialVoters);
   }
 }

@@ -13,8 +13,8 @@ import dev.memdi.catalog.command.CatalogAdministration;
 import dev.memdi.catalog.entry.CachedCatalog;
 import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.catalog.entry.ClusterCatalog;
-import dev.memdi.catalog.rebuild.GenerationNote;
 import dev.memdi.catalog.rebuild.Generations;
+import dev.memdi.catalog.rebuild.PersistedGeneration;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.PlacementConfig;
 import dev.memdi.node.logging.LogLevels;
@@ -76,8 +76,8 @@ public record CatalogActors(
         parts.catalogFiles().map(CatalogFiles::copy).flatMap(CatalogFileWriter::read);
     ClusterCatalog copy = kept.orElse(ClusterCatalog.NONE);
     Optional<CatalogFile> noted = parts.catalogFiles().map(CatalogFiles::generation);
-    GenerationNote note =
-        noted.map(file -> GenerationNote.read(file, copy)).orElse(GenerationNote.FIRST);
+    PersistedGeneration note =
+        noted.map(file -> PersistedGeneration.read(file, copy)).orElse(PersistedGeneration.FIRST);
     CatalogReplica shard = new CatalogReplica(events, spawner, parts, note.generation(), kept);
     ActorRef<Generations.Command> generations =
         context.spawn(
@@ -167,7 +167,7 @@ public record CatalogActors(
         generations.tell(new Generations.CatalogChanged(catalog));
         copy.changed(catalog);
         if (catalog.has(self)) {
-          parts.board().catalogCopied();
+          parts.board().catalogCached();
         }
       }
     }
@@ -227,7 +227,7 @@ public record CatalogActors(
 
   /** The nodes that should hold the replicas of each shard, as this node knows it. */
   public Map<Integer, Seats> seats() {
-    return copy.get().seats();
+    return copy.get().assignments();
   }
 
   /** Adds the catalog's operations to an administration. */

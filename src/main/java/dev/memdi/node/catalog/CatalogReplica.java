@@ -174,7 +174,7 @@ public final class CatalogReplica {
     ActorRef<ShardReplica.Command> started =
         spawn(
             generation,
-            Optional.of(valid.founders())
+            Optional.of(valid.initialVoters())
                 .filter(founders -> !founders.isEmpty())
                 .map(ShardSpawner::founders),
             present.reads(),

@@ -144,7 +144,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
       PartitionAssignment seats =
           new PartitionAssignment(
               catalog.ageOf(key(i)),
-              PartitionEntries.seats(entry),
+              PartitionEntries.assigned(entry),
               PartitionEntries.former(entry),
               PartitionEntries.after(entry));
       partitions

@@ -196,7 +196,8 @@ public final class CreatedShards {
     Keyspace keyspace = created.keyspace();
     if (created.leaderless().isPresent()) {
       boolean isFounder =
-          created.founders().stream().anyMatch(founder -> founder.id().equals(parts.self().id()));
+          created.initialVoters().stream()
+              .anyMatch(founder -> founder.id().equals(parts.self().id()));
       running.put(
           keyspace.first(),
           new RunningKeyspace(created, leaderless.start(created.leaderless().get(), isFounder)));
@@ -208,7 +209,7 @@ public final class CreatedShards {
     List<ShardSpawner.ShardActors> shards =
         spawner.spawn(
             keyspace,
-            Optional.of(ShardSpawner.founders(created.founders())),
+            Optional.of(ShardSpawner.founders(created.initialVoters())),
             use,
             leaders::leaderChanged);
     for (ShardSpawner.ShardActors shard : shards) {

@@ -102,7 +102,7 @@ public final class ShardSpawner {
     return spawned;
   }
 
-  public static ShardBootstrap.InitialVoters founders(List<CreatedKeyspace.Founder> founders) {
+  public static ShardBootstrap.InitialVoters founders(List<CreatedKeyspace.InitialVoter> founders) {
     return new ShardBootstrap.InitialVoters(
         founders.stream().map(founder -> new Peer(founder.id(), founder.address())).toList());
   }

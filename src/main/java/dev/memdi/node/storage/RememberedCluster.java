@@ -5,7 +5,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.catalog.CatalogFileWriter;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
-import dev.memdi.catalog.rebuild.GenerationNote;
+import dev.memdi.catalog.rebuild.PersistedGeneration;
 import dev.memdi.cluster.discovery.CatalogLog;
 import dev.memdi.cluster.discovery.CatalogLog.Content;
 import dev.memdi.cluster.discovery.ClusterMemory;
@@ -33,7 +33,7 @@ public final class RememberedCluster implements ClusterMemory {
   private final NodeId self;
   private final Settings settings;
   private final ClusterCatalog copy;
-  private final GenerationNote note;
+  private final PersistedGeneration note;
   private Optional<CompletableFuture<StoredLog.Result>> begun;
 
   private RememberedCluster(
@@ -42,7 +42,7 @@ public final class RememberedCluster implements ClusterMemory {
     this.self = self;
     this.settings = settings;
     this.copy = CatalogFileWriter.read(files.copy()).orElse(ClusterCatalog.NONE);
-    this.note = GenerationNote.read(files.generation(), copy);
+    this.note = PersistedGeneration.read(files.generation(), copy);
     this.begun = Optional.of(begin());
   }
 
@@ -92,14 +92,14 @@ public final class RememberedCluster implements ClusterMemory {
     return new FormerCluster(copy.age(), copy.size(), Optional.of(log));
   }
 
-  static CatalogLog log(NodeId self, GenerationNote note, DurableState state) {
+  static CatalogLog log(NodeId self, PersistedGeneration note, DurableState state) {
     if (state.created().isEmpty()) {
       return state.discarded()
           ? CatalogLog.without(Content.DISCARDED, self, note.generation())
           : CatalogLog.blank(
               self,
               note.generation(),
-              note.founders().stream().map(CreatedKeyspace.Founder::id).toList());
+              note.initialVoters().stream().map(CreatedKeyspace.InitialVoter::id).toList());
     }
     return CatalogLog.kept(
         state.created().get().self(),

@@ -68,7 +68,7 @@ class CatalogAdministrationTest {
 
   @Test
   void everyOrderWaitsForTheCatalogsLeaderUntilItsTimeout() {
-    Administration patient = administration(OrderRouters.AHEAD).within(Duration.ofSeconds(60));
+    Administration patient = administration(CatalogClients.AHEAD).within(Duration.ofSeconds(60));
     List<Supplier<CompletionStage<?>>> orders =
         List.of(
             () -> patient.changeSetting("memdi.requests.timeout", Optional.of("9s")),
@@ -90,7 +90,7 @@ class CatalogAdministrationTest {
     router.loseAnswers(1);
 
     CompletableFuture<Administration.Verdict> answer =
-        administration(OrderRouters.AHEAD).moveReplica(0, "a", "b").toCompletableFuture();
+        administration(CatalogClients.AHEAD).moveReplica(0, "a", "b").toCompletableFuture();
 
     assertThat(answer).isCompletedExceptionally();
   }
@@ -98,7 +98,7 @@ class CatalogAdministrationTest {
   /** Whoever waits for the end of a move has to see it begin. */
   @Test
   void aMoveIsListedAndTakenBackAlsoWhereTheCopyLacksIt() {
-    Administration late = administration(OrderRouters.AHEAD);
+    Administration late = administration(CatalogClients.AHEAD);
 
     assertThat(late.moveReplica(0, "a", "b").toCompletableFuture().join())
         .isInstanceOf(Administration.Verdict.Accepted.class);
@@ -112,7 +112,7 @@ class CatalogAdministrationTest {
 
   @Test
   void anOrderIsRefusedWhileTheCatalogCanNotBeRead() {
-    Administration administration = administration(OrderRouters.AHEAD);
+    Administration administration = administration(CatalogClients.AHEAD);
     router.refuseReads();
 
     assertThat(administration.moveReplica(0, "a", "b").toCompletableFuture().join())

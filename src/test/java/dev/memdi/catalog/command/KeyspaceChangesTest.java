@@ -77,7 +77,7 @@ class KeyspaceChangesTest {
     return new KeyspaceChanges(
         cluster,
         () -> copies.get(),
-        OrderRouters.of(router, OrderRouters.ahead(catalog().entries()), timeout),
+        CatalogClients.of(router, CatalogClients.ahead(catalog().entries()), timeout),
         settings,
         () -> newest);
   }
@@ -144,8 +144,8 @@ class KeyspaceChangesTest {
 
     CreatedKeyspace created = catalog().keyspaces().named("cache").orElseThrow();
     assertThat(created.keyspace()).isEqualTo(wanted("cache", 4).from(1024));
-    assertThat(created.founders())
-        .extracting(CreatedKeyspace.Founder::toString)
+    assertThat(created.initialVoters())
+        .extracting(CreatedKeyspace.InitialVoter::toString)
         .containsExactly("b#2@b:1", "c#2@c:1", "d#2@d:1");
   }
 
@@ -251,8 +251,8 @@ class KeyspaceChangesTest {
 
     create(wanted("cache", 4));
 
-    assertThat(catalog().keyspaces().named("cache").orElseThrow().founders())
-        .extracting(founder -> founder.id().name())
+    assertThat(catalog().keyspaces().named("cache").orElseThrow().initialVoters())
+        .extracting(voter -> voter.id().name())
         .containsExactlyInAnyOrder("a", "c", "d");
   }
 
@@ -265,8 +265,8 @@ class KeyspaceChangesTest {
 
     create(wanted("cache", 4));
 
-    assertThat(catalog().keyspaces().named("cache").orElseThrow().founders())
-        .extracting(founder -> founder.id().name())
+    assertThat(catalog().keyspaces().named("cache").orElseThrow().initialVoters())
+        .extracting(voter -> voter.id().name())
         .containsExactlyInAnyOrder("a", "b", "d");
   }
 
@@ -309,7 +309,7 @@ class KeyspaceChangesTest {
             Expiry.NEVER,
             Condition.ALWAYS));
     assertThat(drop("one")).isEqualTo(new Verdict.Accepted("keyspace one is dropped"));
-    assertThat(catalog().seats()).isEmpty();
+    assertThat(catalog().assignments()).isEmpty();
     assertThat(drop("two")).isEqualTo(new Verdict.Accepted("keyspace two is dropped"));
     assertThat(drop("two")).isEqualTo(new Verdict.NotFound("there is no keyspace two"));
 
@@ -428,7 +428,7 @@ class KeyspaceChangesTest {
     CreatedKeyspaces present = catalog().keyspaces();
     LeaderlessKeyspace numbered = CARTS.from(Keyspaces.FIRST_CREATED + 4);
     assertThat(present.named("carts").orElseThrow().leaderless()).contains(numbered);
-    assertThat(present.named("carts").orElseThrow().founders()).hasSize(4);
+    assertThat(present.named("carts").orElseThrow().initialVoters()).hasSize(4);
     assertThat(CreatedKeyspaces.parse(present.toString())).isEqualTo(present);
 
     assertThat(create(CARTS)).isEqualTo(new Verdict.Accepted("keyspace carts exists already"));

@@ -43,7 +43,7 @@ class NodeDrainsTest {
   private final NodeDrains drains =
       new NodeDrains(
           () -> CompletableFuture.completedFuture(cluster()),
-          OrderRouters.of(router, OrderRouters.AHEAD, Duration.ofMinutes(1)),
+          CatalogClients.of(router, CatalogClients.AHEAD, Duration.ofMinutes(1)),
           FIVE,
           orders);
 

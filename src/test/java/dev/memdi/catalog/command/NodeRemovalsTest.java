@@ -119,9 +119,9 @@ class NodeRemovalsTest {
   }
 
   private CompletableFuture<Verdict> order() {
-    ClusterCatalog seen = copy.isKnown() ? OrderRouters.ahead(copy.entries()) : copy;
+    ClusterCatalog seen = copy.isKnown() ? CatalogClients.ahead(copy.entries()) : copy;
     return new NodeRemovals(
-            new Cluster(), OrderRouters.of(router, seen, timeout), new MachineClock(), orders)
+            new Cluster(), CatalogClients.of(router, seen, timeout), new MachineClock(), orders)
         .remove("a")
         .toCompletableFuture();
   }

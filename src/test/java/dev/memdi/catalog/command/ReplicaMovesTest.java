@@ -82,7 +82,7 @@ class ReplicaMovesTest {
   void aMoveIsOpenUntilTheShardHasCarriedItOut() {
     accepted(move("b", "d"));
 
-    assertThat(catalog.seats())
+    assertThat(catalog.assignments())
         .isEqualTo(Map.of(0, new Seats(new TreeSet<>(List.of("a", "c", "d")), "d")));
     assertThat(ReplicaMoves.open(catalog, cluster))
         .containsExactly(
@@ -111,7 +111,7 @@ class ReplicaMovesTest {
 
     accepted(ReplicaMoves.takeBack(catalog, cluster, 0, 6));
 
-    assertThat(catalog.seats())
+    assertThat(catalog.assignments())
         .isEqualTo(Map.of(0, new Seats(new TreeSet<>(List.of("a", "b", "c")), "b")));
     assertThat(ReplicaMoves.takeBack(catalog, cluster, 0, 6).verdict())
         .isEqualTo(new Verdict.NotFound("shard 0 is not moving"));

@@ -41,7 +41,7 @@ class GenerationsSerializerTest {
         new GenerationMessage.Ask(0, replyTo),
         new GenerationMessage.Prepare(NODE, Integer.MAX_VALUE, replyTo),
         new GenerationMessage.Found(
-            NODE, 7, List.of(new CreatedKeyspace.Founder(NODE, "n1:25521")), replyTo),
+            NODE, 7, List.of(new CreatedKeyspace.InitialVoter(NODE, "n1:25521")), replyTo),
         new GenerationMessage.ReadCopy(replyTo),
         new GenerationMessage.Told(NODE, 7, 9, 7, 1L << 40),
         new GenerationMessage.Copy(Bytes.utf8("catalog")));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.NodeId;
 import dev.memdi.catalog.entry.CreatedKeyspace;
-import dev.memdi.catalog.rebuild.GenerationNote;
+import dev.memdi.catalog.rebuild.PersistedGeneration;
 import dev.memdi.cluster.discovery.CatalogLog;
 import dev.memdi.cluster.discovery.CatalogLog.Content;
 import dev.memdi.raft.core.DurableChange;
@@ -20,8 +20,9 @@ class RememberedClusterTest {
   private static final NodeId SELF = new NodeId("a", 2);
   private static final NodeId EARLIER = new NodeId("a", 1);
   private static final NodeId OTHER = new NodeId("b", 1);
-  private static final GenerationNote NOTE =
-      new GenerationNote(3, List.of(), List.of(new CreatedKeyspace.Founder(OTHER, "b:1")));
+  private static final PersistedGeneration NOTE =
+      new PersistedGeneration(
+          3, List.of(), List.of(new CreatedKeyspace.InitialVoter(OTHER, "b:1")));
 
   private static CatalogLog log(DurableChange... changes) {
     DurableState state = DurableState.BLANK;

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class NotedGenerationTest {
-  private static final List<CreatedKeyspace.Founder> FOUNDERS =
+class GenerationFileTest {
+  private static final List<CreatedKeyspace.InitialVoter> INITIAL_VOTERS =
       List.of(
-          new CreatedKeyspace.Founder(new NodeId("a", 31), "10.0.0.1:25521"),
-          new CreatedKeyspace.Founder(new NodeId("b", -1), "[::1]:2"));
+          new CreatedKeyspace.InitialVoter(new NodeId("a", 31), "10.0.0.1:25521"),
+          new CreatedKeyspace.InitialVoter(new NodeId("b", -1), "[::1]:2"));
 
   private static final class MemoryFile implements CatalogFile {
     private Bytes content = Bytes.EMPTY;
@@ -35,13 +35,13 @@ class NotedGenerationTest {
   @Test
   void foundersAreNotedUntilTheNodeIsInAClusterAgain() {
     MemoryFile file = new MemoryFile();
-    new NotedGeneration(Optional.of(file), GenerationNote.FIRST).moveTo(2, FOUNDERS);
+    new GenerationFile(Optional.of(file), PersistedGeneration.FIRST).moveTo(2, INITIAL_VOTERS);
 
-    GenerationNote found = GenerationNote.read(file, ClusterCatalog.NONE);
-    assertThat(found).isEqualTo(new GenerationNote(2, List.of(0), FOUNDERS));
+    PersistedGeneration found = PersistedGeneration.read(file, ClusterCatalog.NONE);
+    assertThat(found).isEqualTo(new PersistedGeneration(2, List.of(0), INITIAL_VOTERS));
 
-    new NotedGeneration(Optional.of(file), found).forgetFounders();
-    assertThat(GenerationNote.read(file, ClusterCatalog.NONE))
-        .isEqualTo(new GenerationNote(2, List.of(0), List.of()));
+    new GenerationFile(Optional.of(file), found).forgetInitialVoters();
+    assertThat(PersistedGeneration.read(file, ClusterCatalog.NONE))
+        .isEqualTo(new PersistedGeneration(2, List.of(0), List.of()));
   }
 }

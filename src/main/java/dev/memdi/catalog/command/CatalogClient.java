@@ -27,15 +27,15 @@ import java.util.function.Consumer;
  *
  * @param router of the catalog's keyspace
  */
-record CommandRouter(Router router, CachedCatalog copy, Deadline deadline) {
+record CatalogClient(Router router, CachedCatalog copy, Deadline deadline) {
   /** See {@link CurrentEntries#in}. */
   CompletionStage<ClusterCatalog> read(String prefix) {
     return CurrentEntries.in(copy.get(), prefix, this::submit);
   }
 
   /** For an order that can go on without the catalog after {@code most}. */
-  CommandRouter upTo(Duration most) {
-    return new CommandRouter(
+  CatalogClient upTo(Duration most) {
+    return new CatalogClient(
         router, copy, Deadline.after(deadline.leftUpTo(most), deadline.clock()));
   }
 
@@ -86,7 +86,7 @@ record CommandRouter(Router router, CachedCatalog copy, Deadline deadline) {
       case Result.Deleted deleted -> deleted.existed() ? deleted.revision().index() : 0;
       case Result.Updated updated -> updated.revision().index();
       case Result.Many many ->
-          many.results().stream().mapToLong(CommandRouter::revision).max().orElse(0);
+          many.results().stream().mapToLong(CatalogClient::revision).max().orElse(0);
       default -> 0;
     };
   }

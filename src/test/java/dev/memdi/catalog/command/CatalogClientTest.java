@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class CommandRouterTest {
+class CatalogClientTest {
   private static final Key KEY = Key.utf8("node/a");
 
   private final OneShardRouter router = new OneShardRouter();
@@ -32,7 +32,7 @@ class CommandRouterTest {
 
   @Test
   void orderIsAnsweredWhenThisNodesCopyHasIt() {
-    CommandRouter orders = OrderRouters.of(router, catalog(1), Duration.ofHours(1));
+    CatalogClient orders = CatalogClients.of(router, catalog(1), Duration.ofHours(1));
 
     orders.write(Operation.Set.of(KEY, Bytes.utf8("state=up")), answers::add);
     assertThat(answers).isEmpty();
@@ -51,7 +51,7 @@ class CommandRouterTest {
 
   @Test
   void orderIsAnsweredAlsoIfTheCopyDoesNotFollow() throws Exception {
-    CommandRouter orders = OrderRouters.of(router, catalog(1), Duration.ofMillis(1));
+    CatalogClient orders = CatalogClients.of(router, catalog(1), Duration.ofMillis(1));
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
 
     orders.write(Operation.Set.of(KEY, Bytes.utf8("state=up")), answer::complete);
@@ -64,7 +64,7 @@ class CommandRouterTest {
     CreatedRouter changing = new CreatedRouter(router);
     changing.changed(Keyspaces.single(1, Durability.MEMORY).system());
     changing.drop();
-    CommandRouter orders = OrderRouters.of(changing, OrderRouters.AHEAD, Duration.ofHours(1));
+    CatalogClient orders = CatalogClients.of(changing, CatalogClients.AHEAD, Duration.ofHours(1));
     CompletableFuture<Outcome> written = new CompletableFuture<>();
 
     CompletableFuture<ClusterCatalog> read = orders.read("").toCompletableFuture();

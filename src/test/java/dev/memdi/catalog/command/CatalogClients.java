@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Routers for single orders in tests. */
-final class OrderRouters {
+final class CatalogClients {
   /** A copy that no write has to wait for. */
   static final ClusterCatalog AHEAD = ahead(Map.of());
 
-  private OrderRouters() {}
+  private CatalogClients() {}
 
   static ClusterCatalog ahead(Map<Key, ClusterCatalog.Stored> entries) {
     return new ClusterCatalog(Long.MAX_VALUE, new TreeMap<>(entries));
   }
 
-  static CommandRouter of(Router router, ClusterCatalog copy, Duration timeout) {
-    return new CommandRouter(
+  static CatalogClient of(Router router, ClusterCatalog copy, Duration timeout) {
+    return new CatalogClient(
         router, new CachedCatalog(copy), Deadline.after(timeout, new MachineClock()));
   }
 }

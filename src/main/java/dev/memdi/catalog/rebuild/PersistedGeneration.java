@@ -18,45 +18,45 @@ import org.slf4j.LoggerFactory;
  *
  * @param generation the latest that it has accepted. It takes part in no earlier one.
  * @param earlier generations of which the node may still have a log, which it has to delete
- * @param founders those that the generation was to have, until the node starts again
+ * @param initialVoters those that the generation was to have, until the node starts again
  */
-public record GenerationNote(
-    int generation, List<Integer> earlier, List<CreatedKeyspace.Founder> founders) {
+public record PersistedGeneration(
+    int generation, List<Integer> earlier, List<CreatedKeyspace.InitialVoter> initialVoters) {
   /** That of a node that has heard of no rebuilt catalog. */
-  public static final GenerationNote FIRST = new GenerationNote(0, List.of(), List.of());
+  public static final PersistedGeneration FIRST = new PersistedGeneration(0, List.of(), List.of());
 
-  private static final Logger LOG = LoggerFactory.getLogger(GenerationNote.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PersistedGeneration.class);
   private static final String GENERATION = "generation";
   private static final String EARLIER = "earlier";
-  private static final String FOUNDERS = "founders";
+  private static final String INITIAL_VOTERS = "founders";
 
-  public GenerationNote {
+  public PersistedGeneration {
     earlier = List.copyOf(earlier);
-    founders = List.copyOf(founders);
+    initialVoters = List.copyOf(initialVoters);
   }
 
-  GenerationNote movedTo(int later, List<CreatedKeyspace.Founder> itsFounders) {
-    return new GenerationNote(
+  PersistedGeneration movedTo(int later, List<CreatedKeyspace.InitialVoter> itsVoters) {
+    return new PersistedGeneration(
         later,
         Stream.concat(earlier.stream(), Stream.of(generation)).distinct().toList(),
-        itsFounders);
+        itsVoters);
   }
 
   /** The logs of all earlier generations are deleted. */
-  GenerationNote cleared() {
-    return new GenerationNote(generation, List.of(), founders);
+  PersistedGeneration cleared() {
+    return new PersistedGeneration(generation, List.of(), initialVoters);
   }
 
   /** The nodes are in a cluster again, and may agree on other founders. */
-  GenerationNote withoutFounders() {
-    return new GenerationNote(generation, earlier, List.of());
+  PersistedGeneration withoutInitialVoters() {
+    return new PersistedGeneration(generation, earlier, List.of());
   }
 
   Bytes toBytes() {
     return CatalogEntry.EMPTY
         .with(GENERATION, Integer.toString(generation))
         .with(EARLIER, earlier.stream().map(String::valueOf).collect(Collectors.joining(",")))
-        .with(FOUNDERS, CreatedKeyspace.Founder.text(founders))
+        .with(INITIAL_VOTERS, CreatedKeyspace.InitialVoter.text(initialVoters))
         .toBytes();
   }
 
@@ -64,23 +64,23 @@ public record GenerationNote(
    * Reads what the node noted in its earlier runs. If that is damaged, the node takes part in the
    * generation of its copy.
    */
-  public static GenerationNote read(CatalogFile file, ClusterCatalog copy) {
+  public static PersistedGeneration read(CatalogFile file, ClusterCatalog copy) {
     try {
       Bytes content = file.read();
       return content.isEmpty() ? FIRST : parse(CatalogEntry.parse(content));
     } catch (IOException | IllegalArgumentException e) {
       LOG.error("the note of the catalog's generation is damaged: {}", e.getMessage());
-      return new GenerationNote(copy.generation(), List.of(), List.of());
+      return new PersistedGeneration(copy.generation(), List.of(), List.of());
     }
   }
 
-  private static GenerationNote parse(CatalogEntry entry) {
-    return new GenerationNote(
+  private static PersistedGeneration parse(CatalogEntry entry) {
+    return new PersistedGeneration(
         Integer.parseInt(entry.field(GENERATION)),
         Arrays.stream(entry.field(EARLIER).split(","))
             .filter(number -> !number.isEmpty())
             .map(Integer::valueOf)
             .toList(),
-        CreatedKeyspace.Founder.list(entry.field(FOUNDERS)));
+        CreatedKeyspace.InitialVoter.list(entry.field(INITIAL_VOTERS)));
   }
 }

@@ -9,22 +9,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Which generation of the catalog this node takes part in. It is on disk before it counts. */
-final class NotedGeneration {
-  private static final Logger LOG = LoggerFactory.getLogger(NotedGeneration.class);
+final class GenerationFile {
+  private static final Logger LOG = LoggerFactory.getLogger(GenerationFile.class);
 
   private final Optional<CatalogFile> file;
-  private GenerationNote note;
+  private PersistedGeneration note;
 
   /**
    * @param file empty if the node has no disk
    * @param note what it noted in its earlier runs
    */
-  NotedGeneration(Optional<CatalogFile> file, GenerationNote note) {
+  GenerationFile(Optional<CatalogFile> file, PersistedGeneration note) {
     this.file = file;
     this.note = note;
   }
 
-  GenerationNote note() {
+  PersistedGeneration note() {
     return note;
   }
 
@@ -33,9 +33,9 @@ final class NotedGeneration {
   }
 
   /** Returns false if that can't be noted. Then the node stays in the earlier generation. */
-  boolean moveTo(int later, List<CreatedKeyspace.Founder> founders) {
+  boolean moveTo(int later, List<CreatedKeyspace.InitialVoter> initialVoters) {
     try {
-      write(note.movedTo(later, founders));
+      write(note.movedTo(later, initialVoters));
       LOG.info("the catalog was rebuilt: following generation {}", later);
       return true;
     } catch (IOException e) {
@@ -56,17 +56,17 @@ final class NotedGeneration {
   }
 
   /** The node is in a cluster, for the first time since it started. */
-  void forgetFounders() {
-    if (!note.founders().isEmpty()) {
+  void forgetInitialVoters() {
+    if (!note.initialVoters().isEmpty()) {
       try {
-        write(note.withoutFounders());
+        write(note.withoutInitialVoters());
       } catch (IOException e) {
         LOG.warn("can't note that the founders of the catalog may be others", e);
       }
     }
   }
 
-  private void write(GenerationNote next) throws IOException {
+  private void write(PersistedGeneration next) throws IOException {
     if (file.isPresent()) {
       file.get().write(next.toBytes());
     }
