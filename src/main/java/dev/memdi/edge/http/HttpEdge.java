@@ -31,6 +31,7 @@ import dev.memdi.edge.http.data.RevisionsRoute;
 import dev.memdi.edge.http.data.ScanRoutes;
 import dev.memdi.edge.http.data.UpdateRoutes;
 import dev.memdi.edge.http.route.HttpBackend;
+import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.ShutdownSignal;
 import dev.memdi.edge.http.route.UploadBudget;
@@ -76,8 +77,6 @@ public final class HttpEdge {
   private static final Duration STOPS_WITHIN = Duration.ofSeconds(1);
 
   private static final Duration BEAT = Duration.ofSeconds(15);
-
-  public static final String SERVER = "memdi";
 
   private HttpEdge() {}
 
@@ -279,7 +278,7 @@ public final class HttpEdge {
         ConfigFactory.parseMap(
             Map.ofEntries(
                 Map.entry("pekko.http.server.raw-request-uri-header", "on"),
-                Map.entry("pekko.http.server.server-header", SERVER),
+                Map.entry("pekko.http.server.server-header", Responses.SERVER),
                 // HTTP/1.0 probes send no Host header, and routes don't need it
                 Map.entry("pekko.http.server.default-host-header", "localhost"),
                 // off: operations have their own timeout, and this would cost a timer each

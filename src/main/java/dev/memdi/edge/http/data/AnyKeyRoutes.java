@@ -1,7 +1,6 @@
 package dev.memdi.edge.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -29,18 +27,8 @@ public final class AnyKeyRoutes {
 
   public static List<Route> routes() {
     return List.of(
-        new Route(
-            HttpMethods.GET,
-            "/kv/{key}/type",
-            Need.READ,
-            Set.of("keyspace", "read", "timeout"),
-            AnyKeyRoutes::type),
-        new Route(
-            HttpMethods.POST,
-            "/kv/{key}/expire",
-            Need.WRITE,
-            Set.of("keyspace", "ttl", "ack", "timeout"),
-            AnyKeyRoutes::expire));
+        Route.read(HttpMethods.GET, "/kv/{key}/type", AnyKeyRoutes::type),
+        Route.write(HttpMethods.POST, "/kv/{key}/expire", AnyKeyRoutes::expire, "ttl"));
   }
 
   private static CompletionStage<HttpResponse> type(RequestContext context) {
@@ -66,7 +54,7 @@ public final class AnyKeyRoutes {
     Key key = context.key();
     context.refuseHeaders("If-Match", "If-None-Match", VersionResponses.CONTEXT);
     Optional<Duration> ttl =
-        switch (context.text("ttl").isEmpty() ? Expiry.KEEP : context.expiry()) {
+        switch (context.expiryOrKeep()) {
           case Expiry.Keep _ -> throw Rejection.invalid("ttl: give a time such as 30s, or never");
           case Expiry.Never _ -> Optional.empty();
           case Expiry.After(Duration time) -> Optional.of(time);
@@ -76,9 +64,7 @@ public final class AnyKeyRoutes {
         .sending()
         .submit(new Operation.Steps(List.of(), List.of(step)))
         .thenApply(done -> {
-          if (!(done.result() instanceof Result.Many(List<Result> results))) {
-            throw Responses.unexpected(done.result());
-          }
+          List<Result> results = Responses.result(done, Result.Many.class).results();
           if (results.getFirst() instanceof Result.Failed(Refusal refusal)) {
             throw new Rejection(
                 refusal instanceof Refusal.ConditionFailed
@@ -91,18 +77,15 @@ public final class AnyKeyRoutes {
 
   private static HttpResponse answer(
       Outcome.Done done, Optional<Bytes> type, Optional<Duration> ttl) {
-    return Responses.json(
-            200,
-            json -> {
-              json.writeStartObject();
-              if (type.isPresent()) {
-                writeType(json, type.get());
-              }
-              if (ttl.isPresent()) {
-                json.writeNumberField("ttlMillis", ttl.get().toMillis());
-              }
-              json.writeEndObject();
-            })
-        .addHeaders(Responses.assurance(done.assurance()));
+    return Responses.object(
+        done.assurance(),
+        json -> {
+          if (type.isPresent()) {
+            writeType(json, type.get());
+          }
+          if (ttl.isPresent()) {
+            json.writeNumberField("ttlMillis", ttl.get().toMillis());
+          }
+        });
   }
 }

@@ -2,7 +2,6 @@ package dev.memdi.edge.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
@@ -22,9 +21,7 @@ import dev.memdi.edge.http.route.Utf8;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -33,48 +30,36 @@ public final class BatchRoutes {
   private BatchRoutes() {}
 
   public static List<Route> routes() {
-    Set<String> writing = Set.of("keyspace", "ack", "timeout");
     return List.of(
-        new Route(HttpMethods.POST, "/batch", Need.WRITE, writing, BatchRoutes::batch),
-        new Route(
-            HttpMethods.POST,
-            "/mget",
-            Need.READ,
-            Set.of("keyspace", "read", "timeout"),
-            BatchRoutes::getMany),
-        new Route(HttpMethods.POST, "/mset", Need.WRITE, writing, BatchRoutes::setMany));
+        Route.write(HttpMethods.POST, "/batch", answer(BatchRoutes::batch)),
+        Route.read(HttpMethods.POST, "/mget", answer(BatchRoutes::getMany)),
+        Route.write(HttpMethods.POST, "/mset", answer(BatchRoutes::setMany)));
   }
 
-  /** An operation, and the keys that its results belong to, in the same order. */
-  private record Parsed(Operation operation, List<Key> keys) {}
-
-  private static CompletionStage<HttpResponse> answer(
-      RequestContext context, Function<JsonFields, Parsed> parse) {
-    context.refuseHeaders("If-Match", "If-None-Match");
-    Sending sending = context.sending();
-    return context
-        .body()
-        .read("the body", context.limits().sessionPendingBytes())
-        .thenCompose(body -> {
-          JsonFields fields = Json.read(body);
-          Parsed parsed = parse.apply(fields);
-          fields.end();
-          return sending
-              .submit(parsed.operation)
-              .thenApplyAsync(done -> many(parsed.keys, done), context.backend().executor());
-        });
+  /** {@code parse} gets the body, and the most entries that each of its lists may have. */
+  private static Route.Answer answer(BiFunction<JsonFields, Integer, Operation> parse) {
+    return context -> {
+      context.refuseHeaders("If-Match", "If-None-Match");
+      Sending sending = context.sending();
+      return context
+          .json()
+          .thenCompose(fields -> {
+            Operation operation = parse.apply(fields, context.limits().batchOperations());
+            fields.end();
+            return sending
+                .submit(operation)
+                .thenApplyAsync(
+                    done -> many(resultKeys(operation), done), context.backend().executor());
+          });
+    };
   }
 
-  private static CompletionStage<HttpResponse> getMany(RequestContext context) {
-    return answer(
-        context,
-        fields -> {
-          List<Key> keys = new ArrayList<>();
-          for (JsonNode node : fields.list("keys", context.limits().batchOperations())) {
-            keys.add(key(node, "keys[%d]".formatted(keys.size())));
-          }
-          return new Parsed(new Operation.GetMany(keys), keys);
-        });
+  private static Operation getMany(JsonFields fields, int most) {
+    List<Key> keys = new ArrayList<>();
+    for (JsonNode node : fields.list("keys", most)) {
+      keys.add(key(node, "keys[%d]".formatted(keys.size())));
+    }
+    return new Operation.GetMany(keys);
   }
 
   /** A key is a string, or an object with {@code key} or {@code keyBase64}. */
@@ -94,19 +79,14 @@ public final class BatchRoutes {
     return RequestContext.nonEmptyKey(fields.bytes("key"));
   }
 
-  private static CompletionStage<HttpResponse> setMany(RequestContext context) {
-    return answer(
-        context,
-        fields -> {
-          List<Operation.Set> sets = new ArrayList<>();
-          for (JsonNode node : fields.list("sets", context.limits().batchOperations())) {
-            JsonFields set = JsonFields.of(node, "sets[%d]".formatted(sets.size()));
-            sets.add(set(set));
-            set.end();
-          }
-          return new Parsed(
-              new Operation.SetMany(sets), sets.stream().map(Operation.Set::key).toList());
-        });
+  private static Operation setMany(JsonFields fields, int most) {
+    List<Operation.Set> sets = new ArrayList<>();
+    for (JsonNode node : fields.list("sets", most)) {
+      JsonFields set = JsonFields.of(node, "sets[%d]".formatted(sets.size()));
+      sets.add(set(set));
+      set.end();
+    }
+    return new Operation.SetMany(sets);
   }
 
   private static Operation.Set set(JsonFields fields) {
@@ -117,23 +97,17 @@ public final class BatchRoutes {
         Condition.ALWAYS);
   }
 
-  private static CompletionStage<HttpResponse> batch(RequestContext context) {
-    return answer(
-        context,
-        fields -> {
-          int most = context.limits().batchOperations();
-          List<Operation.Check> checks = new ArrayList<>();
-          for (JsonNode node : fields.optionalList("conditions", most)) {
-            checks.add(check(node, "conditions[%d]".formatted(checks.size())));
-          }
-          List<Operation.Change> changes = new ArrayList<>();
-          for (JsonNode node : fields.list("operations", most)) {
-            changes.add(change(node, "operations[%d]".formatted(changes.size())));
-          }
-          return new Parsed(
-              new Operation.Batch(checks, changes),
-              changes.stream().map(Operation.Change::key).toList());
-        });
+  private static Operation batch(JsonFields fields, int most) {
+
+    List<Operation.Check> checks = new ArrayList<>();
+    for (JsonNode node : fields.optionalList("conditions", most)) {
+      checks.add(check(node, "conditions[%d]".formatted(checks.size())));
+    }
+    List<Operation.Change> changes = new ArrayList<>();
+    for (JsonNode node : fields.list("operations", most)) {
+      changes.add(change(node, "operations[%d]".formatted(changes.size())));
+    }
+    return new Operation.Batch(checks, changes);
   }
 
   private static Operation.Check check(JsonNode node, String where) {
@@ -160,25 +134,29 @@ public final class BatchRoutes {
     return change;
   }
 
+  /** The key of each result. The conditions of a batch have no results. */
+  private static List<Key> resultKeys(Operation operation) {
+    return operation instanceof Operation.Batch batch
+        ? batch.changes().stream().map(Operation.Change::key).toList()
+        : operation.keys();
+  }
+
   private static HttpResponse many(List<Key> keys, Outcome.Done done) {
     if (!(done.result() instanceof Result.Many many) || many.results().size() != keys.size()) {
       throw Responses.unexpected(done.result());
     }
-    return Responses.json(
-            200,
-            json -> {
-              json.writeStartObject();
-              json.writeArrayFieldStart("results");
-              for (int i = 0; i < keys.size(); i++) {
-                json.writeStartObject();
-                Json.writeBytes(json, "key", keys.get(i).bytes());
-                write(json, many.results().get(i));
-                json.writeEndObject();
-              }
-              json.writeEndArray();
-              json.writeEndObject();
-            })
-        .addHeaders(Responses.assurance(done.assurance()));
+    return Responses.object(
+        done.assurance(),
+        json -> {
+          json.writeArrayFieldStart("results");
+          for (int i = 0; i < keys.size(); i++) {
+            json.writeStartObject();
+            Json.writeBytes(json, "key", keys.get(i).bytes());
+            write(json, many.results().get(i));
+            json.writeEndObject();
+          }
+          json.writeEndArray();
+        });
   }
 
   private static void write(JsonGenerator json, Result result) throws IOException {

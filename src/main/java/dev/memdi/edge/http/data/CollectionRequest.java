@@ -15,7 +15,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.edge.http.route.Json;
-import dev.memdi.edge.http.route.JsonFields;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -41,24 +40,16 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  */
 record CollectionRequest(
     RequestContext context, Sending sending, Key key, CollectionType type, String element) {
-  static final Set<String> LISTING =
-      Set.of("keyspace", "limit", "after", "count", "read", "timeout");
-  static final Set<String> READING = Set.of("keyspace", "read", "timeout");
-  static final Set<String> WRITING = Set.of("keyspace", "ttl", "ack", "timeout");
 
   static CollectionRequest of(RequestContext context, CollectionType type) {
     Key key = context.key();
     context.refuseHeaders("If-Match", "If-None-Match", VersionResponses.CONTEXT);
-    Sending sending = context.sending();
-    return new CollectionRequest(
-        context,
-        sending,
-        key,
-        type,
+    String element =
         switch (type) {
           case HASH -> "field";
           case SET -> "member";
-        });
+        };
+    return new CollectionRequest(context, context.sending(), key, type, element);
   }
 
   private CompletionStage<Outcome.Done> read(ElementQuery query) {
@@ -68,13 +59,6 @@ record CollectionRequest(
   private CompletionStage<Outcome.Done> submit(Operation operation) {
     context.rejectIf(FeatureCheck.ofCluster(sending.router(), operation));
     return sending.submit(operation);
-  }
-
-  private static Result.Elements elements(Outcome.Done done) {
-    if (!(done.result() instanceof Result.Elements elements)) {
-      throw Responses.unexpected(done.result());
-    }
-    return elements;
   }
 
   /** Answers with a page of elements, or with their number, and with the TTL of the key. */
@@ -99,18 +83,15 @@ record CollectionRequest(
 
   private static HttpResponse page(
       Outcome.Done done, Function<List<Element>, Json.Writing> writing) {
-    Result.Elements page = elements(done);
-    return Responses.json(
-            200,
-            json -> {
-              json.writeStartObject();
-              writing.apply(page.elements()).to(json);
-              if (page.more() && !page.elements().isEmpty()) {
-                ScanRoutes.writeNext(json, ElementToken.after(page.elements().getLast().name()));
-              }
-              json.writeEndObject();
-            })
-        .addHeaders(Responses.assurance(done.assurance()));
+    Result.Elements page = Responses.result(done, Result.Elements.class);
+    return Responses.object(
+        done.assurance(),
+        json -> {
+          writing.apply(page.elements()).to(json);
+          if (page.more() && !page.elements().isEmpty()) {
+            ScanRoutes.writeNext(json, ElementToken.after(page.elements().getLast().name()));
+          }
+        });
   }
 
   /** The name of the element in the path. */
@@ -129,7 +110,7 @@ record CollectionRequest(
     Bytes name = name();
     return read(new ElementQuery.Named(List.of(name)))
         .thenApply(done -> {
-          List<Element> found = elements(done).elements();
+          List<Element> found = Responses.result(done, Result.Elements.class).elements();
           if (found.isEmpty()) {
             String detail = "the key '%s' has no %s '%s'".formatted(key, element, name);
             throw new Rejection(
@@ -138,14 +119,6 @@ record CollectionRequest(
           }
           return response.apply(found.getFirst()).addHeaders(Responses.assurance(done.assurance()));
         });
-  }
-
-  /** Answers with what {@code change} makes of the JSON object in the body. */
-  CompletionStage<HttpResponse> body(Function<JsonFields, CompletionStage<HttpResponse>> change) {
-    return context
-        .body()
-        .read("the body", context.limits().sessionPendingBytes())
-        .thenCompose(body -> change.apply(Json.read(body)));
   }
 
   /**
@@ -186,7 +159,7 @@ record CollectionRequest(
   }
 
   private Optional<ElementEdit> retiming() {
-    return switch (context.text("ttl").isEmpty() ? Expiry.KEEP : context.expiry()) {
+    return switch (context.expiryOrKeep()) {
       case Expiry.Keep _ -> Optional.empty();
       case Expiry.Never _ -> Optional.of(new ElementEdit.Retime(Optional.empty()));
       case Expiry.After(Duration ttl) -> Optional.of(new ElementEdit.Retime(Optional.of(ttl)));
@@ -194,15 +167,12 @@ record CollectionRequest(
   }
 
   private static HttpResponse changed(long added, long removed, Assurance assurance) {
-    return Responses.json(
-            200,
-            json -> {
-              json.writeStartObject();
-              json.writeNumberField("added", added);
-              json.writeNumberField("removed", removed);
-              json.writeEndObject();
-            })
-        .addHeaders(Responses.assurance(assurance));
+    return Responses.object(
+        assurance,
+        json -> {
+          json.writeNumberField("added", added);
+          json.writeNumberField("removed", removed);
+        });
   }
 
   /** Adds to the element in the path. */
@@ -226,9 +196,7 @@ record CollectionRequest(
 
   /** The results of all edits; rejects the request if one was refused. */
   private List<Result> results(Outcome.Done done) {
-    if (!(done.result() instanceof Result.Many(List<Result> results))) {
-      throw Responses.unexpected(done.result());
-    }
+    List<Result> results = Responses.result(done, Result.Many.class).results();
     for (Result result : results) {
       if (result instanceof Result.Failed(Refusal refusal)) {
         boolean partly = results.stream().anyMatch(other -> count(other) > 0);

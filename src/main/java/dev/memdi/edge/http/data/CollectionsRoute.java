@@ -1,6 +1,5 @@
 package dev.memdi.edge.http.data;
 
-import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.ElementEdit;
@@ -26,7 +25,6 @@ import dev.memdi.routing.guard.SizeCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,13 +39,7 @@ public final class CollectionsRoute {
   private CollectionsRoute() {}
 
   public static List<Route> routes() {
-    return List.of(
-        new Route(
-            HttpMethods.POST,
-            "/collections",
-            Need.WRITE,
-            Set.of("keyspace", "ack", "timeout"),
-            CollectionsRoute::restore));
+    return List.of(Route.write(HttpMethods.POST, "/collections", CollectionsRoute::restore));
   }
 
   private static CompletionStage<HttpResponse> restore(RequestContext context) {

@@ -1,7 +1,6 @@
 package dev.memdi.edge.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -27,30 +25,23 @@ public final class FieldRoutes {
 
   public static List<Route> routes() {
     return List.of(
-        new Route(
+        Route.read(
             HttpMethods.GET,
             "/kv/{key}/fields",
-            Need.READ,
-            CollectionRequest.LISTING,
-            context -> hash(context).list(fields -> json -> write(json, fields))),
-        new Route(
-            HttpMethods.POST,
-            "/kv/{key}/fields",
-            Need.WRITE,
-            CollectionRequest.WRITING,
-            FieldRoutes::change),
-        new Route(
+            context -> hash(context).list(fields -> json -> write(json, fields)),
+            "limit",
+            "after",
+            "count"),
+        Route.write(HttpMethods.POST, "/kv/{key}/fields", FieldRoutes::change, "ttl"),
+        Route.read(
             HttpMethods.GET,
             "/kv/{key}/fields/{field}",
-            Need.READ,
-            CollectionRequest.READING,
             context -> hash(context).one(field -> Responses.bytes(field.value()))),
-        new Route(
+        Route.write(
             HttpMethods.POST,
             "/kv/{key}/fields/{field}/incr",
-            Need.WRITE,
-            Set.of("keyspace", "by", "ack", "timeout"),
-            context -> hash(context).increase(context.integer("by").orElse(1L))));
+            context -> hash(context).increase(context.integer("by").orElse(1L)),
+            "by"));
   }
 
   private static CollectionRequest hash(RequestContext context) {
@@ -82,16 +73,20 @@ public final class FieldRoutes {
 
   private static CompletionStage<HttpResponse> change(RequestContext context) {
     CollectionRequest hash = hash(context);
-    return hash.body(fields -> {
-      int most = context.limits().batchOperations();
-      List<Element> set = new ArrayList<>();
-      fields.optionalMap("set", most).forEach((name, value) -> set.add(new Element(name, value)));
-      List<Bytes> removed = fields.optionalStrings("remove", most);
-      fields.end();
-      if (set.isEmpty() && removed.isEmpty() && !hash.hasTtl()) {
-        throw Rejection.invalid("the body: name fields in 'set' or 'remove'");
-      }
-      return hash.change(new ElementEdit.Put(set, true), removed);
-    });
+    return context
+        .json()
+        .thenCompose(fields -> {
+          int most = context.limits().batchOperations();
+          List<Element> set = new ArrayList<>();
+          fields
+              .optionalMap("set", most)
+              .forEach((name, value) -> set.add(new Element(name, value)));
+          List<Bytes> removed = fields.optionalStrings("remove", most);
+          fields.end();
+          if (set.isEmpty() && removed.isEmpty() && !hash.hasTtl()) {
+            throw Rejection.invalid("the body: name fields in 'set' or 'remove'");
+          }
+          return hash.change(new ElementEdit.Put(set, true), removed);
+        });
   }
 }

@@ -1,6 +1,5 @@
 package dev.memdi.edge.http.data;
 
-import dev.memdi.access.Need;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
@@ -18,7 +17,6 @@ import dev.memdi.edge.http.route.Route;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -31,23 +29,12 @@ public final class KeyRoutes {
   private KeyRoutes() {}
 
   public static List<Route> routes() {
-    Set<String> reading = Set.of("keyspace", "read", "timeout");
     return List.of(
-        new Route(HttpMethods.GET, "/kv/{key}", Need.READ, reading, KeyRoutes::get),
+        Route.read(HttpMethods.GET, "/kv/{key}", KeyRoutes::get),
         // reads the value too, since the response contains its length
-        new Route(HttpMethods.HEAD, "/kv/{key}", Need.READ, reading, KeyRoutes::get),
-        new Route(
-            HttpMethods.PUT,
-            "/kv/{key}",
-            Need.WRITE,
-            Set.of("keyspace", "ttl", "ack", "timeout"),
-            KeyRoutes::put),
-        new Route(
-            HttpMethods.DELETE,
-            "/kv/{key}",
-            Need.WRITE,
-            Set.of("keyspace", "ack", "timeout"),
-            KeyRoutes::delete));
+        Route.read(HttpMethods.HEAD, "/kv/{key}", KeyRoutes::get),
+        Route.write(HttpMethods.PUT, "/kv/{key}", KeyRoutes::put, "ttl"),
+        Route.write(HttpMethods.DELETE, "/kv/{key}", KeyRoutes::delete));
   }
 
   private static CompletionStage<HttpResponse> get(RequestContext context) {
@@ -65,9 +52,7 @@ public final class KeyRoutes {
   }
 
   private static HttpResponse versions(Key key, Conditions conditions, Outcome.Done done) {
-    if (!(done.result() instanceof Result.Versions all)) {
-      throw Responses.unexpected(done.result());
-    }
+    Result.Versions all = Responses.result(done, Result.Versions.class);
     return switch (all.versions().size()) {
       case 0 ->
           throw new Rejection(
@@ -102,21 +87,10 @@ public final class KeyRoutes {
 
   /** The result of a read; rejects the request if the key does not exist. */
   static Result.Found found(Key key, Outcome.Done done) {
-    return switch (done.result()) {
-      case Result.Found found -> found;
-      case Result.Missing _ ->
-          throw new Rejection(notFound(key).with(Responses.assurance(done.assurance())));
-      case Result.Written _,
-          Result.Deleted _,
-          Result.Updated _,
-          Result.Many _,
-          Result.Page _,
-          Result.Elements _,
-          Result.Counted _,
-          Result.Versions _,
-          Result.Failed _ ->
-          throw Responses.unexpected(done.result());
-    };
+    if (done.result() instanceof Result.Missing) {
+      throw new Rejection(notFound(key).with(Responses.assurance(done.assurance())));
+    }
+    return Responses.result(done, Result.Found.class);
   }
 
   static Problem notFound(Key key) {
@@ -144,9 +118,7 @@ public final class KeyRoutes {
                   VersionResponses.orContext(sending, key, conditions.submit(sending, write)));
         })
         .thenApply(done -> {
-          if (!(done.result() instanceof Result.Written written)) {
-            throw Responses.unexpected(done.result());
-          }
+          Result.Written written = Responses.result(done, Result.Written.class);
           return Responses.empty(written.created() ? 201 : 200)
               .addHeader(Conditions.tag(written.revision()))
               .addHeaders(Responses.assurance(done.assurance()));
@@ -165,9 +137,7 @@ public final class KeyRoutes {
                 Conditions.of(context)
                     .submit(sending, condition -> new Operation.Delete(key, condition))))
         .thenApply(done -> {
-          if (!(done.result() instanceof Result.Deleted deleted)) {
-            throw Responses.unexpected(done.result());
-          }
+          Result.Deleted deleted = Responses.result(done, Result.Deleted.class);
           List<HttpHeader> assurance = Responses.assurance(done.assurance());
           if (!deleted.existed()) {
             throw new Rejection(notFound(key).with(assurance));

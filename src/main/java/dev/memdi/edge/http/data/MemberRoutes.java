@@ -1,6 +1,5 @@
 package dev.memdi.edge.http.data;
 
-import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
@@ -21,23 +20,12 @@ public final class MemberRoutes {
 
   public static List<Route> routes() {
     return List.of(
-        new Route(
-            HttpMethods.GET,
-            "/kv/{key}/members",
-            Need.READ,
-            CollectionRequest.LISTING,
-            MemberRoutes::list),
-        new Route(
-            HttpMethods.POST,
-            "/kv/{key}/members",
-            Need.WRITE,
-            CollectionRequest.WRITING,
-            MemberRoutes::change),
-        new Route(
+        Route.read(
+            HttpMethods.GET, "/kv/{key}/members", MemberRoutes::list, "limit", "after", "count"),
+        Route.write(HttpMethods.POST, "/kv/{key}/members", MemberRoutes::change, "ttl"),
+        Route.read(
             HttpMethods.GET,
             "/kv/{key}/members/{member}",
-            Need.READ,
-            CollectionRequest.READING,
             context -> set(context).one(_ -> Responses.empty(204))));
   }
 
@@ -54,16 +42,18 @@ public final class MemberRoutes {
 
   private static CompletionStage<HttpResponse> change(RequestContext context) {
     CollectionRequest set = set(context);
-    return set.body(fields -> {
-      int most = context.limits().batchOperations();
-      List<Bytes> added = fields.optionalStrings("add", most);
-      List<Bytes> removed = fields.optionalStrings("remove", most);
-      fields.end();
-      if (added.isEmpty() && removed.isEmpty() && !set.hasTtl()) {
-        throw Rejection.invalid("the body: name members in 'add' or 'remove'");
-      }
-      return set.change(
-          new ElementEdit.Put(added.stream().map(Element::named).toList(), false), removed);
-    });
+    return context
+        .json()
+        .thenCompose(fields -> {
+          int most = context.limits().batchOperations();
+          List<Bytes> added = fields.optionalStrings("add", most);
+          List<Bytes> removed = fields.optionalStrings("remove", most);
+          fields.end();
+          if (added.isEmpty() && removed.isEmpty() && !set.hasTtl()) {
+            throw Rejection.invalid("the body: name members in 'add' or 'remove'");
+          }
+          return set.change(
+              new ElementEdit.Put(added.stream().map(Element::named).toList(), false), removed);
+        });
   }
 }

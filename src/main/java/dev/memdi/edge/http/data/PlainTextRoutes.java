@@ -1,6 +1,5 @@
 package dev.memdi.edge.http.data;
 
-import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -16,7 +15,6 @@ import dev.memdi.edge.http.route.Route;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -35,18 +33,8 @@ public final class PlainTextRoutes {
 
   public static List<Route> routes() {
     return List.of(
-        new Route(
-            HttpMethods.POST,
-            "/set/{key}",
-            Need.WRITE,
-            Set.of("keyspace", "ack", "timeout"),
-            PlainTextRoutes::set),
-        new Route(
-            HttpMethods.GET,
-            "/get/{key}",
-            Need.READ,
-            Set.of("keyspace", "read", "timeout"),
-            PlainTextRoutes::get));
+        Route.write(HttpMethods.POST, "/set/{key}", PlainTextRoutes::set),
+        Route.read(HttpMethods.GET, "/get/{key}", PlainTextRoutes::get));
   }
 
   private static CompletionStage<HttpResponse> set(RequestContext context) {

@@ -1,7 +1,6 @@
 package dev.memdi.edge.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -16,7 +15,6 @@ import dev.memdi.edge.http.route.Route;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -41,12 +39,15 @@ public final class ScanRoutes {
 
   public static List<Route> routes() {
     return List.of(
-        new Route(
+        Route.read(
             HttpMethods.GET,
             "/kv",
-            Need.READ,
-            Set.of("keyspace", "prefix", "limit", "after", "count", "show", "read", "timeout"),
-            ScanRoutes::scanOrCount));
+            ScanRoutes::scanOrCount,
+            "prefix",
+            "limit",
+            "after",
+            "count",
+            "show"));
   }
 
   private static CompletionStage<HttpResponse> scanOrCount(RequestContext context) {
@@ -66,17 +67,8 @@ public final class ScanRoutes {
   }
 
   static HttpResponse counted(Outcome.Done done) {
-    if (!(done.result() instanceof Result.Counted counted)) {
-      throw Responses.unexpected(done.result());
-    }
-    return Responses.json(
-            200,
-            json -> {
-              json.writeStartObject();
-              json.writeNumberField("count", counted.keys());
-              json.writeEndObject();
-            })
-        .addHeaders(Responses.assurance(done.assurance()));
+    long count = Responses.result(done, Result.Counted.class).keys();
+    return Responses.object(done.assurance(), json -> json.writeNumberField("count", count));
   }
 
   /** The number of entries that a page may have. */
@@ -120,19 +112,14 @@ public final class ScanRoutes {
   }
 
   private static Result.Page page(Outcome.Done done) {
-    if (!(done.result() instanceof Result.Page page)) {
-      throw Responses.unexpected(done.result());
-    }
-    return page;
+    return Responses.result(done, Result.Page.class);
   }
 
   private static HttpResponse answer(KeyPage page, Show show, Outcome.Done done) {
-    return Responses.json(200, json -> write(json, page, show))
-        .addHeaders(Responses.assurance(done.assurance()));
+    return Responses.object(done.assurance(), json -> write(json, page, show));
   }
 
   private static void write(JsonGenerator json, KeyPage page, Show show) throws IOException {
-    json.writeStartObject();
     json.writeArrayFieldStart("entries");
     for (KeyPage.Row row : page.rows()) {
       Result.Entry entry = row.entry();
@@ -154,7 +141,6 @@ public final class ScanRoutes {
     if (page.next().isPresent()) {
       writeNext(json, page.next().get().bytes());
     }
-    json.writeEndObject();
   }
 
   /** Percent-encoded, so that clients can pass any bytes to {@code ?after=} as they are. */

@@ -1,6 +1,5 @@
 package dev.memdi.edge.http.data;
 
-import dev.memdi.access.Need;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
@@ -17,7 +16,6 @@ import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -31,24 +29,9 @@ public final class UpdateRoutes {
 
   public static List<Route> routes() {
     return List.of(
-        new Route(
-            HttpMethods.POST,
-            "/kv/{key}/incr",
-            Need.WRITE,
-            Set.of("keyspace", "by", "ack", "timeout"),
-            UpdateRoutes::increment),
-        new Route(
-            HttpMethods.POST,
-            "/kv/{key}/append",
-            Need.WRITE,
-            Set.of("keyspace", "ack", "timeout"),
-            UpdateRoutes::append),
-        new Route(
-            HttpMethods.POST,
-            "/kv/{key}/cas",
-            Need.WRITE,
-            Set.of("keyspace", "ttl", "ack", "timeout"),
-            UpdateRoutes::compareAndSet));
+        Route.write(HttpMethods.POST, "/kv/{key}/incr", UpdateRoutes::increment, "by"),
+        Route.write(HttpMethods.POST, "/kv/{key}/append", UpdateRoutes::append),
+        Route.write(HttpMethods.POST, "/kv/{key}/cas", UpdateRoutes::compareAndSet, "ttl"));
   }
 
   private static CompletionStage<HttpResponse> increment(RequestContext context) {
@@ -73,10 +56,7 @@ public final class UpdateRoutes {
   }
 
   private static HttpResponse updated(Outcome.Done done) {
-    if (!(done.result() instanceof Result.Updated updated)) {
-      throw Responses.unexpected(done.result());
-    }
-    return updated(updated, done.assurance());
+    return updated(Responses.result(done, Result.Updated.class), done.assurance());
   }
 
   static HttpResponse updated(Result.Updated updated, Assurance assurance) {
@@ -89,10 +69,8 @@ public final class UpdateRoutes {
     context.refuseHeaders("If-Match", "If-None-Match");
     Sending sending = context.sending();
     return context
-        .body()
-        .read("the body", context.limits().sessionPendingBytes())
-        .thenCompose(body -> {
-          JsonFields fields = Json.read(body);
+        .json()
+        .thenCompose(fields -> {
           Condition condition = expected(fields);
           Bytes value = fields.bytes("new");
           fields.end();
@@ -110,22 +88,16 @@ public final class UpdateRoutes {
   }
 
   private static HttpResponse swapped(Bytes value, Outcome.Done done) {
-    if (!(done.result() instanceof Result.Written written)) {
-      throw Responses.unexpected(done.result());
-    }
-    return value(value, written.revision(), done.assurance());
+    return value(value, Responses.result(done, Result.Written.class).revision(), done.assurance());
   }
 
   private static HttpResponse value(Bytes value, Revision revision, Assurance assurance) {
-    return Responses.json(
-            200,
+    return Responses.object(
+            assurance,
             json -> {
-              json.writeStartObject();
               Json.writeBytes(json, "value", value);
               Json.writeRevision(json, revision.index());
-              json.writeEndObject();
             })
-        .addHeader(Conditions.tag(revision))
-        .addHeaders(Responses.assurance(assurance));
+        .addHeader(Conditions.tag(revision));
   }
 }

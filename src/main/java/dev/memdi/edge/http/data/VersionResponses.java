@@ -16,11 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
@@ -73,26 +70,22 @@ final class VersionResponses {
     });
   }
 
-  /** Several values that were written at once. */
+  /** The response for a key with siblings: 300, with all values and their context. */
   static HttpResponse several(Outcome.Done done, Result.Versions all) {
-    byte[] body =
-        Json.document(json -> {
-          json.writeStartObject();
-          json.writeArrayFieldStart("versions");
-          for (Result.Found version : all.versions()) {
-            json.writeStartObject();
-            Json.writeBytes(json, "value", version.value());
-            Json.writeRevision(json, version.revision().index());
-            json.writeEndObject();
-          }
-          json.writeEndArray();
-          json.writeStringField("context", all.context().text());
-          json.writeEndObject();
-        });
-    return HttpResponse.create()
-        .withStatus(StatusCodes.get(300))
-        .addHeader(header(all.context()))
-        .addHeaders(Responses.assurance(done.assurance()))
-        .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, body));
+    return Responses.object(
+            done.assurance(),
+            json -> {
+              json.writeArrayFieldStart("versions");
+              for (Result.Found version : all.versions()) {
+                json.writeStartObject();
+                Json.writeBytes(json, "value", version.value());
+                Json.writeRevision(json, version.revision().index());
+                json.writeEndObject();
+              }
+              json.writeEndArray();
+              json.writeStringField("context", all.context().text());
+            })
+        .withStatus(300)
+        .addHeader(header(all.context()));
   }
 }

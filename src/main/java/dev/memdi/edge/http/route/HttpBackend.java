@@ -1,7 +1,6 @@
 package dev.memdi.edge.http.route;
 
 import dev.memdi.cluster.discovery.NodeRegistry;
-import dev.memdi.config.Limits;
 import dev.memdi.config.LiveSettings;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -20,10 +19,6 @@ public record HttpBackend(
     ShutdownSignal ending,
     NodeRegistry registry,
     Supplier<List<String>> warnings) {
-
-  Limits limits() {
-    return settings.get().limits();
-  }
 
   /** For work that would block the thread that completes an operation. */
   public Executor executor() {

@@ -67,11 +67,16 @@ public final class RequestContext {
   }
 
   public Limits limits() {
-    return backend.limits();
+    return backend.settings().get().limits();
   }
 
   public RequestBody body() {
     return body;
+  }
+
+  /** Reads the body, which must be a JSON object. */
+  public CompletionStage<JsonFields> json() {
+    return body.read("the body", limits().sessionPendingBytes()).thenApply(Json::read);
   }
 
   public PathVariables path() {
@@ -159,6 +164,11 @@ public final class RequestContext {
    */
   public Expiry expiry() {
     return expiry(text("ttl"));
+  }
+
+  /** Reads the TTL for a write that keeps the key's TTL unless the request has one. */
+  public Expiry expiryOrKeep() {
+    return text("ttl").isEmpty() ? Expiry.KEEP : expiry();
   }
 
   public static Expiry expiry(Optional<String> ttl) {

@@ -3,6 +3,7 @@ package dev.memdi.edge.http.route;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -16,6 +17,9 @@ import org.apache.pekko.util.ByteString;
 
 /** Creates successful responses. */
 public final class Responses {
+  /** The value of the {@code Server} header. */
+  public static final String SERVER = "memdi";
+
   private Responses() {}
 
   public static HttpResponse empty(int status) {
@@ -39,6 +43,20 @@ public final class Responses {
     return HttpResponse.create()
         .withStatus(status)
         .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, body));
+  }
+
+  /**
+   * A 200 with a JSON object whose fields {@code fields} writes, and with the assurance headers.
+   */
+  public static HttpResponse object(Assurance assurance, Json.Writing fields) {
+    return json(
+            200,
+            json -> {
+              json.writeStartObject();
+              fields.to(json);
+              json.writeEndObject();
+            })
+        .addHeaders(assurance(assurance));
   }
 
   /**
@@ -71,6 +89,14 @@ public final class Responses {
 
   private static HttpHeader copies(int some, int all) {
     return RawHeader.create("Memdi-Copies", some + "/" + all);
+  }
+
+  /** The result of an operation that returns only results of this type. */
+  public static <T extends Result> T result(Outcome.Done done, Class<T> type) {
+    if (!type.isInstance(done.result())) {
+      throw unexpected(done.result());
+    }
+    return type.cast(done.result());
   }
 
   /** For a result that does not belong to the operation, which is a bug. */

@@ -4,6 +4,8 @@ import dev.memdi.access.Need;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -21,6 +23,23 @@ public record Route(
   /** Answers a request. Problems are thrown as a {@link Rejection}, or fail the result with one. */
   public interface Answer {
     CompletionStage<HttpResponse> to(RequestContext context);
+  }
+
+  /** A route that reads keys. It takes {@code keyspace}, {@code read} and {@code timeout} too. */
+  public static Route read(
+      HttpMethod method, String template, Answer answer, String... parameters) {
+    return new Route(method, template, Need.READ, forKeys("read", parameters), answer);
+  }
+
+  /** A route that writes keys. It takes {@code keyspace}, {@code ack} and {@code timeout} too. */
+  public static Route write(
+      HttpMethod method, String template, Answer answer, String... parameters) {
+    return new Route(method, template, Need.WRITE, forKeys("ack", parameters), answer);
+  }
+
+  private static Set<String> forKeys(String mode, String[] others) {
+    return Stream.concat(Stream.of("keyspace", mode, "timeout"), Stream.of(others))
+        .collect(Collectors.toSet());
   }
 
   /** A copy of this route for another method. */

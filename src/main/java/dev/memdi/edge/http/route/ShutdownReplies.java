@@ -1,6 +1,5 @@
 package dev.memdi.edge.http.route;
 
-import dev.memdi.edge.http.HttpEdge;
 import org.apache.pekko.http.javadsl.model.DateTime;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -49,7 +48,7 @@ public final class ShutdownReplies {
             .formatted(
                 response.status().intValue(),
                 response.status().reason(),
-                HttpEdge.SERVER,
+                Responses.SERVER,
                 DateTime.now().toRfc1123DateTimeString(),
                 response.entity().getContentType(),
                 body.size());

@@ -117,11 +117,6 @@ public final class HttpServer {
     return (InetSocketAddress) listening.channel().localAddress();
   }
 
-  /** Stops listening; open connections stay open. */
-  CompletionStage<Done> unbind() {
-    return unbind(() -> {});
-  }
-
   /**
    * Stops listening, and runs {@code then} in the same turn of the event loop. Clients that {@code
    * then} sends away are refused when they reconnect. Otherwise they could wait in a backlog that
@@ -145,7 +140,7 @@ public final class HttpServer {
    * leave open are then closed.
    */
   public CompletionStage<Done> terminate(Duration within) {
-    var _ = unbind();
+    var _ = unbind(() -> {});
     ended = true;
     for (Channel channel : connections) {
       channel.attr(ANSWERING).get().end();

@@ -159,7 +159,10 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
 
     private void take(HttpRequest request) {
       chunks = request.protocol().equals(HttpProtocols.HTTP_1_1);
-      kept = chunks ? !says(request, "close") : says(request, "keep-alive");
+      kept =
+          chunks
+              ? !hasConnectionToken(request, "close")
+              : hasConnectionToken(request, "keep-alive");
       CompletableFuture<HttpResponse> answer = answers.apply(request).toCompletableFuture();
       open.add(answer);
       if (!answer.isDone()) {
@@ -227,17 +230,13 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
     }
   }
 
-  private static boolean says(HttpRequest request, String what) {
-    return request
-        .getHeader(Connection.class)
-        .filter(header -> {
-          for (String token : header.getTokens()) {
-            if (token.equalsIgnoreCase(what)) {
-              return true;
-            }
-          }
-          return false;
-        })
-        .isPresent();
+  private static boolean hasConnectionToken(HttpRequest request, String wanted) {
+    Optional<Connection> header = request.getHeader(Connection.class);
+    for (String token : header.isPresent() ? header.get().getTokens() : List.<String>of()) {
+      if (token.equalsIgnoreCase(wanted)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

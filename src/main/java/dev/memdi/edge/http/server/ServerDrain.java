@@ -2,7 +2,6 @@ package dev.memdi.edge.http.server;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,13 +59,9 @@ public final class ServerDrain {
       moves.incrementAndGet();
       return pipeline
           .apply(request)
-          .handle((response, failure) -> {
+          .whenComplete((_, _) -> {
             moves.incrementAndGet();
             underWay.decrementAndGet();
-            if (failure != null) {
-              throw new CompletionException(failure);
-            }
-            return response;
           });
     };
   }

@@ -9,12 +9,10 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /** Configures the server's sockets from {@code pekko.http.server}. */
 public final class Sockets {
-  private static final String UNDEFINED = "undefined";
 
   private static final Map<String, ChannelOption<Boolean>> SWITCHES =
       Map.of(
@@ -29,9 +27,8 @@ public final class Sockets {
   private Sockets() {}
 
   /** {@code config} is the section that {@code server} was read from. */
-  @SuppressWarnings("deprecation")
-  public // RCVBUF_ALLOCATOR has another name in Netty 4.2; 4.1 has this one
-  static ServerBootstrap of(EventLoopGroup threads, ServerSettings server, Config config) {
+  @SuppressWarnings("deprecation") // Netty 4.1 has only this name for RCVBUF_ALLOCATOR
+  public static ServerBootstrap of(EventLoopGroup threads, ServerSettings server, Config config) {
     ServerBootstrap sockets =
         new ServerBootstrap()
             .group(threads)
@@ -45,17 +42,20 @@ public final class Sockets {
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true) // a client may only read on
             .childOption(ChannelOption.AUTO_READ, false); // until the stream is running
     Config options = config.getConfig("socket-options");
-    SWITCHES.forEach((name, option) ->
-        chosen(options, name)
-            .ifPresent(same -> sockets.childOption(option, options.getBoolean(name))));
-    SIZES.forEach((name, option) ->
-        chosen(options, name)
-            .ifPresent(
-                same -> sockets.childOption(option, Math.toIntExact(options.getBytes(name)))));
+    SWITCHES.forEach((name, option) -> {
+      if (isSet(options, name)) {
+        sockets.childOption(option, options.getBoolean(name));
+      }
+    });
+    SIZES.forEach((name, option) -> {
+      if (isSet(options, name)) {
+        sockets.childOption(option, Math.toIntExact(options.getBytes(name)));
+      }
+    });
     return sockets;
   }
 
-  private static Optional<Object> chosen(Config options, String name) {
-    return Optional.of(options.getAnyRef(name)).filter(value -> !value.equals(UNDEFINED));
+  private static boolean isSet(Config options, String name) {
+    return !options.getAnyRef(name).equals("undefined");
   }
 }
