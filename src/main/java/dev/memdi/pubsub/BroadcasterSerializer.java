@@ -23,21 +23,16 @@ public final class BroadcasterSerializer extends SerializerWithStringManifest {
 
   @Override
   public String manifest(Object message) {
-    return switch (remote(message)) {
-      case Broadcaster.Published published -> published.sharded() ? SHARDED : PUBLISHED;
-    };
+    return published(message).sharded() ? SHARDED : PUBLISHED;
   }
 
   @Override
   public byte[] toBinary(Object message) {
-    return switch (remote(message)) {
-      case Broadcaster.Published published -> {
-        ByteWriter out = new ByteWriter(published.sizeEstimate());
-        out.putBytes(published.channel());
-        out.putBytes(published.message());
-        yield out.toBytes().array();
-      }
-    };
+    Broadcaster.Published published = published(message);
+    ByteWriter out = new ByteWriter(published.sizeEstimate());
+    out.putBytes(published.channel());
+    out.putBytes(published.message());
+    return out.toBytes().array();
   }
 
   @Override
@@ -58,9 +53,9 @@ public final class BroadcasterSerializer extends SerializerWithStringManifest {
     }
   }
 
-  private static Broadcaster.Remote remote(Object message) {
-    if (message instanceof Broadcaster.Remote remote) {
-      return remote;
+  private static Broadcaster.Published published(Object message) {
+    if (message instanceof Broadcaster.Published published) {
+      return published;
     }
     throw new IllegalArgumentException("not a broadcaster message: " + message.getClass());
   }

@@ -1,12 +1,10 @@
 package dev.memdi.routing;
 
-import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.raft.ShardReplica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -40,12 +38,9 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
 
   private record MayEnd() implements Command {}
 
-  /** See {@link Router#changes}. */
-  record Question(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {}
-
-  private final Question question;
-  private final List<ActorRef<ShardReplica.Command>>
-      replicas; // in the order in which they are asked
+  private final int shard;
+  private final ShardSession.Poll question;
+  private final List<ActorRef<ShardReplica.Command>> replicas; // in the order of asking
   private final Optional<ActorRef<ShardReplica.Command>> leader;
   private final TimerScheduler<Command> timers;
   private final ActorRef<Changes> answersTo;
@@ -57,11 +52,13 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   private ChangesQuery(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      Question question,
+      int shard,
+      ShardSession.Poll question,
       List<ActorRef<ShardReplica.Command>> replicas,
       Optional<ActorRef<ShardReplica.Command>> leader) {
     super(context);
     this.timers = timers;
+    this.shard = shard;
     this.question = question;
     this.replicas = replicas;
     this.leader = leader;
@@ -76,12 +73,13 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
    * @param leader the leader among them, if that is known for sure
    */
   static Behavior<Command> create(
-      Question question,
+      int shard,
+      ShardSession.Poll question,
       List<ActorRef<ShardReplica.Command>> replicas,
       Optional<ActorRef<ShardReplica.Command>> leader) {
     return Behaviors.withTimers(timers ->
-        Behaviors.setup(
-            context -> new ChangesQuery(context, timers, question, replicas, leader).askNext()));
+        Behaviors.setup(context ->
+            new ChangesQuery(context, timers, shard, question, replicas, leader).askNext()));
   }
 
   @Override
@@ -155,7 +153,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   }
 
   private Changes nothing() {
-    return new Changes(question.shard(), question.from(), position, false, List.of());
+    return new Changes(shard, question.from(), position, false, List.of());
   }
 
   /**

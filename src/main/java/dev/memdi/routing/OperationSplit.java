@@ -3,7 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
-import dev.memdi.routing.ShardRouter.Part;
+import dev.memdi.routing.OutcomeCollector.Part;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -15,22 +15,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Collects the outcomes of an operation's parts and joins them into one. */
 public final class OutcomeCollector {
+  /**
+   * One shard's part of an operation.
+   *
+   * @param positions where the keys of this part stand in the whole operation
+   */
+  public record Part(int shard, Operation operation, List<Integer> positions) {}
+
   private final Operation operation;
-  private final List<ShardRouter.Part> parts;
+  private final List<Part> parts;
   private final long answerBytes;
   private final Consumer<Outcome> whenDone;
   private final AtomicReferenceArray<Outcome> outcomes;
   private final AtomicInteger missing;
 
-  private OutcomeCollector(
-      Operation operation,
-      List<ShardRouter.Part> parts,
-      long answerBytes,
-      Consumer<Outcome> whenDone) {
+  /** Refuses a result of more than {@code answerBytes}; a page ends before that. */
+  public OutcomeCollector(
+      Operation operation, List<Part> parts, long answerBytes, Consumer<Outcome> whenDone) {
     this.operation = operation;
     this.parts = parts;
     this.answerBytes = answerBytes;
@@ -39,17 +45,15 @@ public final class OutcomeCollector {
     this.missing = new AtomicInteger(parts.size());
   }
 
-  /** Refuses a result of more than {@code answerBytes}; pages end before. */
-  public static OutcomeCollector of(
-      Operation operation,
-      List<ShardRouter.Part> parts,
-      long answerBytes,
-      Consumer<Outcome> whenDone) {
-    return new OutcomeCollector(operation, parts, answerBytes, whenDone);
+  /** Starts all parts. {@code execute} reports the outcome of each once, on any thread. */
+  public void start(BiConsumer<Part, Consumer<Outcome>> execute) {
+    for (int i = 0; i < parts.size(); i++) {
+      int part = i;
+      execute.accept(parts.get(i), outcome -> arrived(part, outcome));
+    }
   }
 
-  /** Called once for each part, on the thread of that part's session. */
-  public void arrived(int part, Outcome outcome) {
+  void arrived(int part, Outcome outcome) {
     outcomes.set(part, outcome);
     if (missing.decrementAndGet() == 0) {
       List<Outcome> all = new ArrayList<>();
@@ -75,8 +79,10 @@ public final class OutcomeCollector {
     }
     Result joined = joinResults(done.stream().map(Outcome.Done::result).toList());
     long size = operation instanceof Operation.GetMany ? SizeEstimate.of(joined) : 0;
+    Assurance weakest =
+        done.stream().map(Outcome.Done::assurance).reduce(OutcomeCollector::weaker).orElseThrow();
     return size <= answerBytes
-        ? new Outcome.Done(joined, weakest(done.stream().map(Outcome.Done::assurance).toList()))
+        ? new Outcome.Done(joined, weakest)
         : new Outcome.Refused(new Refusal.TooLarge("the answer", size, answerBytes));
   }
 
@@ -138,14 +144,6 @@ public final class OutcomeCollector {
       }
     }
     return new Result.Many(Arrays.asList(joined));
-  }
-
-  private static Assurance weakest(List<Assurance> assurances) {
-    Assurance weakest = assurances.getFirst();
-    for (Assurance assurance : assurances) {
-      weakest = weaker(weakest, assurance);
-    }
-    return weakest;
   }
 
   private static Assurance weaker(Assurance a, Assurance b) {

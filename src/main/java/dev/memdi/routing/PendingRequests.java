@@ -13,12 +13,12 @@ import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.config.Limits;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The unanswered operations of a session. Numbers them, unless a client has, and tracks of each
@@ -142,17 +142,9 @@ final class PendingRequests {
     pending.end(outcome);
   }
 
-  /**
-   * No leader accepted that burst: it may be sent again. If it was the only sending, nothing was
-   * done.
-   */
+  /** No leader accepted this burst, so it may be sent again. */
   void notTaken(long burst) {
-    notTaken(writes, burst);
-    notTaken(reads, burst);
-  }
-
-  private static void notTaken(SequencedMap<Long, PendingOperation> pendings, long burst) {
-    for (PendingOperation pending : pendings.values()) {
+    for (PendingOperation pending : all()) {
       if (pending.burst == burst && !pending.waiting) {
         pending.waiting = true;
         pending.unresolved--;
@@ -163,22 +155,8 @@ final class PendingRequests {
   /** The leader is overloaded: refuses what no leader can have accepted, and repeats the rest. */
   void busy(long burst, Refusal refusal) {
     notTaken(burst);
-    refuseUntaken(writes, burst, refusal);
-    refuseUntaken(reads, burst, refusal);
-  }
-
-  private void refuseUntaken(
-      SequencedMap<Long, PendingOperation> pendings, long burst, Refusal refusal) {
-    Iterator<PendingOperation> each = pendings.values().iterator();
-    List<PendingOperation> refused = new ArrayList<>();
-    while (each.hasNext()) {
-      PendingOperation pending = each.next();
-      if (pending.burst == burst && pending.waiting && pending.unresolved == 0) {
-        each.remove();
-        refused.add(pending);
-      }
-    }
-    for (PendingOperation pending : refused) {
+    for (PendingOperation pending :
+        remove(each -> each.burst == burst && each.waiting && each.unresolved == 0)) {
       conclude(pending, new Outcome.Refused(refusal));
     }
   }
@@ -217,46 +195,33 @@ final class PendingRequests {
 
   /** Answers the operations whose timeout has passed. */
   void expire(long now) {
-    List<PendingOperation> expired = new ArrayList<>();
-    removeExpired(writes, now, expired);
-    removeExpired(reads, now, expired);
-    for (PendingOperation pending : expired) {
-      boolean certain =
-          pending.unresolved == 0 || pending.request.operation() instanceof Operation.Read;
+    for (PendingOperation pending : remove(each -> now - each.deadline >= 0)) {
       String why =
           "shard %d did not answer within %d ms"
               .formatted(shard, pending.request.timeout().toMillis());
-      conclude(
-          pending,
-          certain ? new Outcome.Refused(new Refusal.Unavailable(why)) : new Outcome.Unknown(why));
+      giveUp(pending, new Refusal.Unavailable(why), why);
     }
   }
 
   /** Answers all operations, since their keyspace was dropped. */
   void dropped(Refusal refusal) {
-    List<PendingOperation> left = all();
-    writes.clear();
-    reads.clear();
-    for (PendingOperation pending : left) {
-      boolean certain =
-          pending.unresolved == 0 || pending.request.operation() instanceof Operation.Read;
-      conclude(
-          pending,
-          certain ? new Outcome.Refused(refusal) : new Outcome.Unknown("the keyspace was dropped"));
-    }
+    remove(_ -> true).forEach(pending -> giveUp(pending, refusal, "the keyspace was dropped"));
   }
 
-  private static void removeExpired(
-      SequencedMap<Long, PendingOperation> pendings, long now, List<PendingOperation> expired) {
-    pendings
-        .values()
-        .removeIf(pending -> {
-          boolean over = now - pending.deadline >= 0;
-          if (over) {
-            expired.add(pending);
-          }
-          return over;
-        });
+  /** Refuses an operation that certainly had no effect. Otherwise its outcome is unknown. */
+  private void giveUp(PendingOperation pending, Refusal refusal, String whyUnknown) {
+    boolean certain =
+        pending.unresolved == 0 || pending.request.operation() instanceof Operation.Read;
+    conclude(pending, certain ? new Outcome.Refused(refusal) : new Outcome.Unknown(whyUnknown));
+  }
+
+  /** Removes the matching operations and returns them, the writes first. */
+  private List<PendingOperation> remove(Predicate<PendingOperation> which) {
+    List<PendingOperation> removed = new ArrayList<>();
+    Predicate<PendingOperation> take = pending -> which.test(pending) && removed.add(pending);
+    writes.values().removeIf(take);
+    reads.values().removeIf(take);
+    return removed;
   }
 
   private List<PendingOperation> all() {

@@ -1,44 +1,34 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Copies;
-import dev.memdi.api.Key;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.core.log.Peer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Reads a key from several replicas at once, until enough have answered or time is up. */
-public final class ReplicaReads {
+final class ReplicaReads {
   private sealed interface Command {}
 
   private record Read(Copies.Copy copy) implements Command {}
 
   private record TimeUp() implements Command {}
 
-  /**
-   * See {@link Router#copies}.
-   *
-   * @param voters the names of the nodes that hold the copies
-   */
-  public record Question(
-      Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {}
-
   private ReplicaReads() {}
 
-  /**
-   * @param peers those of the voters that have an address
-   */
-  static Behavior<Void> create(Question question, ReplicaRefs refs, List<Peer> peers) {
+  /** Asks those of {@code peers} that are voters. */
+  static Behavior<Void> create(
+      ShardSession.ReadReplicas question, ReplicaRefs refs, List<Peer> peers) {
     return Behaviors.<Command>withTimers(timers ->
             Behaviors.setup(context -> {
               ActorRef<Copies.Copy> answers = context.messageAdapter(Copies.Copy.class, Read::new);
               for (Peer peer : peers) {
-                context.spawnAnonymous(ReplicaRead.create(refs, peer, question.key(), answers));
+                if (question.voters().contains(peer.id().name())) {
+                  context.spawnAnonymous(ReplicaRead.create(refs, peer, question.key(), answers));
+                }
               }
               timers.startSingleTimer(new TimeUp(), question.timeout());
               return collect(question, new ArrayList<>());
@@ -46,7 +36,8 @@ public final class ReplicaReads {
         .unsafeCast();
   }
 
-  private static Behavior<Command> collect(Question question, List<Copies.Copy> copies) {
+  private static Behavior<Command> collect(
+      ShardSession.ReadReplicas question, List<Copies.Copy> copies) {
     return Behaviors.receive(Command.class)
         .onMessage(
             Read.class,
@@ -59,7 +50,8 @@ public final class ReplicaReads {
         .build();
   }
 
-  private static Behavior<Command> end(Question question, List<Copies.Copy> copies) {
+  private static Behavior<Command> end(
+      ShardSession.ReadReplicas question, List<Copies.Copy> copies) {
     question.whenDone().accept(new Copies(question.voters().size(), copies));
     return Behaviors.stopped();
   }

@@ -3,7 +3,6 @@ package dev.memdi.routing;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Revision;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
@@ -11,7 +10,6 @@ import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -31,19 +29,16 @@ final class RevisionRaise {
 
   private record TimeUp() implements Command {}
 
-  /** See {@link Router#raise}. */
-  record Order(Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {}
-
   private RevisionRaise() {}
 
-  static Behavior<Void> create(Order order, ReplicaRefs refs, List<Peer> nodes) {
-    long floor = order.floor().index();
+  static Behavior<Void> create(ShardSession.Raise raise, ReplicaRefs refs, List<Peer> nodes) {
+    long floor = raise.floor().index();
     Refusal late = new Refusal.Unavailable("no leader has raised the revisions of a shard in time");
     return Behaviors.<Command>withTimers(timers ->
             Behaviors.setup(context -> {
               ActorRef<Changes> present = context.messageAdapter(Changes.class, IsAt::new);
               timers.startTimerWithFixedDelay(Ask.class, new Ask(), Duration.ZERO, AGAIN);
-              timers.startSingleTimer(new TimeUp(), order.timeout());
+              timers.startSingleTimer(new TimeUp(), raise.timeout());
               return Behaviors.receiveMessage(command ->
                   switch (command) {
                     case Ask _ -> {
@@ -56,16 +51,16 @@ final class RevisionRaise {
                     }
                     case IsAt at ->
                         at.present().next() > floor
-                            ? end(order, Optional.empty())
+                            ? end(raise, Optional.empty())
                             : Behaviors.same();
-                    case TimeUp _ -> end(order, Optional.of(late));
+                    case TimeUp _ -> end(raise, Optional.of(late));
                   });
             }))
         .unsafeCast();
   }
 
-  private static Behavior<Command> end(Order order, Optional<Refusal> refusal) {
-    order.whenDone().accept(refusal);
+  private static Behavior<Command> end(ShardSession.Raise raise, Optional<Refusal> refusal) {
+    raise.whenDone().accept(refusal);
     return Behaviors.stopped();
   }
 }

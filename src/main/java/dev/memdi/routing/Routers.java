@@ -74,7 +74,7 @@ public record Routers(
     return of(keyspaces, sessions, reads, answerBytes, ClusterLimits.none());
   }
 
-  /** See {@link ShardRouter}. */
+  /** Creates the routers of keyspaces; the lists have an entry for each shard of the cluster. */
   public static Routers of(
       Keyspaces keyspaces,
       List<ActorRef<ShardSession.Command>> sessions,
@@ -83,8 +83,13 @@ public record Routers(
       ClusterLimits limits) {
     return new Routers(
         keyspaces.inOrder().stream()
-            .<Router>map(
-                keyspace -> new ShardRouter(sessions, reads, keyspace, answerBytes, limits))
+            .<Router>map(keyspace ->
+                ShardRouter.ofShards(
+                    keyspace,
+                    sessions.subList(keyspace.first(), keyspace.end()),
+                    reads.subList(keyspace.first(), keyspace.end()),
+                    answerBytes,
+                    limits))
             .toList());
   }
 

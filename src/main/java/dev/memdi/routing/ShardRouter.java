@@ -17,6 +17,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.raft.DirectReads;
+import dev.memdi.routing.OutcomeCollector.Part;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,26 +35,6 @@ public final class ShardRouter implements Router {
   private final long answerBytes;
   private final ClusterLimits limits;
 
-  /**
-   * @param sessions one for each shard of the cluster, in order
-   * @param reads direct access to the tables on this node, in the same order
-   * @param answerBytes largest answer to a read
-   * @param limits of the cluster at the moment
-   */
-  public ShardRouter(
-      List<ActorRef<ShardSession.Command>> sessions,
-      List<DirectReads> reads,
-      Keyspace keyspace,
-      long answerBytes,
-      ClusterLimits limits) {
-    this(
-        keyspace,
-        sessions.subList(keyspace.first(), keyspace.end()),
-        reads.subList(keyspace.first(), keyspace.end()),
-        answerBytes,
-        limits);
-  }
-
   private ShardRouter(
       Keyspace keyspace,
       List<ActorRef<ShardSession.Command>> sessions,
@@ -68,9 +49,11 @@ public final class ShardRouter implements Router {
   }
 
   /**
-   * A router of a keyspace with these shards.
+   * Creates the router of a keyspace.
    *
-   * @param sessions those of the keyspace only
+   * @param sessions one for each shard of the keyspace, in order
+   * @param reads direct access to the tables on this node, in the same order
+   * @param answerBytes the largest answer to a read
    */
   public static ShardRouter ofShards(
       Keyspace keyspace,
@@ -89,6 +72,86 @@ public final class ShardRouter implements Router {
       long answerBytes) {
     return new ShardRouter(
         keyspace, List.of(session), List.of(reads), answerBytes, ClusterLimits.none());
+  }
+
+  @Override
+  public void submit(Request request, Consumer<Outcome> whenDone) {
+    Operation operation = request.operation();
+    Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, request);
+    if (refusal.isEmpty()) {
+      refusal = refuseAcrossShards(operation);
+    }
+    if (refusal.isPresent()) {
+      whenDone.accept(new Outcome.Refused(refusal.get()));
+      return;
+    }
+    Consumer<Outcome> answer = answer(request, whenDone);
+    List<Part> parts = new OperationSplit(shards()).parts(operation);
+    if (parts.size() == 1) {
+      Part part = parts.getFirst();
+      send(part.shard(), request.of(part.operation()), answer);
+    } else if (operation instanceof Operation.Write
+        && isMemoryFull()
+        && parts.stream().anyMatch(part -> isMemoryFull(part.shard()))) {
+      // some shards would do their part while others have no memory for theirs
+      whenDone.accept(new Outcome.Refused(Refusal.Busy.FULL));
+    } else {
+      new OutcomeCollector(operation, parts, answerBytes, answer)
+          .start((part, whenPartDone) ->
+              send(part.shard(), request.of(part.operation()), whenPartDone));
+    }
+  }
+
+  @Override
+  public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
+    Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, request);
+    if (refusal.isPresent()) {
+      whenDone.accept(new Outcome.Refused(refusal.get()));
+    } else {
+      send(shard, request, answer(request, whenDone));
+    }
+  }
+
+  private void send(int shard, Request request, Consumer<Outcome> whenDone) {
+    Outcome direct =
+        request.operation() instanceof Operation.Read read
+            ? reads.get(shard).read(read, request.consistency())
+            : null;
+    if (direct != null) {
+      whenDone.accept(direct);
+    } else {
+      sessions.get(shard).tell(new ShardSession.Submit(request, whenDone));
+    }
+  }
+
+  private static Consumer<Outcome> answer(Request request, Consumer<Outcome> whenDone) {
+    return request.ack() == Ack.DISK ? outcome -> whenDone.accept(onDisk(outcome)) : whenDone;
+  }
+
+  /** Where a commit needs the disks of a majority, a committed write is on them. */
+  private static Outcome onDisk(Outcome outcome) {
+    return outcome instanceof Outcome.Done(Result result, Assurance.Acknowledged quorum)
+        ? new Outcome.Done(result, new Assurance.Acknowledged(Ack.DISK))
+        : outcome;
+  }
+
+  private Optional<Refusal> refuseAcrossShards(Operation operation) {
+    return switch (operation) {
+      case Operation.Batch _, Operation.Steps _, Operation.ReadEach _ ->
+          refuseUnlessOfOneShard(operation);
+      case Operation.Read _, Operation.Change _, Operation.SetMany _ -> Optional.empty();
+    };
+  }
+
+  private Optional<Refusal> refuseUnlessOfOneShard(Operation operation) {
+    List<Key> keys = operation.keys();
+    if (keys.isEmpty()) {
+      return Optional.of(new Refusal.Invalid("a batch needs at least one key"));
+    }
+    int shard = shardOf(keys.getFirst());
+    return keys.stream().allMatch(key -> shardOf(key) == shard)
+        ? Optional.empty()
+        : Optional.of(new Refusal.CrossShard());
   }
 
   @Override
@@ -128,18 +191,16 @@ public final class ShardRouter implements Router {
   @Override
   public void copies(
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
-    ReplicaReads.Question question =
-        new ReplicaReads.Question(key, voters, needed, timeout, whenDone);
-    sessions.get(shardOf(key)).tell(new ShardSession.AskCopies(question));
+    sessions
+        .get(shardOf(key))
+        .tell(new ShardSession.ReadReplicas(key, voters, needed, timeout, whenDone));
   }
 
   @Override
   public void raise(
       int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
     if (limits.allowsSkips()) {
-      sessions
-          .get(shard)
-          .tell(new ShardSession.Raise(new RevisionRaise.Order(floor, timeout, whenDone)));
+      sessions.get(shard).tell(new ShardSession.Raise(floor, timeout, whenDone));
     } else {
       whenDone.accept(
           Optional.of(
@@ -154,102 +215,8 @@ public final class ShardRouter implements Router {
   }
 
   @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
-    Optional<Refusal> refusal = refuse(request);
-    if (refusal.isPresent()) {
-      whenDone.accept(new Outcome.Refused(refusal.get()));
-      return;
-    }
-    Consumer<Outcome> answer = answer(request, whenDone);
-    List<Part> parts = new OperationSplit(shards()).parts(request.operation());
-    if (parts.size() == 1) {
-      Part part = parts.getFirst();
-      send(part.shard(), request.of(part.operation()), answer);
-      return;
-    }
-    if (request.operation() instanceof Operation.Write
-        && isMemoryFull()
-        && parts.stream().anyMatch(part -> isMemoryFull(part.shard()))) {
-      // some shards would do their part while others have no memory for theirs
-      whenDone.accept(new Outcome.Refused(Refusal.Busy.FULL));
-      return;
-    }
-    OutcomeCollector collector =
-        OutcomeCollector.of(request.operation(), parts, answerBytes, answer);
-    for (int i = 0; i < parts.size(); i++) {
-      int at = i;
-      Part part = parts.get(i);
-      send(part.shard(), request.of(part.operation()), outcome -> collector.arrived(at, outcome));
-    }
-  }
-
-  @Override
-  public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-    Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, request);
-    if (refusal.isPresent()) {
-      whenDone.accept(new Outcome.Refused(refusal.get()));
-    } else {
-      send(shard, request, answer(request, whenDone));
-    }
-  }
-
-  private static Consumer<Outcome> answer(Request request, Consumer<Outcome> whenDone) {
-    return request.ack() == Ack.DISK ? outcome -> whenDone.accept(onDisk(outcome)) : whenDone;
-  }
-
-  @Override
   public @Nullable Glance glance(int shard, Consistency consistency) {
     DirectReads.Glance glance = reads.get(shard).glance(consistency);
     return glance == null ? null : glance::read;
   }
-
-  private void send(int shard, Request request, Consumer<Outcome> whenDone) {
-    Outcome direct =
-        request.operation() instanceof Operation.Read read
-            ? reads.get(shard).read(read, request.consistency())
-            : null;
-    if (direct != null) {
-      whenDone.accept(direct);
-    } else {
-      sessions.get(shard).tell(new ShardSession.Submit(request, whenDone));
-    }
-  }
-
-  /** Where a commit needs the disks of a majority, a committed write is on them. */
-  private static Outcome onDisk(Outcome outcome) {
-    return outcome instanceof Outcome.Done(Result result, Assurance.Acknowledged quorum)
-        ? new Outcome.Done(result, new Assurance.Acknowledged(Ack.DISK))
-        : outcome;
-  }
-
-  private Optional<Refusal> refuse(Request request) {
-    Optional<Refusal> mode = FeatureCheck.ofKeyspace(keyspace, request);
-    if (mode.isPresent()) {
-      return mode;
-    }
-    return switch (request.operation()) {
-      case Operation.Batch batch -> refuseUnlessOfOneShard(batch);
-      case Operation.Steps steps -> refuseUnlessOfOneShard(steps);
-      case Operation.ReadEach each -> refuseUnlessOfOneShard(each);
-      case Operation.Read _, Operation.Change _, Operation.SetMany _ -> Optional.empty();
-    };
-  }
-
-  private Optional<Refusal> refuseUnlessOfOneShard(Operation operation) {
-    List<Key> keys = operation.keys();
-    if (keys.isEmpty()) {
-      return Optional.of(new Refusal.Invalid("a batch needs at least one key"));
-    }
-    int shard = shardOf(keys.getFirst());
-    return keys.stream().allMatch(key -> shardOf(key) == shard)
-        ? Optional.empty()
-        : Optional.of(new Refusal.CrossShard());
-  }
-
-  /**
-   * One shard's part of an operation.
-   *
-   * @param positions where the keys of this part stand in the whole operation
-   */
-  public record Part(int shard, Operation operation, List<Integer> positions) {}
 }

@@ -6,10 +6,13 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Copies;
+import dev.memdi.api.Key;
+import dev.memdi.api.NumberedRead;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Revision;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.LeaderChange;
@@ -48,10 +51,13 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   public record OpenCopy(Consumer<ShardCopy.Opening> whenDone) implements Command {}
 
   /** See {@link Router#copies}. */
-  public record AskCopies(ReplicaReads.Question question) implements Command {}
+  public record ReadReplicas(
+      Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone)
+      implements Command {}
 
   /** See {@link Router#raise}. */
-  record Raise(RevisionRaise.Order order) implements Command {}
+  record Raise(Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone)
+      implements Command {}
 
   public record LeaderChanged(LeaderChange change) implements Command {}
 
@@ -140,85 +146,26 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private Behavior<Command> on(Command command) {
     switch (command) {
       case Submit submit -> submit(submit);
-      case Poll poll -> {
-        ChangesQuery.Question question =
-            new ChangesQuery.Question(shard, poll.prefix(), poll.from(), poll.whenDone());
-        List<ActorRef<ShardReplica.Command>> replicas =
-            search.toBeWatched().stream().map(refs::replica).toList();
-        getContext()
-            .spawnAnonymous(
-                ChangesQuery.create(
-                    question, replicas, search.leaderOfReplica().map(refs::replica)));
+      case Flush _ -> {
+        flushing = false;
+        sendWaiting();
       }
-      case OpenCopy copy ->
-          getContext()
-              .spawnAnonymous(
-                  CopyDownload.create(
-                      shard,
-                      new ReplicaRefs(getContext().getSystem(), shard),
-                      search.possibleLeaders(),
-                      copy.whenDone()));
-      case AskCopies(ReplicaReads.Question question) ->
-          getContext()
-              .spawnAnonymous(
-                  ReplicaReads.create(
-                      question,
-                      new ReplicaRefs(getContext().getSystem(), shard),
-                      search.possibleLeaders().stream()
-                          .filter(peer -> question.voters().contains(peer.id().name()))
-                          .toList()));
-      case Raise(RevisionRaise.Order order) ->
-          getContext()
-              .spawnAnonymous(
-                  RevisionRaise.create(
-                      order,
-                      new ReplicaRefs(getContext().getSystem(), shard),
-                      search.possibleLeaders()));
       case Answered answered -> pending.answered(answered.answers(), clock.nanos());
       case Rejected rejected -> rejected(rejected.rejected());
       case LeaderChanged changed -> leaderChanged(changed.change());
       case ViewChanged changed -> search.viewChanged(changed.view());
-      case Flush flush -> {
-        flushing = false;
-        sendWaiting();
-      }
-      case Tick tick -> tick();
+      case Poll poll -> spawn(changesQuery(poll));
+      case OpenCopy copy ->
+          spawn(CopyDownload.create(shard, refs, search.possibleLeaders(), copy.whenDone()));
+      case ReadReplicas read -> spawn(ReplicaReads.create(read, refs, search.possibleLeaders()));
+      case Raise raise -> spawn(RevisionRaise.create(raise, refs, search.possibleLeaders()));
+      case Tick _ -> tick();
       case Dropped dropped -> {
         return dropped(Refusal.Invalid.noKeyspace(dropped.keyspace()));
       }
-      case Ended late -> {}
+      case Ended _ -> {}
     }
     return this;
-  }
-
-  private Behavior<Command> dropped(Refusal refusal) {
-    pending.dropped(refusal);
-    timers.cancelAll();
-    return refusing(shard, refusal);
-  }
-
-  /** What is left of a session for a while when its keyspace was dropped. */
-  public static Behavior<Command> refusing(int shard, Refusal refusal) {
-    return Behaviors.withTimers(timers -> {
-      timers.startSingleTimer(Ended.class, new Ended(), LATEST);
-      return Behaviors.receiveMessage(command -> {
-        switch (command) {
-          case Submit submit -> submit.whenDone().accept(new Outcome.Refused(refusal));
-          case Poll poll ->
-              poll.whenDone()
-                  .accept(new Changes(shard, poll.from(), poll.from(), false, List.of()));
-          case OpenCopy copy -> copy.whenDone().accept(new ShardCopy.Opening.Refused(refusal));
-          case AskCopies(ReplicaReads.Question question) ->
-              question.whenDone().accept(new Copies(question.voters().size(), List.of()));
-          case Raise(RevisionRaise.Order order) -> order.whenDone().accept(Optional.of(refusal));
-          case Ended ended -> {
-            return Behaviors.stopped();
-          }
-          default -> {} // nothing is sent any more
-        }
-        return Behaviors.same();
-      });
-    });
   }
 
   private void submit(Submit submit) {
@@ -229,11 +176,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     }
     if (!flushing) {
       flushing = true;
-      getContext()
-          .getSelf()
-          .tell(
-              new Flush()); // queued behind the rest of the mailbox, so that all of it becomes one
-      // burst
+      // queued behind the rest of the mailbox, so that all of it becomes one burst
+      getContext().getSelf().tell(new Flush());
     }
     if (!ticking) {
       ticking = true;
@@ -241,14 +185,14 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     }
   }
 
+  /** Sends local reads to any replica, and writes and linearizable reads to the leader. */
   private void sendWaiting() {
     long now = clock.nanos();
-    pending
-        .localReads(now)
-        .ifPresent(reads ->
-            refs.replicator(
-                    search.hasReplica() ? self : search.leader().orElseGet(search::someNode))
-                .tell(new Replicator.ReadLocal(reads, answersTo)));
+    Optional<List<NumberedRead>> local = pending.localReads(now);
+    if (local.isPresent()) {
+      Peer replica = search.hasReplica() ? self : search.leader().orElseGet(search::someNode);
+      refs.replicator(replica).tell(new Replicator.ReadLocal(local.get(), answersTo));
+    }
     if (search.leader().isEmpty()) {
       return;
     }
@@ -304,5 +248,48 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     }
     search.look(pending.sendOverdueAgain(now), now);
     sendWaiting();
+  }
+
+  /** Work that takes several messages runs in an actor of its own. */
+  private void spawn(Behavior<?> work) {
+    getContext().spawnAnonymous(work);
+  }
+
+  private Behavior<?> changesQuery(Poll poll) {
+    return ChangesQuery.create(
+        shard,
+        poll,
+        search.toBeWatched().stream().map(refs::replica).toList(),
+        search.leaderOfReplica().map(refs::replica));
+  }
+
+  private Behavior<Command> dropped(Refusal refusal) {
+    pending.dropped(refusal);
+    timers.cancelAll();
+    return refusing(shard, refusal);
+  }
+
+  /** What is left of a session for a while when its keyspace was dropped. */
+  public static Behavior<Command> refusing(int shard, Refusal refusal) {
+    return Behaviors.withTimers(timers -> {
+      timers.startSingleTimer(Ended.class, new Ended(), LATEST);
+      return Behaviors.receiveMessage(command -> {
+        switch (command) {
+          case Submit submit -> submit.whenDone().accept(new Outcome.Refused(refusal));
+          case Poll poll ->
+              poll.whenDone()
+                  .accept(new Changes(shard, poll.from(), poll.from(), false, List.of()));
+          case OpenCopy copy -> copy.whenDone().accept(new ShardCopy.Opening.Refused(refusal));
+          case ReadReplicas read ->
+              read.whenDone().accept(new Copies(read.voters().size(), List.of()));
+          case Raise raise -> raise.whenDone().accept(Optional.of(refusal));
+          case Ended _ -> {
+            return Behaviors.stopped();
+          }
+          default -> {} // nothing is sent any more
+        }
+        return Behaviors.same();
+      });
+    });
   }
 }

@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Groups the writes that are to be sent. A burst has writes of one edge: this node, or a client
@@ -40,8 +39,7 @@ final class WriteBursts {
 
   /** The waiting ones of {@code writes}, in as few bursts as the size limit allows. */
   List<WriteBurst> of(Map<Long, PendingOperation> writes, long now) {
-    List<Group> groups = new ArrayList<>();
-    Map<Long, Group> bySession = new LinkedHashMap<>();
+    Map<Long, Group> groups = new LinkedHashMap<>();
     long floor = 0;
     Group last = null;
     for (Map.Entry<Long, PendingOperation> entry : writes.entrySet()) {
@@ -53,29 +51,17 @@ final class WriteBursts {
       if (pending.waiting) {
         boolean ackLeader = mayAckByLeader(pending);
         if (last == null || last.session() != session || last.ackLeader() != ackLeader) {
-          last = group(session, ackLeader, groups, bySession);
+          long key = ackLeader ? 1 : session; // no session has the number 1
+          last = groups.computeIfAbsent(key, _ -> new Group(session, ackLeader, new ArrayList<>()));
         }
         last.writes().add(entry);
       }
     }
     List<WriteBurst> bursts = new ArrayList<>();
-    for (Group group : groups) {
+    for (Group group : groups.values()) {
       encode(group, floor, now, bursts);
     }
     return bursts;
-  }
-
-  private static Group group(
-      long session, boolean ackLeader, List<Group> groups, Map<Long, Group> bySession) {
-    long key = ackLeader ? 1 : session; // no session has that number
-    @Nullable Group known = bySession.get(key);
-    if (known != null) {
-      return known;
-    }
-    Group group = new Group(session, ackLeader, new ArrayList<>());
-    bySession.put(key, group);
-    groups.add(group);
-    return group;
   }
 
   private void encode(Group group, long ownFloor, long now, List<WriteBurst> bursts) {

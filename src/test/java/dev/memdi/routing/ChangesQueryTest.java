@@ -44,7 +44,8 @@ class ChangesQueryTest {
       List<TestProbe<ShardReplica.Command>> replicas) {
     kit.spawn(
         ChangesQuery.create(
-            new ChangesQuery.Question(SHARD, Bytes.utf8("p"), from, pieces.getRef()::tell),
+            SHARD,
+            new ShardSession.Poll(Bytes.utf8("p"), from, pieces.getRef()::tell),
             replicas.stream().map(TestProbe::getRef).toList(),
             leader.map(TestProbe::getRef)));
   }

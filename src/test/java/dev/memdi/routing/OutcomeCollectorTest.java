@@ -73,12 +73,12 @@ class OutcomeCollectorTest {
   }
 
   private static Outcome gather(Operation operation, long bytes, Result... results) {
-    List<ShardRouter.Part> parts = new ArrayList<>();
+    List<OutcomeCollector.Part> parts = new ArrayList<>();
     for (int i = 0; i < results.length; i++) {
-      parts.add(new ShardRouter.Part(i, operation, List.of(i)));
+      parts.add(new OutcomeCollector.Part(i, operation, List.of(i)));
     }
     List<Outcome> outcomes = new ArrayList<>();
-    OutcomeCollector gathering = OutcomeCollector.of(operation, parts, bytes, outcomes::add);
+    OutcomeCollector gathering = new OutcomeCollector(operation, parts, bytes, outcomes::add);
     for (int i = 0; i < results.length; i++) {
       gathering.arrived(i, new Outcome.Done(results[i], NOW));
     }

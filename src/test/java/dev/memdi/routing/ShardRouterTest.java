@@ -60,10 +60,10 @@ class ShardRouterTest {
             Ack.QUORUM,
             Consistency.LINEARIZABLE);
     router =
-        new ShardRouter(
+        ShardRouter.ofShards(
+            keyspace,
             sessions.stream().map(TestInbox::getRef).toList(),
             reads,
-            keyspace,
             Long.MAX_VALUE,
             new ClusterLimits(() -> full, this::isFull));
   }

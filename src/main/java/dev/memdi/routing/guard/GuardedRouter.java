@@ -22,9 +22,9 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.OutcomeCollector;
+import dev.memdi.routing.OutcomeCollector.Part;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
-import dev.memdi.routing.ShardRouter.Part;
 import dev.memdi.routing.guard.KeyRights.Denial;
 import java.time.Duration;
 import java.util.List;
@@ -167,13 +167,8 @@ public final class GuardedRouter implements Router {
   private void readAll(
       Execution execution, Request request, List<Operation> reads, Consumer<Outcome> whenDone) {
     List<Part> parts = reads.stream().map(read -> new Part(0, read, List.of())).toList();
-    OutcomeCollector collector =
-        OutcomeCollector.of(
-            request.operation(), parts, limits.get().sessionPendingBytes(), whenDone);
-    for (int i = 0; i < reads.size(); i++) {
-      int at = i;
-      execution.start(request.of(reads.get(i)), outcome -> collector.arrived(at, outcome));
-    }
+    new OutcomeCollector(request.operation(), parts, limits.get().sessionPendingBytes(), whenDone)
+        .start((part, whenPartDone) -> execution.start(request.of(part.operation()), whenPartDone));
   }
 
   @Override
@@ -278,11 +273,7 @@ public final class GuardedRouter implements Router {
   public void raise(
       int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
     boolean allowed = rights().write().isAll();
-    audit.record(
-        caller,
-        "raise-revisions",
-        keyspace().name() + "/" + shard,
-        allowed ? AuditLog.Outcome.DONE : AuditLog.Outcome.DENIED);
+    record("raise-revisions", shard, allowed);
     if (allowed) {
       router.raise(shard, floor, timeout, whenDone);
     } else {
@@ -296,16 +287,17 @@ public final class GuardedRouter implements Router {
   public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
     User user = caller.user();
     boolean allowed = user.grants().allows(Verb.OPERATE);
-    audit.record(
-        caller,
-        "copy-shard",
-        keyspace().name() + "/" + shard,
-        allowed ? AuditLog.Outcome.DONE : AuditLog.Outcome.DENIED);
+    record("copy-shard", shard, allowed);
     if (allowed) {
       router.copy(shard, opening -> whenDone.accept(guarded(opening)));
     } else {
       whenDone.accept(new ShardCopy.Opening.Refused(user.denied(Verb.OPERATE, "")));
     }
+  }
+
+  private void record(String action, int shard, boolean allowed) {
+    AuditLog.Outcome outcome = allowed ? AuditLog.Outcome.DONE : AuditLog.Outcome.DENIED;
+    audit.record(caller, action, keyspace().name() + "/" + shard, outcome);
   }
 
   private ShardCopy.Opening guarded(ShardCopy.Opening opening) {

@@ -170,13 +170,10 @@ record KeyRights(
     return Optional.of(new Denial(verb, keyspace, key));
   }
 
-  private interface Check<T> {
-    Optional<Denial> refuse(T part);
-  }
-
-  private static <T> Optional<Denial> firstOf(List<? extends T> parts, Check<T> check) {
+  private static <T> Optional<Denial> firstOf(
+      List<? extends T> parts, Function<T, Optional<Denial>> check) {
     for (T part : parts) {
-      Optional<Denial> denial = check.refuse(part);
+      Optional<Denial> denial = check.apply(part);
       if (denial.isPresent()) {
         return denial;
       }

@@ -6,7 +6,6 @@ import dev.memdi.leaderless.Drop;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.data.PartitionCopy;
 import dev.memdi.leaderless.data.PartitionHistory;
-import dev.memdi.routing.ReplicaReads;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
 import java.time.Duration;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -28,72 +26,68 @@ public final class PartitionSession {
   /** How long whoever waits for changes waits before it asks again. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  private PartitionSession() {}
+  private final ActorContext<ShardSession.Command> context;
+  private final ActorRef<Partition.Command> partition;
+  private final PartitionHistory history;
+  private final AtomicInteger openSnapshots = new AtomicInteger();
 
-  /**
-   * @param history of the partition
-   */
-  public static Behavior<ShardSession.Command> create(
-      ActorRef<Partition.Command> partition, PartitionHistory history) {
-    AtomicInteger copies = new AtomicInteger();
-    return Behaviors.setup(context ->
-        Behaviors.receiveMessage(command -> {
-          if (command instanceof ShardSession.Dropped(String keyspace)) {
-            partition.tell(new Drop());
-            return ShardSession.refusing(0, Refusal.Invalid.noKeyspace(keyspace));
-          }
-          on(command, partition, history, copies, context);
-          return Behaviors.same();
-        }));
+  private PartitionSession(
+      ActorContext<ShardSession.Command> context,
+      ActorRef<Partition.Command> partition,
+      PartitionHistory history) {
+    this.context = context;
+    this.partition = partition;
+    this.history = history;
   }
 
-  private static void on(
-      ShardSession.Command command,
-      ActorRef<Partition.Command> partition,
-      PartitionHistory history,
-      AtomicInteger copies,
-      ActorContext<ShardSession.Command> context) {
+  public static Behavior<ShardSession.Command> create(
+      ActorRef<Partition.Command> partition, PartitionHistory history) {
+    return Behaviors.setup(
+        context -> Behaviors.receiveMessage(new PartitionSession(context, partition, history)::on));
+  }
+
+  private Behavior<ShardSession.Command> on(ShardSession.Command command) {
     switch (command) {
       case ShardSession.Submit submit ->
           partition.tell(new Partition.Submit(submit.request(), submit.whenDone()));
-      case ShardSession.Poll poll -> {
-        PartitionHistory.Question question =
-            new PartitionHistory.Question(poll.prefix(), poll.from(), poll.whenDone());
-        if (!history.ask(question)) {
-          context
-              .getSystem()
-              .scheduler()
-              .scheduleOnce(
-                  PATIENCE, () -> history.dismiss(question), context.getExecutionContext());
-        }
-      }
+      case ShardSession.Poll poll -> poll(poll);
       case ShardSession.OpenCopy(Consumer<ShardCopy.Opening> whenDone) ->
-          partition.tell(
-              new Partition.OpenCopy(copy ->
-                  whenDone.accept(opening(copy, context.getSelf(), copies, context.getSystem()))));
-      case ShardSession.AskCopies(ReplicaReads.Question question) ->
-          question.whenDone().accept(new Copies(question.voters().size(), List.of()));
+          partition.tell(new Partition.OpenCopy(copy -> whenDone.accept(opening(copy))));
+      case ShardSession.ReadReplicas read ->
+          read.whenDone().accept(new Copies(read.voters().size(), List.of()));
+      case ShardSession.Dropped(String keyspace) -> {
+        partition.tell(new Drop());
+        return ShardSession.refusing(0, Refusal.Invalid.noKeyspace(keyspace));
+      }
       default -> {} // about shards
+    }
+    return Behaviors.same();
+  }
+
+  private void poll(ShardSession.Poll poll) {
+    PartitionHistory.Question question =
+        new PartitionHistory.Question(poll.prefix(), poll.from(), poll.whenDone());
+    if (!history.ask(question)) {
+      context
+          .getSystem()
+          .scheduler()
+          .scheduleOnce(PATIENCE, () -> history.dismiss(question), context.getExecutionContext());
     }
   }
 
-  /**
-   * @param copies the number of those that are open
-   */
-  private static ShardCopy.Opening opening(
-      Optional<PartitionCopy> copy,
-      ActorRef<ShardSession.Command> session,
-      AtomicInteger copies,
-      ActorSystem<?> system) {
+  /** Runs on the partition's thread. {@code copy} is empty if this node has no replica. */
+  private ShardCopy.Opening opening(Optional<PartitionCopy> copy) {
     if (copy.isEmpty()) {
+      ActorRef<ShardSession.Command> self = context.getSelf();
       return new ShardCopy.Opening.Opened(
           new ScannedCopy(
-              (request, whenDone) -> session.tell(new ShardSession.Submit(request, whenDone))));
+              (request, whenDone) -> self.tell(new ShardSession.Submit(request, whenDone))));
     }
-    if (copies.incrementAndGet() > LocalCopy.MOST) {
-      copies.decrementAndGet();
+    if (openSnapshots.incrementAndGet() > LocalCopy.MOST) {
+      openSnapshots.decrementAndGet();
       return new ShardCopy.Opening.Refused(new Refusal.Busy("the list of open copies"));
     }
-    return new ShardCopy.Opening.Opened(new LocalCopy(copy.get(), system, copies::decrementAndGet));
+    return new ShardCopy.Opening.Opened(
+        new LocalCopy(copy.get(), context.getSystem(), openSnapshots::decrementAndGet));
   }
 }
