@@ -35,7 +35,7 @@ class HistoryFormatTest {
   private static final Key KEY = new Key(Bytes.wrap(new byte[] {0, '"', '\\', 'k', -1, ' ', ')'}));
   private static final Revision AT = new Revision(12);
 
-  private static ClientHistory everything() {
+  private static List<Operation> operations() {
     Operation.Set set =
         new Operation.Set(
             KEY,
@@ -43,34 +43,36 @@ class HistoryFormatTest {
             new Expiry.After(Duration.ofMillis(1500)),
             new Condition.AtRevision(AT));
     Operation.Delete delete = new Operation.Delete(KEY, new Condition.Holds(Bytes.utf8("é, [x]")));
-    List<Operation> operations =
-        List.of(
-            new Operation.Get(KEY),
-            new Operation.Contains(KEY),
-            new Operation.GetMany(List.of(KEY, Key.utf8("b"))),
-            new Operation.Scan(Bytes.utf8("p"), Optional.of(KEY), 7),
-            new Operation.Scan(Bytes.EMPTY, Optional.empty(), 7),
-            new Operation.Count(Bytes.EMPTY),
-            set,
-            delete,
-            new Operation.Increment(KEY, Long.MIN_VALUE),
-            new Operation.Append(KEY, Bytes.utf8("none")),
-            new Operation.SetMany(List.of(set, Operation.Set.of(KEY, Bytes.utf8("1")))),
-            new Operation.Batch(
-                List.of(new Operation.Check(KEY, Condition.ABSENT)), List.of(set, delete)),
-            new Operation.Batch(List.of(), List.of()),
-            new Operation.Steps(
-                List.of(new Operation.Check(KEY, Condition.PRESENT)),
-                List.of(
-                    new Step.Look(KEY),
-                    new Step.Peek(KEY),
-                    new Step.Make(set),
-                    new Step.Together(new Operation.Batch(List.of(), List.of(delete))),
-                    new Step.Retime(KEY, Optional.of(Duration.ZERO), Step.When.SOME_EARLIER),
-                    new Step.Retime(KEY, Optional.empty(), Step.When.ALWAYS),
-                    new Step.Splice(KEY, Step.Splice.END, Bytes.utf8("x")),
-                    new Step.AddDecimal(KEY, new BigDecimal("-0.50")),
-                    new Step.Copy(KEY, Key.utf8("b"), true, false))));
+    return List.of(
+        new Operation.Get(KEY),
+        new Operation.Contains(KEY),
+        new Operation.GetMany(List.of(KEY, Key.utf8("b"))),
+        new Operation.Scan(Bytes.utf8("p"), Optional.of(KEY), 7),
+        new Operation.Scan(Bytes.EMPTY, Optional.empty(), 7),
+        new Operation.Count(Bytes.EMPTY),
+        set,
+        delete,
+        new Operation.Increment(KEY, Long.MIN_VALUE),
+        new Operation.Append(KEY, Bytes.utf8("none")),
+        new Operation.SetMany(List.of(set, Operation.Set.of(KEY, Bytes.utf8("1")))),
+        new Operation.Batch(
+            List.of(new Operation.Check(KEY, Condition.ABSENT)), List.of(set, delete)),
+        new Operation.Batch(List.of(), List.of()),
+        new Operation.Steps(
+            List.of(new Operation.Check(KEY, Condition.PRESENT)),
+            List.of(
+                new Step.Look(KEY),
+                new Step.Peek(KEY),
+                new Step.Make(set),
+                new Step.Together(new Operation.Batch(List.of(), List.of(delete))),
+                new Step.Retime(KEY, Optional.of(Duration.ZERO), Step.When.SOME_EARLIER),
+                new Step.Retime(KEY, Optional.empty(), Step.When.ALWAYS),
+                new Step.Splice(KEY, Step.Splice.END, Bytes.utf8("x")),
+                new Step.AddDecimal(KEY, new BigDecimal("-0.50")),
+                new Step.Copy(KEY, Key.utf8("b"), true, false))));
+  }
+
+  private static List<Outcome> outcomes() {
     Result.Found found = new Result.Found(Bytes.utf8("v"), AT, Optional.of(Duration.ofNanos(5)));
     List<Result> results =
         List.of(
@@ -101,7 +103,12 @@ class HistoryFormatTest {
     outcomes.add(new Outcome.Done(results.get(2), new Assurance.Acknowledged(Ack.LEADER)));
     outcomes.add(new Outcome.Done(results.get(0), new Assurance.Stale(Duration.ofSeconds(2))));
     outcomes.add(new Outcome.Unknown("timed out"));
+    return outcomes;
+  }
 
+  private static ClientHistory everything() {
+    List<Operation> operations = operations();
+    List<Outcome> outcomes = outcomes();
     List<HistoryEvent> events = new ArrayList<>();
     for (int i = 0; i < Math.max(operations.size(), outcomes.size()); i++) {
       Operation operation = operations.get(i % operations.size());

@@ -18,6 +18,7 @@ import dev.memdi.store.StoreRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Bugs that replicated stores really had, each as one rule broken. Every one must be caught. Those
@@ -115,7 +116,14 @@ final class Bugs {
             }));
   }
 
+  /** Bugs that need no disk. */
   static List<Bug> all() {
+    return Stream.of(ofReplicationAndLeases(), ofReads(), ofReplicaState(), ofWrites())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static List<Bug> ofReplicationAndLeases() {
     return List.of(
         Bug.of(
             "acknowledges before the quorum",
@@ -164,7 +172,11 @@ final class Bugs {
                     && majorityConfirmedAt != RaftCore.NEVER
                     && now - majorityConfirmedAt < 2 * parameters.leaseNanos();
               }
-            }),
+            }));
+  }
+
+  private static List<Bug> ofReads() {
+    return List.of(
         Bug.of(
             "answers reads as a leader without asking whether it still is one",
             new SafetyRules() {
@@ -197,7 +209,11 @@ final class Bugs {
             },
             RemovedWriteRules.SOUND,
             Edge.SOUND,
-            false),
+            false));
+  }
+
+  private static List<Bug> ofReplicaState() {
+    return List.of(
         Bug.of(
             "leaves the members out of snapshots",
             new SafetyRules() {
@@ -228,7 +244,11 @@ final class Bugs {
               public boolean isSaved(boolean committedElsewhere) {
                 return false;
               }
-            }),
+            }));
+  }
+
+  private static List<Bug> ofWrites() {
+    return List.of(
         Bug.of(
             "does a repeated operation twice",
             new StoreRules() {
