@@ -80,9 +80,9 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
                 () -> replica.actor.getSelf().tell(new ShardReplica.Established()),
                 () -> replica.actor.getSelf().tell(new ShardReplica.Discard(created.self())),
                 why -> replica.actor.getSelf().tell(new ShardReplica.LogFailed(why)))));
-    replicator.tell(new Replicator.ViewChanged(replica.view, replica.unwanted, replica.assignment));
+    replicator.tell(replica.cluster);
     if (replica.steppingAside) {
-      replicator.tell(new Replicator.StepAside());
+      replicator.tell(new ShardReplica.StepAside());
     }
     if (isRecovered() ? initialState.isAlone() : isFirstCandidate(initialState)) {
       elections.tell(new ElectionCoordinator.Suspect()); // there is no leader to wait for
@@ -107,9 +107,8 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
       case ShardReplica.ReadChanges read ->
           store.tell(new Store.ReadChanges(read.prefix(), read.from(), read.replyTo()));
       case ShardReplica.ViewChanged changed -> {
-        replica.viewChanged(changed);
-        replicator.tell(
-            new Replicator.ViewChanged(changed.view(), changed.unwanted(), changed.assignment()));
+        replica.cluster = changed;
+        replicator.tell(changed);
       }
       case ShardReplica.ConnectionLost lost ->
           heartbeats.tell(new HeartbeatMonitor.ConnectionLost(lost.node()));
@@ -117,12 +116,12 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
           heartbeats.tell(new HeartbeatMonitor.LeaderAwaited());
       case ShardReplica.StepAside aside -> {
         replica.steppingAside = true;
-        replicator.tell(new Replicator.StepAside());
+        replicator.tell(aside);
       }
       case ShardReplica.Drop drop -> {
         return DroppedReplica.begin(replica);
       }
-      case ShardReplica.Settle settle -> replicator.tell(new Replicator.Settle(settle.replyTo()));
+      case ShardReplica.Settle settle -> replicator.tell(settle);
       case ShardReplica.Dismiss dismiss
           when dismiss.lineage() != created.initialVoters().lineage() -> {
         if (rollback.isPossible()) {
@@ -154,22 +153,16 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
         replica.log().info("shard {}: the replica was removed; its data is deleted", replica.shard);
         return log.isPresent()
             ? RecoveringReplica.discard(replica, log.get())
-            : RemovedReplica.begin(replica);
+            : BlankReplica.afterRemoval(replica);
       }
       case ShardReplica.Established now -> {
         rollback.established();
         replica.deleteQuarantined();
       }
       case ShardReplica.Disposed disposed -> replica.disposed(disposed.told());
-      case ShardReplica.Invite again -> {}
-      case ShardReplica.BootstrapDue late -> {}
-      case ShardReplica.Logged late -> {}
-      case ShardReplica.Recovered late -> {}
-      case ShardReplica.Unreadable late -> {}
-      case ShardReplica.Loaded late -> {}
-      case ShardReplica.Discarded late -> {}
-      case ShardReplica.Replaced late -> {}
-      case ShardReplica.TryAgain late -> {}
+      // meant for an earlier stage
+      case ShardReplica.Invite _, ShardReplica.BootstrapDue _ -> {}
+      case ShardReplica.Logged _, ShardReplica.OfRecovery _ -> {}
     }
     return this;
   }
@@ -181,7 +174,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
         replicator.tell(new Replicator.BlankSeen(blank.from().id()));
         tellOfShard(blank.from(), new ShardBootstrap.Ballot(0, created.self()));
         NodeId node = blank.from().id();
-        if (replica.view.node(node).isPresent() && rollback.isBlank(node) && isRecovered()) {
+        if (replica.view().node(node).isPresent() && rollback.isBlank(node) && isRecovered()) {
           return RecoveringReplica.rollBackCreation(replica);
         }
       }

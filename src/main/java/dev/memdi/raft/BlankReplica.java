@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
@@ -62,6 +63,27 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     announcedAt = replica.environment.clock().nanos() - ANNOUNCE_INTERVAL.toNanos();
     askedAt = announcedAt - HOLDS_BACK.toNanos();
     wake();
+  }
+
+  /**
+   * Replaces a removed replica that has no log. The blank replica starts when the old actors have
+   * stopped, so that their memory is free.
+   */
+  static Behavior<ShardReplica.Command> afterRemoval(ReplicaContext replica) {
+    replica.stopActors(child -> false);
+    replica.tryAgainIn(ReplicaContext.POLL_INTERVAL);
+    return Behaviors.receiveMessage(command -> {
+      if (command instanceof ShardReplica.AtAnyTime asked) {
+        return replica.holdsNothing(asked);
+      }
+      if (command instanceof ShardReplica.TryAgain) {
+        if (replica.left() == 0) {
+          return new BlankReplica(replica, Optional.empty(), true);
+        }
+        replica.tryAgainIn(ReplicaContext.POLL_INTERVAL);
+      }
+      return Behaviors.same();
+    });
   }
 
   /** Canvasses as soon as the interval since the last time allows. */
@@ -125,8 +147,8 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
               ? activate(creating.get())
               : this;
       case ShardReplica.ViewChanged changed -> {
-        boolean differs = !changed.view().equals(replica.view);
-        replica.viewChanged(changed);
+        boolean differs = !changed.view().equals(replica.view());
+        replica.cluster = changed;
         if (differs) {
           wake();
         }
@@ -140,18 +162,10 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
         yield this;
       }
       case ShardReplica.AtAnyTime asked -> replica.holdsNothing(asked);
-      case ShardReplica.ConnectionLost lost -> this;
-      case ShardReplica.LeaderAwaited awaited -> this;
-      case ShardReplica.Established late -> this;
-      case ShardReplica.AskIfNeeded asked -> this;
-      case ShardReplica.Discard late -> this;
-      case ShardReplica.LogFailed late -> this;
-      case ShardReplica.Recovered late -> this;
-      case ShardReplica.Unreadable late -> this;
-      case ShardReplica.Loaded late -> this;
-      case ShardReplica.Discarded late -> this;
-      case ShardReplica.Replaced late -> this;
-      case ShardReplica.TryAgain late -> this;
+      // meant for an earlier stage, or for a member
+      case ShardReplica.OfRecovery _, ShardReplica.Established _, ShardReplica.Discard _ -> this;
+      case ShardReplica.LogFailed _, ShardReplica.ConnectionLost _ -> this;
+      case ShardReplica.LeaderAwaited _, ShardReplica.AskIfNeeded _ -> this;
     };
   }
 
@@ -171,7 +185,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     }
     ShardBootstrap.Reaction proposal =
         mayBootstrap
-            ? bootstrap.prepare(replica.view, replica.environment.cluster().expect())
+            ? bootstrap.prepare(replica.view(), replica.environment.cluster().expect())
             : ShardBootstrap.Reaction.nothing(bootstrap);
     if (reports.isEmpty() && proposal.sends().isEmpty()) {
       rest();
@@ -187,7 +201,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     Peer process = replica.environment.self();
     return log.isEmpty() && isFirstOfProcess()
         ? List.of()
-        : replica.view.nodes().stream()
+        : replica.view().nodes().stream()
             .filter(ClusterView.Node::reachable)
             .map(node -> new Peer(node.id(), node.address()))
             .filter(peer -> !peer.equals(process))
@@ -214,19 +228,20 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
       if (log.isPresent() && mayBootstrap) {
         // The shard exists. Nodes that return before its members must not found another.
         mayBootstrap = false;
-        write(new DurableChange.Discarded(), NOTED);
+        replica.write(log.orElseThrow(), new DurableChange.Discarded(), NOTED);
       }
       rest();
     }
     return mayBootstrap || message instanceof ShardBootstrap.Message.Declare
-        ? react(bootstrap.receive(message, replica.view))
+        ? react(bootstrap.receive(message, replica.view()))
         : this;
   }
 
   /** Whether that is another node, and no node in view comes before it. */
   private boolean isFirstOther(Peer proposer) {
     return !proposer.equals(replica.environment.self())
-        && replica.view.nodes().stream().allMatch(node -> node.id().compareTo(proposer.id()) >= 0);
+        && replica.view().nodes().stream()
+            .allMatch(node -> node.id().compareTo(proposer.id()) >= 0);
   }
 
   /**
@@ -273,17 +288,8 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
       return activate(created);
     }
     creating = Optional.of(created);
-    write(created, CREATING);
+    replica.write(log.orElseThrow(), created, CREATING);
     return this;
-  }
-
-  private void write(DurableChange change, long ticket) {
-    log.orElseThrow()
-        .tell(
-            new DurableLog.Append<>(
-                List.of(LogEvent.of(change)),
-                ticket,
-                replica.actor.messageAdapter(DurableLog.Reply.class, ShardReplica.Logged::new)));
   }
 
   private Behavior<ShardReplica.Command> activate(DurableChange.Created created) {

@@ -1,53 +1,95 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.Burst;
+import dev.memdi.api.NodeId;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
+import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.StepResult;
+import dev.memdi.raft.core.VoteRequest;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Payload;
+import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.raft.storage.WriteAhead;
+import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.ShardSnapshot;
+import dev.memdi.store.Store;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.slf4j.Logger;
 
 /**
- * Drives a replica's {@link RaftCore} step by step and has the effects of each step executed: some
- * at once, others when the changes that they wait for are durable.
+ * Passes inputs to a replica's {@link RaftCore}, and executes the effects of each step. Some
+ * effects are executed at once. The others wait in the {@link LogWriter} until the step's changes
+ * are durable.
  */
 final class CoreDriver {
   private final ReplicaEnvironment environment;
   private final int shard;
+  private final long lineage;
+  private final Peer self;
+  private final ReplicaRefs refs;
+  private final ReplicaActors actors;
+  private final AddressBook addresses;
   private final WriteQueue writes;
-  private final EffectExecutor effects;
+  private final ReadQueue reads;
   private final Optional<LogWriter> log;
+  private final LeaderNotifier notifier;
+  private final ReplayHoldback holdback;
+  private final SnapshotTransfer snapshots;
   private final Compaction compaction = new Compaction();
+  private final ActorRef<ShardSnapshot> capturedTo;
+  private final Logger logger;
   private RaftCore core;
+  private long passedToStore;
   private long historyBytes;
+  private Optional<ShardSnapshot> installed = Optional.empty(); // by the current step
+  private boolean established;
+  private boolean reportedBusy;
 
   /**
    * @param log empty if replicas are only in memory
    */
   CoreDriver(
       ReplicaEnvironment environment,
-      int shard,
+      ReplicaRefs refs,
+      Replicator.Start start,
       WriteQueue writes,
-      EffectExecutor effects,
+      ReadQueue reads,
       Optional<LogWriter> log,
-      RaftCore core) {
+      ActorRef<ShardSnapshot> capturedTo,
+      Logger logger) {
+    ShardBootstrap.InitialVoters initialVoters = start.initialState().initialVoters();
     this.environment = environment;
-    this.shard = shard;
+    this.shard = refs.shard();
+    this.core = start.initialState().core();
+    this.lineage = initialVoters.lineage();
+    this.self = new Peer(core.self(), environment.self().address());
+    this.refs = refs;
+    this.actors = start.actors();
+    this.addresses = new AddressBook(initialVoters);
     this.writes = writes;
-    this.effects = effects;
+    this.reads = reads;
     this.log = log;
+    this.notifier = new LeaderNotifier(shard, environment, self, actors);
+    this.holdback = new ReplayHoldback(actors.publishedTable(), core);
+    this.snapshots = new SnapshotTransfer(shard, environment.pace());
+    this.capturedTo = capturedTo;
+    this.logger = logger;
     this.historyBytes = environment.caches().historyBytes();
     environment.caches().started(shard);
-    this.core = core;
     if (log.isPresent()) {
       environment.listener().persisted(shard, core.log().lastIndex());
     }
@@ -58,15 +100,36 @@ final class CoreDriver {
     return core;
   }
 
+  AddressBook addresses() {
+    return addresses;
+  }
+
+  /** When this replica last heard from its leader, or {@link RaftCore#NEVER}. */
+  long leaderHeardAt() {
+    return notifier.heardAt();
+  }
+
+  /** The index up to which the store has received the committed entries. */
+  long passedToStore() {
+    return passedToStore;
+  }
+
+  DirectReads.Permit readPermit() {
+    return DirectReads.Permit.of(core, notifier.heardAt(), environment.clock().nanos());
+  }
+
   /** Called when the replica has ended: its log and its history take no memory any more. */
   void ended() {
     environment.caches().stopped(shard);
     environment.revisions().ifPresent(clock -> clock.replicaEnded(core.log().lastIndex()));
   }
 
+  // ---- steps ------------------------------------------------------------------------------------
+
+  /** Runs one step of the core, writes its changes and executes its effects. */
   void step(Input input) {
     if (input instanceof Input.Propose || input instanceof Input.Read) {
-      effects.busy();
+      busy();
     }
     if (input instanceof Input.BecomeLeader) {
       core = core.with(environment.parameters()); // whether it may accept a loss can change
@@ -75,12 +138,13 @@ final class CoreDriver {
     StepResult step = core.step(environment.clock().nanos(), input);
     core = step.next();
     environment.listener().stepped(shard, before, input, step);
-    effects.permitReads(core);
+    actors.reads().permit(readPermit()); // before any effect: see DirectReads
     writes.appended(step.persist());
     step.now().forEach(this::act);
-    Optional<ShardSnapshot> installed = effects.takeInstalled();
+    Optional<ShardSnapshot> toSave = installed;
+    installed = Optional.empty();
     if (log.isPresent()) {
-      if (log.get().write(step, installed)) {
+      if (log.get().write(step, toSave)) {
         settle(step.afterPersist(), step.next());
       }
       writeNext(log.get());
@@ -88,17 +152,13 @@ final class CoreDriver {
       // without a log, changes count as durable at once
       settle(step.afterPersist(), core);
     }
-    effects.news().tell(core, effects.addresses());
+    notifier.tell(core, addresses);
     compact();
-  }
-
-  private void act(Effect effect) {
-    effects.act(effect, core);
   }
 
   /** Executes the effects at once: all changes in {@code held} count as durable. */
   private void settle(List<Effect> effects, RaftCore held) {
-    act(effects);
+    actAfterPersist(effects);
     Log all = held.log();
     if (core.isLeader() && core.countsOn(all.lastIndex())) {
       step(new Input.Persisted(all.lastIndex(), all.lastTerm(), held.term()));
@@ -108,13 +168,13 @@ final class CoreDriver {
   /** Executes the effects that waited for this batch, which is durable. */
   private void settle(WriteAhead.Batch batch) {
     environment.listener().persisted(shard, batch.lastIndex());
-    act(batch.effects());
+    actAfterPersist(batch.effects());
     if (core.countsOn(batch.lastIndex())) {
       step(new Input.Persisted(batch.lastIndex(), batch.lastTerm(), batch.term()));
     }
   }
 
-  private void act(List<Effect> waited) {
+  private void actAfterPersist(List<Effect> waited) {
     environment.listener().settled(shard, core.self(), waited);
     waited.forEach(this::act);
   }
@@ -154,25 +214,25 @@ final class CoreDriver {
 
   private void capturedForFollowers(ShardSnapshot snapshot) {
     if (snapshot.index() < core.log().baseIndex()) {
-      effects.tooOld(snapshot);
+      logger.debug("shard {}: snapshot at {} is too old", shard, snapshot.index());
       act(new Effect.TakeSnapshot());
       return;
     }
     Log.Base base = core.log().baseAt(snapshot.index());
-    effects.offer(base, snapshot);
+    snapshots.offer(base, snapshot);
     step(new Input.SnapshotTaken(base, snapshot.chunkCount()));
   }
 
   /** Compacts the log in memory and on disk when it is large, and the history too. */
   private void compact() {
-    effects.releaseSnapshotUnless(core);
+    snapshots.releaseUnless(core);
     CacheBudget.Share share = environment.caches().share();
     if (share.historyBytes() != historyBytes) {
       historyBytes = share.historyBytes();
-      effects.limitHistory(historyBytes);
+      actors.store().tell(new Store.LimitHistory(historyBytes));
     }
     log.ifPresent(writer -> compactOnDisk(writer, share.log()));
-    compaction.due(core.log(), effects.passedToStore(), share.log()).ifPresent(this::step);
+    compaction.due(core.log(), passedToStore, share.log()).ifPresent(this::step);
   }
 
   private void compactOnDisk(LogWriter writer, RaftSettings.Snapshot limits) {
@@ -181,5 +241,205 @@ final class CoreDriver {
     } else if (writer.wantsSnapshot(limits)) {
       act(new Effect.TakeSnapshot());
     }
+  }
+
+  // ---- effects ----------------------------------------------------------------------------------
+
+  private void act(Effect effect) {
+    switch (effect) {
+      case Effect.Send(NodeId to, Message.SnapshotChunk chunk) ->
+          snapshots.fill(chunk, isMove(to)).ifPresent(whole -> send(to, whole));
+      case Effect.Send send when holdback.drops(send.message(), core) -> {}
+      case Effect.Send send -> send(send.to(), send.message());
+      case Effect.Commit commit -> {
+        apply(commit.index());
+        noteIfEstablished();
+      }
+      case Effect.ServeReads serve ->
+          reads.serve(serve.tokens(), actors.store(), core.shardTime(environment.clock().nanos()));
+      case Effect.DropReads drop -> reads.drop(drop.tokens(), this::rejection);
+      case Effect.BecameLeader elected -> becameLeader(elected);
+      case Effect.SteppedDown left -> {
+        logger.info("shard {}: stepped down as leader (term {})", shard, left.term());
+        actors.store().tell(new Store.Follow());
+        actors.heartbeats().tell(new HeartbeatMonitor.Follow());
+        writes.dropRequesters();
+      }
+      case Effect.HeardLeader heard -> notifier.heard(heard.leader(), environment.clock().nanos());
+      case Effect.Answer answer -> answer(answer);
+      case Effect.TermBegun begun ->
+          actors
+              .elections()
+              .tell(
+                  new ElectionCoordinator.TermBegun(
+                      begun.voteRequest(),
+                      core.logComplete(),
+                      addresses.locate(core.configuration())));
+      case Effect.Campaign campaign ->
+          actors.elections().tell(new ElectionCoordinator.CampaignNow(campaign.term()));
+      case Effect.TakeSnapshot capture -> actors.store().tell(new Store.Capture(capturedTo));
+      case Effect.KeepChunk keep -> snapshots.keep(keep.message());
+      case Effect.InstallSnapshot install -> {
+        ShardSnapshot snapshot = snapshots.assembled();
+        install(snapshot);
+        installed = Optional.of(snapshot);
+      }
+      case Effect.Reconfigured changed -> {
+        changed.configuration().members().forEach(member -> addresses.introduce(member.peer()));
+        logger.info("shard {}: members {}", shard, changed.configuration().members());
+      }
+      case Effect.Departed departed ->
+          logger.info("shard {}: this replica was removed from the members", shard);
+    }
+  }
+
+  /** Passes the entries up to {@code commit} to the store, each once and in order. */
+  private void apply(long commit) {
+    List<CommittedEntry> committed = new ArrayList<>();
+    for (Entry entry : core.log().between(passedToStore, commit)) {
+      committed.add(toCommitted(entry));
+    }
+    passedToStore = Math.max(passedToStore, commit);
+    if (!committed.isEmpty()) {
+      actors.store().tell(new Store.Apply(committed));
+    }
+  }
+
+  private CommittedEntry toCommitted(Entry entry) {
+    return switch (entry.payload()) {
+      case Payload.Commands(List<Burst> bursts) ->
+          new CommittedEntry(
+              entry.first(),
+              entry.stamp(),
+              bursts,
+              writes.takeRequesters(entry.first(), bursts.size()));
+      case Payload.Skip _ -> CommittedEntry.skip(entry.first(), entry.last(), entry.stamp());
+      case Payload.NoOp _, Payload.Reconfigure _ ->
+          CommittedEntry.empty(entry.first(), entry.stamp());
+    };
+  }
+
+  private void becameLeader(Effect.BecameLeader elected) {
+    logger.info("shard {}: became leader (term {})", shard, elected.term());
+    if (elected.lossy()) {
+      logger.error(
+          "shard {}: continues from the longest remaining log, up to index {}: acknowledged"
+              + " writes after it are lost",
+          shard,
+          elected.lastIndex());
+    }
+    actors.store().tell(new Store.Lead(elected.clockOffsetMillis()));
+    actors.heartbeats().tell(new HeartbeatMonitor.Lead());
+    actors.elections().tell(new ElectionCoordinator.LeaderHeard());
+  }
+
+  /**
+   * A voter whose membership is committed lacks nothing: its leader, elected by other voters, had
+   * every committed entry, and promoted it once it had caught up.
+   */
+  private void noteIfEstablished() {
+    if (!established
+        && core.commit() >= core.log().configurationIndex()
+        && core.configuration().isVoter(core.self())) {
+      established = true;
+      actors.established().run();
+    }
+  }
+
+  /**
+   * Replaces the store's state with this snapshot. The entries that are committed after it come
+   * next.
+   */
+  void install(ShardSnapshot snapshot) {
+    actors.store().tell(new Store.Install(snapshot));
+    passedToStore = snapshot.index();
+  }
+
+  private void answer(Effect.Answer answer) {
+    addresses
+        .peer(answer.voteRequest().candidate())
+        .ifPresent(candidate ->
+            actors
+                .elections()
+                .tell(
+                    new ElectionCoordinator.VoteDecided(
+                        candidate,
+                        answer.voteRequest(),
+                        answer.preVote(),
+                        answer.granted(),
+                        answer.logComplete(),
+                        answer.term(),
+                        answer.shardTime())));
+  }
+
+  private boolean isMove(NodeId to) {
+    Configuration configuration = core.configuration();
+    return !configuration.isVoter(to)
+        && configuration.voterCount() >= environment.cluster().replicas();
+  }
+
+  private void send(NodeId to, Message message) {
+    addresses
+        .peer(to)
+        .ifPresent(peer ->
+            environment
+                .post()
+                .send(
+                    refs.replicator(peer),
+                    new Replicator.FromPeer(self, to, lineage, message),
+                    MessageSize.of(message)));
+  }
+
+  // ---- for the replicator's other parts ---------------------------------------------------------
+
+  /**
+   * Sends the vote request that this replica would use in an election. A leader ends the campaign
+   * first: its coordinator hears of no other leader.
+   */
+  void describeCandidate() {
+    if (core.role() instanceof Role.Leader) {
+      actors.elections().tell(new ElectionCoordinator.LeaderHeard());
+    }
+    VoteRequest request =
+        new VoteRequest(
+            core.self(), core.term() + 1, core.log().lastTerm(), core.log().lastIndex(), false);
+    actors
+        .elections()
+        .tell(
+            new ElectionCoordinator.Candidate(
+                request, core.logComplete(), addresses.locate(core.configuration())));
+  }
+
+  /** There is work, so the leader sends heartbeats often. Passed on once for each heartbeat. */
+  void busy() {
+    if (!reportedBusy) {
+      reportedBusy = true;
+      actors.heartbeats().tell(new HeartbeatMonitor.Busy());
+    }
+  }
+
+  /** Another node sent a request here, perhaps because the leader does not answer. */
+  void leaderAwaited() {
+    actors.heartbeats().tell(new HeartbeatMonitor.LeaderAwaited());
+  }
+
+  /** After a heartbeat: work that remains, or recent reads, keep the leader busy. */
+  void afterHeartbeat() {
+    reportedBusy = false;
+    boolean read = actors.reads().wereUsed();
+    long now = environment.clock().nanos();
+    if (core.isLeader() && (read || !core.isAtRest(now))) {
+      busy();
+    } else if (core.misses(HeartbeatSchedule.restInterval(environment.raft()), now)) {
+      actors.heartbeats().tell(new HeartbeatMonitor.MemberMissing());
+    }
+  }
+
+  RejectedBurst rejection(long number) {
+    return new RejectedBurst(
+        shard,
+        number,
+        new RejectedBurst.Reason.NotLeader(
+            core.leader().filter(id -> !id.equals(core.self())).flatMap(addresses::peer)));
   }
 }

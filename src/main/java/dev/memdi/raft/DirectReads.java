@@ -5,8 +5,10 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.store.PublishedTable;
+import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +56,47 @@ public final class DirectReads {
     this.clock = clock;
   }
 
+  /**
+   * A replica's state after its latest step, published for readers that bypass its actors.
+   *
+   * @param confirmedAt when a majority last confirmed the leadership, if this replica leads
+   * @param heardAt when it last heard from its leader, if it follows one; else {@link
+   *     RaftCore#NEVER}
+   */
+  record Permit(RaftCore core, long confirmedAt, long heardAt) {
+    private static final Duration LONG_AGO = Duration.ofDays(365);
+
+    static Permit of(RaftCore core, long heardAt, long now) {
+      return new Permit(core, core.majorityConfirmedAt(now), heardAt);
+    }
+
+    /**
+     * Whether a linearizable read may use a table up to that index.
+     *
+     * @param resumedAt the end of the last pause that the clock did not count
+     */
+    boolean isLinearizable(long appliedIndex, long now, long resumedAt) {
+      return core.mayBeReadDirectly(appliedIndex, confirmedAt, now, resumedAt);
+    }
+
+    /** Whether a table up to that index has everything that the replica knows to be committed. */
+    boolean reflects(long appliedIndex) {
+      return appliedIndex >= core.commit();
+    }
+
+    /** The time since the replica last heard from its leader; zero for the leader itself. */
+    Duration staleness(long now) {
+      if (core.isLeader()) {
+        return Duration.ZERO;
+      }
+      return heardAt == RaftCore.NEVER ? LONG_AGO : Duration.ofNanos(Math.max(0, now - heardAt));
+    }
+  }
+
   /** The publications of one set of actors, from start to stop. */
   private static final class Opening {
     final PublishedTable publishedTable;
-    volatile @Nullable ReadPermit permit;
+    volatile @Nullable Permit permit;
     volatile boolean used;
 
     Opening(PublishedTable publishedTable) {
@@ -71,7 +110,7 @@ public final class DirectReads {
   }
 
   /** Publishes the permit of a step. Must be called before the step's effects are executed. */
-  void permit(ReadPermit permit) {
+  void permit(Permit permit) {
     Opening current = opening;
     if (current != null) {
       current.permit = permit;
@@ -156,7 +195,7 @@ public final class DirectReads {
   }
 
   private @Nullable Glance linearizable(Opening current) {
-    ReadPermit first = current.permit;
+    Permit first = current.permit;
     if (first == null || !first.core().isLeader()) {
       return null; // so the store need not publish tables
     }
@@ -164,7 +203,7 @@ public final class DirectReads {
       current.used = true;
     }
     PublishedTable.View view = current.publishedTable.look();
-    ReadPermit permit = current.permit;
+    Permit permit = current.permit;
     if (view == null || permit == null) {
       return null;
     }
@@ -176,7 +215,7 @@ public final class DirectReads {
 
   private @Nullable Glance local(Opening current) {
     PublishedTable.View view = current.publishedTable.look();
-    ReadPermit permit = current.permit;
+    Permit permit = current.permit;
     if (view == null || permit == null || !permit.reflects(view.appliedIndex())) {
       return null;
     }

@@ -1,5 +1,8 @@
 package dev.memdi.raft;
 
+import static dev.memdi.raft.ReplicaContext.PAUSE;
+import static dev.memdi.raft.ReplicaContext.POLL_INTERVAL;
+
 import java.time.Duration;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -11,8 +14,6 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * and stops itself when nothing is left.
  */
 final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
-  private static final Duration NOT_YET = Duration.ofMillis(20);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final ReplicaContext replica;
   private final LogDiscard removal;
@@ -27,13 +28,8 @@ final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
   static Behavior<ShardReplica.Command> begin(ReplicaContext replica) {
     replica.timers.cancelAll();
     replica.stopActors(child -> false);
-    DroppedReplica dropped = new DroppedReplica(replica);
-    dropped.lookAfter(Duration.ZERO);
-    return dropped;
-  }
-
-  private void lookAfter(Duration time) {
-    replica.timers.startSingleTimer(ShardReplica.TryAgain.class, new ShardReplica.TryAgain(), time);
+    replica.tryAgainIn(Duration.ZERO);
+    return new DroppedReplica(replica);
   }
 
   @Override
@@ -43,7 +39,7 @@ final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
 
   private Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
     switch (command) {
-      case ShardReplica.TryAgain again when replica.left() > 0 -> lookAfter(NOT_YET);
+      case ShardReplica.TryAgain again when replica.left() > 0 -> replica.tryAgainIn(POLL_INTERVAL);
       case ShardReplica.TryAgain again when replica.environment.log().isEmpty() -> {
         return Behaviors.stopped();
       }
@@ -55,7 +51,7 @@ final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
         removing = false;
         if (givenUp.told().failure().isPresent()) {
           removal.over(givenUp.told());
-          lookAfter(PAUSE);
+          replica.tryAgainIn(PAUSE);
         } else if (replica.findQuarantined().isPresent()) {
           replica.deleteQuarantined();
         } else {
@@ -67,7 +63,7 @@ final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
         if (disposed.told().failure().isEmpty()) {
           return Behaviors.stopped();
         }
-        lookAfter(PAUSE);
+        replica.tryAgainIn(PAUSE);
       }
       case ShardReplica.Drop again -> {}
       case ShardReplica.AtAnyTime asked -> {

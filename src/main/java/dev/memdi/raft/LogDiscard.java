@@ -2,10 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
-import dev.memdi.raft.core.DurableChange;
-import dev.memdi.raft.storage.LogEvent;
 import java.io.IOException;
-import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -65,15 +62,6 @@ final class LogDiscard {
       String why = DurableLog.reason(told.failure().get());
       replica.log().warn("shard {}: can't discard the log yet: {}", replica.shard, why);
     }
-  }
-
-  /** Writes to the new log that the replica holds no data. */
-  void writeDiscarded(ActorRef<DurableLog.Command<LogEvent>> log) {
-    log.tell(
-        new DurableLog.Append<>(
-            List.of(LogEvent.of(new DurableChange.Discarded())),
-            0,
-            replica.actor.messageAdapter(DurableLog.Reply.class, ShardReplica.Logged::new)));
   }
 
   /**

@@ -8,64 +8,68 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.ReplicaIdentity;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.maintenance.IndexSkips;
 import dev.memdi.raft.maintenance.MaintenancePlan;
+import dev.memdi.raft.storage.InitialState;
 import java.util.List;
 import java.util.Optional;
 
 /** Executes the {@link MaintenancePlan} at each heartbeat and at each change of the cluster. */
 final class MaintenanceExecutor {
-  private final MaintenancePlan maintenance;
+  private final MaintenancePlan plan;
   private final IndexSkips skips;
   private final ShardBootstrap.InitialVoters initialVoters;
   private final Clock clock;
-  private final EffectExecutor effects;
+  private final Peer self;
+  private final ReplicaRefs refs;
   private final CoreDriver driver;
   private long unknownSince = RaftCore.NEVER; // to leaders, without a sign of one since then
   private Optional<Replicator.BecomeLeader> postponed = Optional.empty();
 
   MaintenanceExecutor(
-      MaintenancePlan maintenance,
-      IndexSkips skips,
-      ShardBootstrap.InitialVoters initialVoters,
-      Clock clock,
-      EffectExecutor effects,
+      ReplicaEnvironment environment,
+      ReplicaRefs refs,
+      InitialState initialState,
+      MaintenancePlan plan,
       CoreDriver driver) {
-    this.maintenance = maintenance;
-    this.skips = skips;
-    this.initialVoters = initialVoters;
-    this.clock = clock;
-    this.effects = effects;
+    this.plan = plan;
+    this.skips = new IndexSkips(environment.revisions(), environment::cluster);
+    this.initialVoters = initialState.initialVoters();
+    this.self = new Peer(initialState.self(), environment.self().address());
+    this.refs = refs;
+    this.clock = environment.clock();
     this.driver = driver;
   }
 
   void heartbeat() {
     driver.step(new Input.Heartbeat());
-    effects.afterHeartbeat(core());
-    effects.invite(maintenance.uninvited(core(), clock.nanos()), initialVoters);
-    effects.dismiss(maintenance.forgotten(core()), core().term());
+    driver.afterHeartbeat();
+    for (Peer peer : plan.uninvited(core(), clock.nanos())) { // it may not know of the shard yet
+      refs.replica(peer).tell(new ShardReplica.Invite(initialVoters, self, peer.id()));
+    }
+    plan.forgotten(core()).forEach(this::dismiss);
     manage();
-    if (core().isLeader() && (maintenance.isUneven() || maintenance.isUnsettled(core()))) {
-      effects.busy();
+    if (core().isLeader() && (plan.isUneven() || plan.isUnsettled(core()))) {
+      driver.busy();
     }
     List<Burst> due =
         MaintenancePlan.isTransferring(core())
             ? List.of()
-            : maintenance.forgetDeadEdges(core(), clock.nanos());
+            : plan.forgetDeadEdges(core(), clock.nanos());
     if (!due.isEmpty()) {
       driver.step(new Input.Propose(due)); // without the queue: no client waits
-      maintenance.proposed(core());
+      plan.proposed(core());
     }
   }
 
-  void viewChanged(Replicator.ViewChanged changed) {
-    boolean isNews = !maintenance.isFor(changed.assignment());
-    maintenance.viewChanged(
-        changed.view(), changed.unwanted(), changed.assignment(), clock.nanos());
-    if (core().isLeader() && (isNews || maintenance.isUnsettled(core()))) {
-      effects.busy(); // there may be a change to make
+  void viewChanged(ShardReplica.ViewChanged changed) {
+    boolean isNews = !plan.isFor(changed.assignment());
+    plan.viewChanged(changed.view(), changed.unwanted(), changed.assignment(), clock.nanos());
+    if (core().isLeader() && (isNews || plan.isUnsettled(core()))) {
+      driver.busy(); // there may be a change to make
     }
-    maintenance.currentAddresses(core()).forEach(effects.addresses()::learn);
+    plan.currentAddresses(core()).forEach(driver.addresses()::learn);
     skips.viewChanged(changed.view());
     postponed.ifPresent(this::becomeLeader);
     manage();
@@ -86,7 +90,7 @@ final class MaintenanceExecutor {
 
   void skipTo(long index) {
     if (core().isLeader() && skips.allows(core().log())) {
-      effects.busy();
+      driver.busy();
       driver.step(new Input.SkipTo(index));
     }
   }
@@ -94,17 +98,23 @@ final class MaintenanceExecutor {
   /** Decides about a vote. A candidate that was replaced learns that it has to start again. */
   void consider(Replicator.ConsiderVote asked) {
     Peer candidate = asked.candidate();
-    effects.addresses().learn(candidate);
+    driver.addresses().learn(candidate);
     driver.step(new Input.ConsiderVote(asked.voteRequest(), asked.preVote()));
     if (core().hasReplaced(asked.voteRequest())) {
       Peer next = new Peer(ReplicaIdentity.next(candidate.id()), candidate.address());
-      effects.dismiss(List.of(next), core().term());
+      dismiss(next);
     }
   }
 
+  /** Informs a node that its replica was removed. */
+  private void dismiss(Peer node) {
+    refs.replica(node)
+        .tell(new ShardReplica.Dismiss(node.id(), initialVoters.lineage(), core().term()));
+  }
+
   void askedIfNeeded(Peer node) {
-    if (maintenance.isCompleteWithout(node.id(), core(), clock.nanos())) {
-      effects.tellNotNeeded(node);
+    if (plan.isCompleteWithout(node.id(), core(), clock.nanos())) {
+      refs.replica(node).tell(new ShardReplica.NotNeeded(node.id()));
     }
   }
 
@@ -123,7 +133,7 @@ final class MaintenanceExecutor {
    */
   private boolean isUnknownForLong() {
     long now = clock.nanos();
-    long heardAt = effects.news().heardAt();
+    long heardAt = driver.leaderHeardAt();
     if (unknownSince == RaftCore.NEVER
         || (heardAt != RaftCore.NEVER && heardAt - unknownSince >= 0)) {
       unknownSince = now;
@@ -134,23 +144,23 @@ final class MaintenanceExecutor {
 
   private void manage() {
     if (core().isLeader() && skips.needsCompaction(core().log())) {
-      driver.step(new Input.Compact(effects.passedToStore()));
+      driver.step(new Input.Compact(driver.passedToStore()));
     }
-    maintenance.giveUp(core()).ifPresent(driver::step);
-    maintenance.change(core(), clock.nanos()).ifPresent(driver::step);
-    maintenance.transfer(core(), clock.nanos()).ifPresent(driver::step);
+    plan.giveUp(core()).ifPresent(driver::step);
+    plan.change(core(), clock.nanos()).ifPresent(driver::step);
+    plan.transfer(core(), clock.nanos()).ifPresent(driver::step);
   }
 
   /** Transfers leadership to that node, or to the best successor. */
   void transferLeadership(Optional<NodeId> target) {
     target
-        .map(node -> maintenance.choose(core(), node))
-        .orElseGet(() -> maintenance.transferLeadership(core(), clock.nanos()))
+        .map(node -> plan.choose(core(), node))
+        .orElseGet(() -> plan.transferLeadership(core(), clock.nanos()))
         .ifPresent(driver::step);
   }
 
   void stepAside() {
-    maintenance.stepAside();
+    plan.stepAside();
     transferLeadership(Optional.empty());
   }
 

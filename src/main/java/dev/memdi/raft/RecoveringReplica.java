@@ -1,5 +1,8 @@
 package dev.memdi.raft;
 
+import static dev.memdi.raft.ReplicaContext.PAUSE;
+import static dev.memdi.raft.ReplicaContext.POLL_INTERVAL;
+
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableChange;
@@ -31,10 +34,6 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * </pre>
  */
 final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
-  /** The pause before a replica whose log has failed starts again. */
-  private static final Duration PAUSE = Duration.ofSeconds(1);
-
-  private static final Duration NOT_YET = Duration.ofMillis(20);
 
   /** The state of a log, and the actor that loads its snapshot. */
   private record Loading(DurableState state, ActorRef<SnapshotLoader.Next> loader) {}
@@ -87,7 +86,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     recovering.discarding = true;
     recovering.log = Optional.of(log);
     replica.stopActors(child -> child.path().equals(log.path()));
-    recovering.tryAgainIn(Duration.ZERO);
+    replica.tryAgainIn(Duration.ZERO);
     return recovering;
   }
 
@@ -99,7 +98,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     RecoveringReplica recovering = new RecoveringReplica(replica);
     recovering.rollingBack = true;
     replica.stopActors(child -> false);
-    recovering.tryAgainIn(Duration.ZERO);
+    replica.tryAgainIn(Duration.ZERO);
     return recovering;
   }
 
@@ -107,7 +106,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     replica.stopActors(child -> false);
     replica.timers.cancel(ShardReplica.BootstrapDue.class);
     RecoveringReplica recovering = new RecoveringReplica(replica);
-    recovering.tryAgainIn(PAUSE);
+    replica.tryAgainIn(PAUSE);
     return recovering;
   }
 
@@ -138,10 +137,6 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     });
     removing = true;
     removal.begin(damaged);
-  }
-
-  private void tryAgainIn(Duration time) {
-    replica.timers.startSingleTimer(ShardReplica.TryAgain.class, new ShardReplica.TryAgain(), time);
   }
 
   private void readLog() {
@@ -194,11 +189,13 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
         if (discarded) {
           yield blank();
         } else if (discarding && left == 1) {
-          removal.writeDiscarded(log.orElseThrow()); // after all writes of the old actors
+          // follows all writes of the old actors
+          replica.write(log.orElseThrow(), new DurableChange.Discarded(), 0);
         } else if (!discarding && left == 0) {
           readLog();
         } else {
-          tryAgainIn(NOT_YET); // an actor's name is free only after that actor has stopped
+          replica.tryAgainIn(
+              POLL_INTERVAL); // an actor's name is free only after that actor has stopped
         }
         yield this;
       }
@@ -213,7 +210,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
       case ShardReplica.Discarded givenUp -> {
         removing = false;
         removal.over(givenUp.told());
-        tryAgainIn(PAUSE);
+        replica.tryAgainIn(PAUSE);
         yield this;
       }
       case ShardReplica.AtAnyTime asked -> replica.holdsNothing(asked);
@@ -238,7 +235,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
 
   private Behavior<ShardReplica.Command> notKnown(Throwable why) {
     replica.log().warn("shard {}: trying again: {}", replica.shard, DurableLog.reason(why));
-    tryAgainIn(PAUSE);
+    replica.tryAgainIn(PAUSE);
     return this;
   }
 

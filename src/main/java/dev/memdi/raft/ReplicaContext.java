@@ -3,17 +3,17 @@ package dev.memdi.raft;
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.Seats;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.ReplicaIdentity;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.storage.LogEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -27,6 +27,12 @@ import org.slf4j.Logger;
 
 /** The state that all stages of a replica share and pass on. */
 final class ReplicaContext {
+  /** The pause before a failed operation on the log is repeated. */
+  static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** How often a stage checks whether the actors of the earlier stage have stopped. */
+  static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
   private static final List<String> LASTING = List.of("replicator", "elections");
   private static final Duration ASK_INTERVAL = Duration.ofSeconds(1);
 
@@ -38,9 +44,10 @@ final class ReplicaContext {
   final DirectReads reads;
   final Consumer<LeaderChange> edge;
   final ReplicaRefs refs;
-  ClusterView view = ClusterView.EMPTY;
-  SortedSet<NodeId> unwanted = new TreeSet<>();
-  Seats assignment = Seats.ANYWHERE;
+
+  /** The latest view of the cluster. */
+  ShardReplica.ViewChanged cluster =
+      new ShardReplica.ViewChanged(ClusterView.EMPTY, new TreeSet<>());
 
   /** The number of times that the replica's actors were started. */
   long starts;
@@ -87,6 +94,16 @@ final class ReplicaContext {
     return environment.logName(shard);
   }
 
+  void tryAgainIn(Duration time) {
+    timers.startSingleTimer(ShardReplica.TryAgain.class, new ShardReplica.TryAgain(), time);
+  }
+
+  /** Writes a change while no replicator runs. The reply is {@link ShardReplica.Logged}. */
+  void write(ActorRef<DurableLog.Command<LogEvent>> log, DurableChange change, long ticket) {
+    var replyTo = actor.messageAdapter(DurableLog.Reply.class, ShardReplica.Logged::new);
+    log.tell(new DurableLog.Append<>(List.of(LogEvent.of(change)), ticket, replyTo));
+  }
+
   /**
    * The place of the quarantined log, if there is one because the replica is not up to date yet.
    */
@@ -106,7 +123,7 @@ final class ReplicaContext {
 
   /** Asks the other replicas: the shard's leader knows. */
   void askIfQuarantinedIsNeeded() {
-    for (ClusterView.Node node : view.nodes()) {
+    for (ClusterView.Node node : view().nodes()) {
       Peer peer = new Peer(node.id(), node.address());
       if (node.reachable() && !peer.equals(environment.self())) {
         refs.replica(peer).tell(new ShardReplica.AskIfNeeded(environment.self(), peer.id()));
@@ -153,10 +170,8 @@ final class ReplicaContext {
     }
   }
 
-  void viewChanged(ShardReplica.ViewChanged changed) {
-    view = changed.view();
-    unwanted = changed.unwanted();
-    assignment = changed.assignment();
+  ClusterView view() {
+    return cluster.view();
   }
 
   /** The identity and the address of the node's next replica. */
@@ -194,7 +209,7 @@ final class ReplicaContext {
   Behavior<ShardReplica.Command> holdsNothing(ShardReplica.AtAnyTime command) {
     return switch (command) {
       case ShardReplica.ViewChanged changed -> {
-        viewChanged(changed);
+        cluster = changed;
         yield Behaviors.same();
       }
       case ShardReplica.ReadChanges read -> {

@@ -2,10 +2,8 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NumberedRead;
-import dev.memdi.api.Seats;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.Input;
@@ -14,7 +12,6 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.ReplicaEnvironment;
-import dev.memdi.raft.maintenance.IndexSkips;
 import dev.memdi.raft.maintenance.MaintenancePlan;
 import dev.memdi.raft.storage.InitialState;
 import dev.memdi.raft.storage.LogWriter;
@@ -23,7 +20,6 @@ import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -86,15 +82,9 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   /** The leader skips the indices up to this one, for a restore. Other replicas ignore it. */
   public record SkipTo(long index) implements Command, RemoteMessage {}
 
-  /** The node is stopping: transfer leadership and accept none. */
-  public record StepAside() implements Command {}
-
-  public record ViewChanged(ClusterView view, SortedSet<NodeId> unwanted, Seats assignment)
-      implements Command {
-    ViewChanged(ClusterView view, SortedSet<NodeId> unwanted) {
-      this(view, unwanted, Seats.ANYWHERE);
-    }
-  }
+  /** Commands to the whole replica, which its supervisor passes on. */
+  sealed interface Forwarded extends Command
+      permits ShardReplica.ViewChanged, ShardReplica.StepAside, ShardReplica.Settle {}
 
   /** A command of the store itself, such as an expiry. Dropped if this replica does not lead. */
   record Propose(Burst burst) implements Command {}
@@ -125,7 +115,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   record Logged(DurableLog.Reply reply) implements Command {}
 
-  private record Flush() implements Command {}
+  /** Passes the requests that have arrived to the core. */
+  record Flush() implements Command {}
 
   /** The replica on that node holds no data of the shard. */
   record BlankSeen(NodeId node) implements Command {}
@@ -142,9 +133,6 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   /** Starts a replica; {@code runId} tells its log's replies from those to an earlier run. */
   record Start(long runId, InitialState initialState, ReplicaActors actors) implements Command {}
 
-  /** The node has transferred its leadership: send nothing more, and mark the log as complete. */
-  record Settle(ActorRef<ShardReplica.Settled> replyTo) implements Command {}
-
   /** Stops the replicator until the next {@link Start}. Its state is void. */
   record Suspend() implements Command {}
 
@@ -153,13 +141,12 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   private final AdmissionStatus admission;
   private final ReplicaActors actors;
   private final Behavior<Command> idle; // the behavior without a replica
-  private final MaintenancePlan maintenance;
-  private final OpenCopies exports;
-  private final EffectExecutor effects;
+  private final MaintenancePlan plan;
   private final Optional<LogWriter> log;
   private final CoreDriver driver;
   private final RequestBatcher batcher;
-  private final MaintenanceExecutor maintenanceExecutor;
+  private final MaintenanceExecutor maintenance;
+  private Optional<ActorRef<ShardReplica.Settled>> settledTo = Optional.empty();
 
   private Replicator(
       ActorContext<Command> context,
@@ -174,27 +161,14 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     this.admission = AdmissionStatus.of(context.getSystem());
     this.lineage = initialState.initialVoters().lineage();
     this.actors = start.actors();
-    this.maintenance =
+    this.plan =
         new MaintenancePlan(
             environment::cluster,
             environment.keyspace().durability(),
             shard,
             environment.self().id());
-    this.exports = new OpenCopies(context, environment, shard);
     var writes = new WriteQueue(shard, environment.raft().pendingBytes(), environment.post());
     var reads = new ReadQueue();
-    this.effects =
-        new EffectExecutor(
-            environment,
-            shard,
-            initialState,
-            new Peer(initialState.core().self(), environment.self().address()),
-            refs,
-            actors,
-            writes,
-            reads,
-            context.messageAdapter(ShardSnapshot.class, Captured::new),
-            context.getLog());
     this.log =
         actors
             .log()
@@ -207,28 +181,14 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
                     shard,
                     initialState,
                     start.runId()));
-    this.driver = new CoreDriver(environment, shard, writes, effects, log, initialState.core());
+    var capturedTo = context.messageAdapter(ShardSnapshot.class, Captured::new);
+    this.driver =
+        new CoreDriver(environment, refs, start, writes, reads, log, capturedTo, context.getLog());
     this.batcher =
-        new RequestBatcher(
-            environment,
-            shard,
-            actors,
-            writes,
-            reads,
-            effects,
-            log,
-            driver,
-            () -> context.getSelf().tell(new Flush()));
-    this.maintenanceExecutor =
-        new MaintenanceExecutor(
-            maintenance,
-            new IndexSkips(environment.revisions(), environment::cluster),
-            initialState.initialVoters(),
-            environment.clock(),
-            effects,
-            driver);
+        new RequestBatcher(context, environment, shard, actors, writes, reads, log, driver);
+    this.maintenance = new MaintenanceExecutor(environment, refs, initialState, plan, driver);
     actors.reads().open(actors.publishedTable());
-    initialState.snapshot().ifPresent(effects::install);
+    initialState.snapshot().ifPresent(driver::install);
   }
 
   /**
@@ -253,31 +213,31 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case FromPeer m -> receive(m);
       case Write m -> batcher.write(m);
       case Read m -> batcher.read(m);
-      case OpenSnapshot m -> batcher.read(exports.asked(m));
+      case OpenSnapshot m -> batcher.openSnapshot(m);
       case ReadLocal m -> batcher.readLocal(m);
-      case Propose m when maintenance.isUnderstood(m.burst()) -> batcher.propose(m.burst());
+      case Propose m when plan.isUnderstood(m.burst()) -> batcher.propose(m.burst());
       case Propose m -> {} // the store proposes it again
       case Flush m -> batcher.flush();
-      case Heartbeat m -> maintenanceExecutor.heartbeat();
-      case ViewChanged m -> maintenanceExecutor.viewChanged(m);
-      case TransferLeadership m -> maintenanceExecutor.transferLeadership(m.target());
-      case StepAside m -> maintenanceExecutor.stepAside();
-      case BlankSeen m -> maintenance.blankSeen(m.node());
-      case AskedIfNeeded m -> maintenanceExecutor.askedIfNeeded(m.node());
-      case DescribeCandidate m -> effects.describeCandidate(driver.core());
-      case ConsiderVote m -> maintenanceExecutor.consider(m);
+      case Heartbeat m -> maintenance.heartbeat();
+      case ShardReplica.ViewChanged m -> maintenance.viewChanged(m);
+      case TransferLeadership m -> maintenance.transferLeadership(m.target());
+      case ShardReplica.StepAside m -> maintenance.stepAside();
+      case BlankSeen m -> plan.blankSeen(m.node());
+      case AskedIfNeeded m -> maintenance.askedIfNeeded(m.node());
+      case DescribeCandidate m -> driver.describeCandidate();
+      case ConsiderVote m -> maintenance.consider(m);
       case BeginTerm m -> {
-        if (!maintenance.isSteppingAside()) {
+        if (!plan.isSteppingAside()) {
           driver.step(new Input.BeginTerm(m.term(), m.transfer()));
         }
       }
-      case BecomeLeader m -> maintenanceExecutor.becomeLeader(m);
-      case SkipTo m -> maintenanceExecutor.skipTo(m.index());
+      case BecomeLeader m -> maintenance.becomeLeader(m);
+      case SkipTo m -> maintenance.skipTo(m.index());
       case TermSeen m -> driver.step(new Input.TermSeen(m.term()));
       case ShardTimeSeen m -> driver.step(new Input.ShardTimeSeen(m.shardTime()));
       case Captured m -> driver.captured(m.snapshot());
       case Dismissed m -> {
-        if (maintenanceExecutor.isRemoved(m)) {
+        if (maintenance.isRemoved(m)) {
           actors.discard().run();
         }
       }
@@ -290,9 +250,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
           return end();
         }
       }
-      case Settle m -> {
-        actors.reads().close();
-        return StoppingReplicator.create(log, m.replyTo(), shard, this::end);
+      case ShardReplica.Settle m -> {
+        return settle(m.replyTo());
       }
       case Start again -> {}
       case Suspend suspend -> {
@@ -309,6 +268,47 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     return idle;
   }
 
+  /**
+   * Ends the replica's work at a clean stop. The replicator sends nothing more, so it acknowledges
+   * nothing after its log is marked as complete.
+   */
+  private Behavior<Command> settle(ActorRef<ShardReplica.Settled> replyTo) {
+    actors.reads().close();
+    settledTo = Optional.of(replyTo);
+    log.ifPresent(LogWriter::settle);
+    writeRest();
+    return Behaviors.receiveMessage(this::whileSettling);
+  }
+
+  private Behavior<Command> whileSettling(Command command) {
+    if (command instanceof Suspend) {
+      return end();
+    }
+    if (command instanceof Logged logged && log.isPresent()) {
+      try {
+        var _ = log.get().durable(logged.reply());
+        writeRest();
+      } catch (SnapshotNotSavedException e) {
+        reportSettled(); // nothing more is written: this stop is like a crash
+      }
+    }
+    return Behaviors.same();
+  }
+
+  private void writeRest() {
+    while (log.flatMap(LogWriter::writeNext).isPresent()) {
+      // a batch without changes; the effects that waited for it are dropped
+    }
+    if (log.map(LogWriter::isIdle).orElse(true)) {
+      reportSettled();
+    }
+  }
+
+  private void reportSettled() {
+    settledTo.ifPresent(replyTo -> replyTo.tell(new ShardReplica.Settled(shard)));
+    settledTo = Optional.empty();
+  }
+
   private void receive(FromPeer m) {
     RaftCore core = driver.core();
     if (!core.rules().isMeantFor(m.to(), core.self())
@@ -323,7 +323,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
           .warn("shard {}: dropped a damaged snapshot chunk from {}", shard, m.from().id());
       return; // treated as lost: it is sent again
     }
-    effects.addresses().learn(m.from());
+    driver.addresses().learn(m.from());
     driver.step(new Input.Received(m.from().id(), m.message()));
   }
 }

@@ -5,6 +5,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.raft.RejectedBurst.Reason;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.ReplicaEnvironment;
@@ -14,47 +15,46 @@ import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.store.Store;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Collects the requests of edges while the replica is busy, and passes them to its core as one
  * step.
  */
 final class RequestBatcher {
+  /** An open snapshot may double the memory of the table, if every key changes meanwhile. */
+  static final int MOST_EXPORTS = 4;
+
+  private final ActorContext<Replicator.Command> context;
   private final ReplicaEnvironment environment;
   private final int shard;
   private final ActorRef<Store.Command> store;
   private final WriteQueue writes;
   private final ReadQueue reads;
-  private final EffectExecutor effects;
   private final Optional<LogWriter> log;
   private final CoreDriver driver;
-  private final Runnable askToFlush;
   private final RequestCounter requests;
   private boolean flushing;
 
-  /**
-   * @param askToFlush makes {@link #flush} run once the other messages in the mailbox have arrived
-   */
   RequestBatcher(
+      ActorContext<Replicator.Command> context,
       ReplicaEnvironment environment,
       int shard,
       ReplicaActors actors,
       WriteQueue writes,
       ReadQueue reads,
-      EffectExecutor effects,
       Optional<LogWriter> log,
-      CoreDriver driver,
-      Runnable askToFlush) {
+      CoreDriver driver) {
+    this.context = context;
     this.environment = environment;
     this.shard = shard;
     this.store = actors.store();
     this.writes = writes;
     this.reads = reads;
-    this.effects = effects;
     this.log = log;
     this.driver = driver;
-    this.askToFlush = askToFlush;
     this.requests = new RequestCounter(actors.reads()::served);
     environment.listener().counting(shard, requests);
     environment.listener().limitedBy(shard, environment.use());
@@ -65,13 +65,9 @@ final class RequestBatcher {
     if (!core().isLeader() || MaintenancePlan.isTransferring(core())) {
       write.rejectTo().tell(rejection(write.number()));
     } else if (!environment.use().admits(write.burst().count(), environment.clock().nanos())) {
-      write
-          .rejectTo()
-          .tell(new RejectedBurst(shard, write.number(), new RejectedBurst.Reason.OverRate()));
+      write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.OverRate()));
     } else if (!writes.add(write, pendingBytes())) {
-      write
-          .rejectTo()
-          .tell(new RejectedBurst(shard, write.number(), new RejectedBurst.Reason.Busy()));
+      write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
     } else {
       requests.add(write.replyTo(), write.burst().count());
       flushLater();
@@ -117,13 +113,44 @@ final class RequestBatcher {
     read(new ReadQueue.OfEdge(read));
   }
 
-  void read(ReadQueue.Waiting read) {
+  private void read(ReadQueue.Waiting read) {
     if (core().isLeader()) {
       reads.add(read);
       flushLater();
     } else {
       read.reject(this::rejection);
     }
+  }
+
+  /** Starts to export a snapshot as soon as a linearizable read is allowed. */
+  void openSnapshot(Replicator.OpenSnapshot request) {
+    read(
+        new ReadQueue.Waiting() {
+          @Override
+          public void serve(ActorRef<Store.Command> store, long shardTime) {
+            export(request, shardTime);
+          }
+
+          @Override
+          public void reject(LongFunction<RejectedBurst> rejection) {
+            request.rejectTo().tell(rejection.apply(request.number()));
+          }
+        });
+  }
+
+  private void export(Replicator.OpenSnapshot request, long shardTime) {
+    if (context.getChildren().size() >= MOST_EXPORTS) { // a replicator has no other children
+      request.rejectTo().tell(new RejectedBurst(shard, request.number(), new Reason.Busy()));
+      return;
+    }
+    context.spawnAnonymous(
+        SnapshotExporter.create(
+            environment.post(),
+            environment.raft().snapshot().chunkBytes(),
+            shardTime,
+            SnapshotExporter.LONGEST,
+            store,
+            request.replyTo()));
   }
 
   void readLocal(Replicator.ReadLocal read) {
@@ -133,13 +160,13 @@ final class RequestBatcher {
             read.replyTo(),
             read.reads(),
             core().shardTime(now),
-            effects.readPermit(core()).staleness(now)));
+            driver.readPermit().staleness(now)));
   }
 
   private void flushLater() {
     if (!flushing) {
       flushing = true;
-      askToFlush.run();
+      context.getSelf().tell(new Replicator.Flush()); // behind the requests in the mailbox
     }
   }
 
@@ -167,9 +194,9 @@ final class RequestBatcher {
 
   private RejectedBurst rejection(long number) {
     if (core().leader().isPresent()) {
-      effects.leaderAwaited();
+      driver.leaderAwaited();
     }
-    return effects.rejection(number, core());
+    return driver.rejection(number);
   }
 
   private RaftCore core() {

@@ -81,14 +81,14 @@ public final class ShardReplica {
    * @param assignment which of them should hold the shard's replicas
    */
   public record ViewChanged(ClusterView view, SortedSet<NodeId> unwanted, Seats assignment)
-      implements AtAnyTime {
+      implements AtAnyTime, Replicator.Forwarded {
     public ViewChanged(ClusterView view, SortedSet<NodeId> unwanted) {
       this(view, unwanted, Seats.ANYWHERE);
     }
   }
 
   /** The node is stopping: transfer leadership and accept none. */
-  public record StepAside() implements AtAnyTime {}
+  public record StepAside() implements AtAnyTime, Replicator.Forwarded {}
 
   /** The shard's keyspace was dropped: delete all data of the replica, and stop. */
   public record Drop() implements AtAnyTime {}
@@ -97,7 +97,7 @@ public final class ShardReplica {
    * The node has transferred its leadership and is about to stop: send nothing more, and make
    * everything acknowledged durable.
    */
-  public record Settle(ActorRef<Settled> replyTo) implements AtAnyTime {}
+  public record Settle(ActorRef<Settled> replyTo) implements AtAnyTime, Replicator.Forwarded {}
 
   /** The replica of that shard on this node has nothing left to do. */
   public record Settled(int shard) {}
@@ -113,23 +113,26 @@ public final class ShardReplica {
   /** A reply of the log. */
   record Logged(DurableLog.Reply reply) implements Command {}
 
-  record Recovered(DurableLog.Recovered<DurableState> found) implements Command {}
+  /** Commands for a replica that reads, discards or deletes its log. Other stages ignore them. */
+  sealed interface OfRecovery extends Command {}
 
-  record Unreadable(DurableLog.Unreadable why) implements Command {}
+  record Recovered(DurableLog.Recovered<DurableState> found) implements OfRecovery {}
+
+  record Unreadable(DurableLog.Unreadable why) implements OfRecovery {}
 
   /** The replicator's state in memory does not match the log on disk. */
   record LogFailed(Throwable why) implements Command {}
 
-  record Discarded(DurableLog.Discarded told) implements Command {}
+  record Discarded(DurableLog.Discarded told) implements OfRecovery {}
 
-  record Replaced(DamagedLog.Replaced told) implements Command {}
+  record Replaced(DamagedLog.Replaced told) implements OfRecovery {}
 
   /** The snapshot at the start of the log with that state is loaded. */
-  record Loaded(DurableState state, ShardSnapshot snapshot) implements Command {}
+  record Loaded(DurableState state, ShardSnapshot snapshot) implements OfRecovery {}
 
   record AskDue() implements Command {}
 
-  record TryAgain() implements Command {}
+  record TryAgain() implements OfRecovery {}
 
   /** Creates a replica's store, which receives the targets for its proposals and its table. */
   public interface StoreFactory {

@@ -87,7 +87,7 @@ class DirectReadsTest {
 
   private void step(Input input) {
     core = core.step(clock.nanos(), input).next();
-    reads.permit(ReadPermit.of(core, clock.nanos(), clock.nanos()));
+    reads.permit(DirectReads.Permit.of(core, clock.nanos(), clock.nanos()));
   }
 
   private void lead() {

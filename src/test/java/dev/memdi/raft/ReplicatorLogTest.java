@@ -356,7 +356,7 @@ class ReplicatorLogTest {
 
   @Test
   void theEdgeHearsOfTheEndAlsoWhileTheNodeStops() {
-    replicator.ref.tell(new Replicator.Settle(replicator.anyone()));
+    replicator.ref.tell(new ShardReplica.Settle(replicator.anyone()));
 
     replicator.ref.tell(new Replicator.Suspend());
 

@@ -120,7 +120,7 @@ class ReplicatorTest {
         .containsExactly(notLeader(1, Optional.empty()));
     replicator.lead();
 
-    for (int i = 0; i < OpenCopies.MOST; i++) {
+    for (int i = 0; i < RequestBatcher.MOST_EXPORTS; i++) {
       replicator.ref.tell(copy(replicator, i));
     }
     List<Object> heard = replicator.tell(copy(replicator, 9));
@@ -140,7 +140,8 @@ class ReplicatorTest {
 
     List<Object> heard =
         replicator.tell(
-            new Replicator.ViewChanged(view, new TreeSet<>()), new Replicator.BeginTerm(0, false));
+            new ShardReplica.ViewChanged(view, new TreeSet<>()),
+            new Replicator.BeginTerm(0, false));
 
     assertThat(only(ElectionCoordinator.TermBegun.class, heard))
         .singleElement()
@@ -345,7 +346,7 @@ class ReplicatorTest {
   void whoStepsAsideBeginsNoTerm() {
     LoneReplicator replicator = replicator(ALONE);
 
-    replicator.tell(new Replicator.StepAside());
+    replicator.tell(new ShardReplica.StepAside());
 
     assertThat(replicator.lead()).isEmpty();
   }
@@ -364,8 +365,8 @@ class ReplicatorTest {
   }
 
   /** Of three nodes, on their way out if they are among these. */
-  private static Replicator.ViewChanged view(Peer... leaving) {
-    return new Replicator.ViewChanged(
+  private static ShardReplica.ViewChanged view(Peer... leaving) {
+    return new ShardReplica.ViewChanged(
         new ClusterView(
             Stream.of(Stage.SELF, Stage.OTHER, Stage.THIRD)
                 .map(peer ->
@@ -400,7 +401,7 @@ class ReplicatorTest {
   @Test
   void ofSeveralThatStopEachHandsOverToOneThatStays() {
     LoneReplicator replicator = leaderOfThree();
-    assertThat(replicator.tell(new Replicator.StepAside()))
+    assertThat(replicator.tell(new ShardReplica.StepAside()))
         .contains(campaignNow(replicator, Stage.OTHER));
 
     assertThat(replicator.tell(view(Stage.SELF, Stage.OTHER)))

@@ -12,7 +12,7 @@ final class FollowerReplication {
     if (message.term() < s.term) {
       // Informs a former leader of the new term, so that a replica with a higher term is not stuck
       // (thesis §9.6). The answer does not confirm the leadership, so it must not extend a lease.
-      s.reply(send(from, new Message.Rejected(s.term, 0, 0, 0, RaftCore.NEVER)));
+      s.reply(from, new Message.Rejected(s.term, 0, 0, 0, RaftCore.NEVER));
       return;
     }
     if (message.term() == s.term && s.leads()) {
@@ -43,19 +43,13 @@ final class FollowerReplication {
     s.clock = s.clock.heard(shardTime, s.term, s.now, s.parameters.drift());
   }
 
-  private static Effect send(NodeId to, Message message) {
-    return new Effect.Send(to, message);
-  }
-
   private static void append(StepBuilder s, NodeId from, Message.Append append) {
     long previous = append.previousIndex();
     boolean compacted = previous < s.log.baseIndex();
     if (!compacted && !s.log.matches(previous, append.previousTerm())) {
       long hint = s.log.lastIndexWithin(append.previousTerm(), previous);
       s.reply(
-          send(
-              from,
-              new Message.Rejected(s.term, previous, hint, s.log.termAt(hint), append.sentAt())));
+          from, new Message.Rejected(s.term, previous, hint, s.log.termAt(hint), append.sentAt()));
       return;
     }
     long agreed = previous;
@@ -73,7 +67,7 @@ final class FollowerReplication {
       long told = s.rules.acknowledgedAtOnce(agreed);
       s.send(from, new Message.Appended(s.term, told, append.sentAt()));
     }
-    s.reply(send(from, new Message.Appended(s.term, agreed, append.sentAt())));
+    s.reply(from, new Message.Appended(s.term, agreed, append.sentAt()));
   }
 
   /**

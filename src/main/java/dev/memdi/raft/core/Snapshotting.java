@@ -171,12 +171,12 @@ final class Snapshotting {
   static void receive(StepBuilder s, NodeId from, Message.SnapshotChunk chunk) {
     Log.Base base = chunk.base();
     if (s.rules.isStale(base, s.commit)) {
-      answer(s, from, new Message.Appended(s.term, base.index(), chunk.sentAt()));
+      s.reply(from, new Message.Appended(s.term, base.index(), chunk.sentAt()));
       return;
     }
     if (s.log.matches(base.index(), base.term())) {
       s.commitTo(base.index()); // the log has all of it: nothing to install
-      answer(s, from, new Message.Appended(s.term, base.index(), chunk.sentAt()));
+      s.reply(from, new Message.Appended(s.term, base.index(), chunk.sentAt()));
       return;
     }
     Role.Arriving arriving =
@@ -191,11 +191,10 @@ final class Snapshotting {
     }
     if (current && arriving.nextChunk() == chunk.chunks()) {
       install(s, base);
-      answer(s, from, new Message.Appended(s.term, base.index(), chunk.sentAt()));
+      s.reply(from, new Message.Appended(s.term, base.index(), chunk.sentAt()));
     } else {
       s.role = ((Role.Follower) s.role).receiving(arriving);
-      answer(
-          s,
+      s.reply(
           from,
           new Message.SnapshotProgress(
               s.term, arriving.base().index(), arriving.nextChunk(), chunk.sentAt()));
@@ -207,9 +206,5 @@ final class Snapshotting {
     s.commit = base.index();
     s.role = ((Role.Follower) s.role).installed();
     s.effect(new Effect.InstallSnapshot(base));
-  }
-
-  private static void answer(StepBuilder s, NodeId to, Message message) {
-    s.reply(new Effect.Send(to, message));
   }
 }

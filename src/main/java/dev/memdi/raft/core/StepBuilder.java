@@ -81,6 +81,11 @@ final class StepBuilder {
     (rules.mustWait(effect) ? replies : effects).add(effect);
   }
 
+  /** A message that must wait until this step's changes are durable. */
+  void reply(NodeId to, Message message) {
+    reply(new Effect.Send(to, message));
+  }
+
   void append(Entry entry) {
     log = log.append(entry);
     appended.add(entry);

@@ -26,7 +26,7 @@ final class TailRecovery {
   /** Asks the leader for a goal, at each of its messages until there is one. */
   static void ask(StepBuilder s, NodeId leader) {
     if (s.tailState instanceof TailState.Partial partial && goal(s, partial).isEmpty()) {
-      s.reply(new Effect.Send(leader, new Message.AskCatchUpIndex(s.term, partial.runId())));
+      s.reply(leader, new Message.AskCatchUpIndex(s.term, partial.runId()));
     }
   }
 

@@ -29,7 +29,7 @@ public final class LogWriter {
   private final DurableChange.Created created;
   private final WriteAhead writeAhead;
   private final Clock clock;
-  private final Optional<LogLag> lag;
+  private final Optional<WriteAhead.Lag> lag;
   private final RetainedSegments retainedSegments;
   private final SnapshotOnDisk onDisk;
   private final ReplicaListener listener;
@@ -59,7 +59,7 @@ public final class LogWriter {
     var flush = environment.raft().flush();
     this.lag =
         environment.keyspace().durability() == Durability.ASYNC
-            ? Optional.of(new LogLag(flush.bytes(), flush.after().toNanos()))
+            ? Optional.of(new WriteAhead.Lag(flush.bytes(), flush.after().toNanos()))
             : Optional.empty();
     this.retainedSegments = retainedSegments;
     this.core = initialState.core();

@@ -51,6 +51,15 @@ public final class WriteAhead {
     }
   }
 
+  /**
+   * How far a log on disk may lag behind what its replica acknowledges. When it is further behind,
+   * acknowledgements wait for the disk until it has caught up.
+   *
+   * @param bytes of changes that the log has not confirmed
+   * @param nanos since the log was given what it has not confirmed
+   */
+  record Lag(long bytes, long nanos) {}
+
   private static final class Open {
     final List<DurableChange> changes = new ArrayList<>();
     final List<Effect> effects = new ArrayList<>();
@@ -71,14 +80,9 @@ public final class WriteAhead {
   private long bytesSinceSnapshot;
   private long entriesSinceSnapshot;
   private boolean underWay;
-  private final Optional<LogLag> lag;
+  private final Optional<Lag> lag;
   private long inFlightBytes;
   private long inFlightSince;
-
-  /** Starts with the size of the log since its latest snapshot. */
-  WriteAhead(long bytes, long entries) {
-    this(bytes, entries, 0, Optional.empty());
-  }
 
   /**
    * Starts with the size of the log since its latest snapshot, and uses tickets above {@code
@@ -86,7 +90,7 @@ public final class WriteAhead {
    *
    * @param lag how far the disk may lag behind the acknowledgements, if at all
    */
-  WriteAhead(long bytes, long entries, long lastTicket, Optional<LogLag> lag) {
+  WriteAhead(long bytes, long entries, long lastTicket, Optional<Lag> lag) {
     this.lag = lag;
     this.lastTicket = lastTicket;
     bytesSinceSnapshot = bytes;
@@ -147,7 +151,7 @@ public final class WriteAhead {
         && waiting.stream().noneMatch(open -> open.forced);
   }
 
-  private boolean lagsTooFar(LogLag most, long now) {
+  private boolean lagsTooFar(Lag most, long now) {
     return waitingBytes() + inFlightBytes > most.bytes()
         || (inFlight.isPresent() && now - inFlightSince > most.nanos());
   }

@@ -34,7 +34,7 @@ class CoreSimulationTest {
     }
     assertThat(coverage.missing(4, Effect.class, Message.class, DurableChange.class))
         .as("what hardly ever happened; no step founds, discards, begins or ends one")
-        .containsExactlyInAnyOrder("Founded", "Discarded", "Exposed", "Settled");
+        .containsExactlyInAnyOrder("Created", "Discarded", "Exposed", "Settled");
   }
 
   @Test

@@ -41,7 +41,7 @@ class WriteAheadTest {
             }
           });
 
-  private final WriteAhead writeAhead = new WriteAhead(0, 0);
+  private final WriteAhead writeAhead = new WriteAhead(0, 0, 0, Optional.empty());
   private Log log = Log.startingAt(new Log.Base(0, 0, 0, Configuration.NONE));
 
   private Entry entry(int bytes) {
@@ -242,7 +242,7 @@ class WriteAheadTest {
 
   @Test
   void whatALogHeldWhenItWasRecoveredCounts() {
-    WriteAhead recovered = new WriteAhead(1000, 7);
+    WriteAhead recovered = new WriteAhead(1000, 7, 0, Optional.empty());
 
     assertThat(recovered.isSnapshotDue(1000, 7)).isFalse();
     assertThat(recovered.isSnapshotDue(999, 7)).isTrue();
@@ -278,7 +278,8 @@ class WriteAheadTest {
 
   // ---- where the disk may lag behind
 
-  private final WriteAhead lagging = new WriteAhead(0, 0, 0, Optional.of(new LogLag(100, 1000)));
+  private final WriteAhead lagging =
+      new WriteAhead(0, 0, 0, Optional.of(new WriteAhead.Lag(100, 1000)));
 
   private boolean isDoneAtOnce(long now, DurableChange... changes) {
     StepResult step = new StepResult(core(), List.of(changes), List.of(), List.of(effect(1)));

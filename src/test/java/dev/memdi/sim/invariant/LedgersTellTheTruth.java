@@ -149,7 +149,10 @@ public final class LedgersTellTheTruth implements Invariant {
             && !known.done.contains(Write.of(client))) {
           noted++;
           Invariant.require(
-              ledger.find(shard, client.incarnation(), client.sequence()).isPresent()
+              ledger.losses(shard).stream()
+                      .anyMatch(loss ->
+                          loss.incarnation() == client.incarnation()
+                              && loss.sequence() == client.sequence())
                   || ledger.dropped() > 0,
               "shard %d: %s has taken a write out of its log and not noted it: %s",
               shard,

@@ -8,7 +8,6 @@ import dev.memdi.raft.core.log.Entry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -193,12 +192,5 @@ public final class RemovedWrites {
   /** The tracked writes, in the order in which they were removed. */
   public List<Status.Loss> losses(int shard) {
     return removed.stream().map(r -> r.loss(shard)).toList();
-  }
-
-  /** The write with that edge and number, if it is tracked. For tests. */
-  public Optional<Status.Loss> find(int shard, long incarnation, long sequence) {
-    return losses(shard).stream()
-        .filter(loss -> loss.incarnation() == incarnation && loss.sequence() == sequence)
-        .findFirst();
   }
 }
