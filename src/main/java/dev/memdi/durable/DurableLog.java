@@ -1,7 +1,9 @@
 package dev.memdi.durable;
 
 import dev.memdi.durable.journal.Chunked;
+import dev.memdi.durable.journal.JournalDamagedException;
 import dev.memdi.durable.journal.RetainedSegments;
+import dev.memdi.durable.snapshot.SnapshotDamagedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -210,7 +212,11 @@ public final class DurableLog<E, S>
 
   /** The root cause of a failure, as one line for an operator. */
   public static String reason(Throwable cause) {
-    return FailureCause.reason(cause);
+    Throwable deepest = cause;
+    while (deepest.getCause() != null) {
+      deepest = deepest.getCause();
+    }
+    return deepest.getMessage() == null ? deepest.toString() : deepest.getMessage();
   }
 
   /** The failure with which a watched actor, such as a log, has stopped. */
@@ -222,7 +228,14 @@ public final class DurableLog<E, S>
 
   /** Whether a log is unreadable because its files are damaged. */
   public static boolean isDamage(Throwable cause) {
-    return FailureCause.isDamage(cause);
+    for (Throwable each = cause; each != null; each = each.getCause()) {
+      if (each instanceof JournalDamagedException
+          || each instanceof SnapshotDamagedException
+          || each instanceof IncompleteLogException) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -316,17 +329,31 @@ public final class DurableLog<E, S>
   private void deleteBefore(int latest) {
     long before = lastSequenceNumber(context) - latest;
     retained().settled();
-    context.spawnAnonymous(EventDeletion.create(plugins, persistenceId(), before));
+    context.spawnAnonymous(LogTruncation.deleteEvents(plugins, persistenceId().id(), before));
   }
 
   /** Saved by an actor of its own, since a behavior writes no events during its own snapshots. */
   private void save(SaveSnapshot<E> keep) {
     context.spawnAnonymous(
-        SnapshotSaver.create(plugins, persistenceId(), lastSequenceNumber(context), keep));
+        LogTruncation.saveSnapshot(
+            plugins, persistenceId().id(), lastSequenceNumber(context), keep));
   }
 
   @Override
   public SnapshotAdapter<State<S>> snapshotAdapter() {
-    return new StoredState<>(fold);
+    return new SnapshotAdapter<>() {
+      @Override
+      public Object toJournal(State<S> state) {
+        throw new IllegalStateException("snapshots are saved by " + LogTruncation.class);
+      }
+
+      @Override
+      public State<S> fromJournal(Object stored) {
+        if (!(stored instanceof Chunked snapshot)) {
+          throw new IllegalStateException("not a snapshot of a log: " + stored.getClass());
+        }
+        return new State<>(Optional.of(fold.head(snapshot.head())), Optional.of(snapshot.chunks()));
+      }
+    };
   }
 }

@@ -7,7 +7,7 @@ import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.journal.Damage;
 import dev.memdi.durable.journal.InspectionFinding;
 import dev.memdi.durable.journal.SegmentInspection;
-import dev.memdi.durable.journal.StoredObject;
+import dev.memdi.durable.journal.StoredEvent.StoredObject;
 import dev.memdi.durable.snapshot.SnapshotDamagedException;
 import dev.memdi.durable.snapshot.SnapshotHeader;
 import dev.memdi.durable.snapshot.SnapshotReader;

@@ -2,17 +2,13 @@ package dev.memdi.durable;
 
 import java.io.IOException;
 import java.util.Optional;
-import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsFailure;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
-import org.apache.pekko.persistence.JournalProtocol;
-import org.apache.pekko.persistence.SnapshotProtocol;
-import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
 /**
  * Quarantines a log, then deletes all its snapshots, and then all its events. The order matters: an
@@ -29,7 +25,7 @@ final class LogRemoval {
       DurableLog.Plugins plugins,
       String name,
       boolean besideEarlier,
-      org.apache.pekko.actor.typed.ActorRef<DurableLog.Discarded> replyTo) {
+      ActorRef<DurableLog.Discarded> replyTo) {
     return Behaviors.setup(context -> {
       LogQuarantine quarantine;
       try {
@@ -53,22 +49,14 @@ final class LogRemoval {
 
   /** Deletes what is stored under a persistence id, without a quarantine. */
   static Behavior<Object> deleting(
-      DurableLog.Plugins plugins,
-      String id,
-      org.apache.pekko.actor.typed.ActorRef<DurableLog.Discarded> replyTo) {
+      DurableLog.Plugins plugins, String id, ActorRef<DurableLog.Discarded> replyTo) {
     return Behaviors.setup(context -> {
-      ActorRef self = Adapter.toClassic(context.getSelf());
-      PluginRefs refs = PluginRefs.of(context.getSystem(), plugins);
-      refs.snapshots()
-          .tell(
-              new SnapshotProtocol.DeleteSnapshots(
-                  id, SnapshotSelectionCriteria.create(Long.MAX_VALUE, Long.MAX_VALUE)),
-              self);
+      PluginRefs refs = PluginRefs.of(context, plugins, id);
+      refs.deleteSnapshots(Long.MAX_VALUE);
       return Behaviors.receiveMessage(answer ->
           switch (answer) {
             case DeleteSnapshotsSuccess deleted -> {
-              refs.journal()
-                  .tell(new JournalProtocol.DeleteMessagesTo(id, Long.MAX_VALUE, self), self);
+              refs.deleteEvents(Long.MAX_VALUE);
               yield Behaviors.same();
             }
             case DeleteMessagesSuccess deleted -> done(replyTo, Optional.empty());
@@ -80,8 +68,7 @@ final class LogRemoval {
   }
 
   private static Behavior<Object> done(
-      org.apache.pekko.actor.typed.ActorRef<DurableLog.Discarded> replyTo,
-      Optional<Throwable> failure) {
+      ActorRef<DurableLog.Discarded> replyTo, Optional<Throwable> failure) {
     replyTo.tell(new DurableLog.Discarded(failure));
     return Behaviors.stopped();
   }

@@ -110,6 +110,10 @@ public final class FileDisk implements Disk {
 
   @Override
   public List<String> list() throws IOException {
+    return list(directory);
+  }
+
+  static List<String> list(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(Files::isRegularFile)
@@ -236,19 +240,7 @@ public final class FileDisk implements Disk {
     }
   }
 
-  static int read(FileChannel channel, ByteBuffer into, long position) throws IOException {
-    int read = 0;
-    while (into.hasRemaining()) {
-      int more = channel.read(into, position + read);
-      if (more < 0) {
-        break;
-      }
-      read += more;
-    }
-    return read;
-  }
-
-  private record ChannelFile(String name, FileChannel channel) implements DiskFile {
+  record ChannelFile(String name, FileChannel channel) implements DiskFile {
     @Override
     public long size() throws IOException {
       return channel.size();
@@ -256,7 +248,15 @@ public final class FileDisk implements Disk {
 
     @Override
     public int read(ByteBuffer into, long position) throws IOException {
-      return FileDisk.read(channel, into, position);
+      int read = 0;
+      while (into.hasRemaining()) {
+        int more = channel.read(into, position + read);
+        if (more < 0) {
+          break;
+        }
+        read += more;
+      }
+      return read;
     }
 
     @Override

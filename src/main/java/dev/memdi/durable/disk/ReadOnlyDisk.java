@@ -3,13 +3,11 @@ package dev.memdi.durable.disk;
 import static java.nio.file.StandardOpenOption.READ;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /** Read-only access to a directory. It takes no lock, so a node may go on writing there. */
 public final class ReadOnlyDisk implements Disk {
@@ -34,19 +32,12 @@ public final class ReadOnlyDisk implements Disk {
 
   @Override
   public List<String> list() throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .filter(Files::isRegularFile)
-          .map(file -> file.getFileName().toString())
-          .filter(name -> !name.equals(FileDisk.LOCK))
-          .sorted()
-          .toList();
-    }
+    return FileDisk.list(directory);
   }
 
   @Override
   public DiskFile open(String name) throws IOException {
-    return new ReadOnlyFile(name, FileChannel.open(directory.resolve(name), READ));
+    return new FileDisk.ChannelFile(name, FileChannel.open(directory.resolve(name), READ));
   }
 
   @Override
@@ -96,36 +87,4 @@ public final class ReadOnlyDisk implements Disk {
 
   @Override
   public void close() {}
-
-  private record ReadOnlyFile(String name, FileChannel channel) implements DiskFile {
-    @Override
-    public long size() throws IOException {
-      return channel.size();
-    }
-
-    @Override
-    public int read(ByteBuffer into, long position) throws IOException {
-      return FileDisk.read(channel, into, position);
-    }
-
-    @Override
-    public void write(ByteBuffer from, long position) {
-      throw new UnsupportedOperationException("write to " + name);
-    }
-
-    @Override
-    public CompletionStage<Void> force() {
-      throw new UnsupportedOperationException("force " + name);
-    }
-
-    @Override
-    public void truncate(long bytes) {
-      throw new UnsupportedOperationException("truncate " + name);
-    }
-
-    @Override
-    public void close() throws IOException {
-      channel.close();
-    }
-  }
 }

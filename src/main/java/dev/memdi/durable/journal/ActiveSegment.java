@@ -59,10 +59,10 @@ final class ActiveSegment {
   }
 
   /** Appends the events of one atomic write. */
-  RecordHeader append(EncodedEvents events, long previous) throws IOException {
+  RecordHeader append(EventsCodec.Encoded events, long previous) throws IOException {
     var head =
         head(
-            RecordKind.EVENTS,
+            RecordHeader.Kind.EVENTS,
             events.body().size(),
             events.crc(),
             events.id(),
@@ -83,19 +83,19 @@ final class ActiveSegment {
   }
 
   RecordHeader appendState(String id, long highest, long deletedTo) {
-    RecordHeader placed = put(head(RecordKind.STATE, 0, 0, id, deletedTo, highest, highest));
+    RecordHeader placed = put(head(RecordHeader.Kind.STATE, 0, 0, id, deletedTo, highest, highest));
     pad();
     return placed;
   }
 
   /** Records that everything so far was synced, unless a record has that already. */
   void appendForced() {
-    put(head(RecordKind.FORCED, 0, 0, "", 0, 0, 0));
+    put(head(RecordHeader.Kind.FORCED, 0, 0, "", 0, 0, 0));
     pad();
   }
 
   private RecordHeader head(
-      RecordKind kind,
+      RecordHeader.Kind kind,
       int bodyLength,
       int bodyCrc,
       String id,

@@ -13,7 +13,6 @@ final class Appender {
   private final SegmentFiles files;
   private final SegmentedLog.Limits limits;
   private final Supplier<SegmentCatalog> catalog;
-  private final WriteChecks admission;
   private final List<RecordHeader> states = new ArrayList<>();
 
   private @Nullable ActiveSegment active;
@@ -22,15 +21,10 @@ final class Appender {
   private long unforcedBytes;
   private long markedUpTo;
 
-  Appender(
-      SegmentFiles files,
-      SegmentedLog.Limits limits,
-      Supplier<SegmentCatalog> catalog,
-      WriteChecks admission) {
+  Appender(SegmentFiles files, SegmentedLog.Limits limits, Supplier<SegmentCatalog> catalog) {
     this.files = files;
     this.limits = limits;
     this.catalog = catalog;
-    this.admission = admission;
   }
 
   @Nullable ActiveSegment active() {
@@ -50,16 +44,55 @@ final class Appender {
     return unforcedBytes;
   }
 
+  /** The bytes that a request will append; 0 if it will be refused. */
+  long needed(JournalRequest request) {
+    return switch (request) {
+      case JournalRequest.Write write when refusal(write) == null -> write.bytes();
+      case JournalRequest.Delete delete when refusal(delete) == null ->
+          SegmentCatalog.stateBytes(delete.id());
+      case JournalRequest.Drop drop -> catalog.get().carried(drop.segment());
+      default -> 0;
+    };
+  }
+
+  private @Nullable IOException refusal(JournalRequest.Write write) {
+    long highest = -1;
+    for (EventsCodec.Encoded events : write.events()) {
+      IOException refusal = catalog.get().refusal(events.id());
+      if (refusal != null) {
+        return refusal;
+      }
+      if (catalog.get().isSevered(events.id())) {
+        return new IOException(
+            "events of %s before number %d were lost or rejected: it has to recover first"
+                .formatted(events.id(), events.first()));
+      }
+      highest = Math.max(highest, catalog.get().highest(events.id()));
+      if (events.first() <= highest) {
+        return new IOException(
+            "event %d of %s exists already, up to %d: does it have two writers?"
+                .formatted(events.first(), events.id(), highest));
+      }
+      highest = events.last();
+    }
+    return null;
+  }
+
+  /** Deleting everything means discarding the log, so that is allowed for a damaged one too. */
+  private @Nullable IOException refusal(JournalRequest.Delete delete) {
+    return delete.to() == Long.MAX_VALUE ? null : catalog.get().refusal(delete.id());
+  }
+
   /** Returns whether the events were appended. If not, the request has its answer. */
   boolean write(JournalRequest.Write write) throws IOException {
-    IOException refusal = admission.refusal(write);
+    IOException refusal = refusal(write);
     ActiveSegment to = active;
     if (refusal != null || to == null) {
       write.events().forEach(events -> catalog.get().sever(events.id()));
       write.answer().fail(refusal == null ? new IOException("no segment") : refusal);
       return false;
     }
-    for (EncodedEvents events : write.events()) {
+    for (EventsCodec.Encoded events : write.events()) {
       RecordHeader head = to.append(events, catalog.get().highest(events.id()));
       catalog.get().append(to.segment(), to.index(), head);
     }
@@ -68,7 +101,7 @@ final class Appender {
 
   /** Returns whether the deletion was recorded. If not, the request has its answer. */
   boolean delete(JournalRequest.Delete delete) {
-    IOException refusal = admission.refusal(delete);
+    IOException refusal = refusal(delete);
     if (refusal != null || active == null) {
       delete.answer().fail(refusal == null ? new IOException("no segment") : refusal);
       return false;

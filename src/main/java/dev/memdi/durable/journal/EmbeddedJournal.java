@@ -1,6 +1,10 @@
 package dev.memdi.durable.journal;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import dev.memdi.config.Durations;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +33,33 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
     SUBMIT
   }
 
-  private final JournalSettings settings;
+  /** The settings of the journal plugin; {@code reference.conf} documents them. */
+  record Settings(
+      Path directory,
+      SegmentedLog.Limits limits,
+      Duration unforcedFlushInterval,
+      boolean compression,
+      String writerDispatcher,
+      String readerDispatcher) {
+    private static final long LEAST_SEGMENT = 4 * 1024;
+
+    static Settings from(Config config) {
+      long segmentBytes = config.getBytes("segment-bytes");
+      if (segmentBytes < LEAST_SEGMENT) {
+        throw new ConfigException.BadValue(
+            config.origin(), "segment-bytes", "is less than " + LEAST_SEGMENT);
+      }
+      return new Settings(
+          Path.of(config.getString("directory")),
+          new SegmentedLog.Limits(segmentBytes, config.getBytes("unforced-flush-bytes")),
+          Durations.read(config, "unforced-flush-interval"),
+          config.getBoolean("compression"),
+          config.getString("writer-dispatcher"),
+          config.getString("reader-dispatcher"));
+    }
+  }
+
+  private final Settings settings;
   private final EventsCodec codec;
   private final ActorRef writer;
   private final ActorRef reader;
@@ -37,7 +67,7 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
 
   /** The constructor that Pekko calls, with the configuration section of this plugin. */
   public EmbeddedJournal(Config config) {
-    settings = JournalSettings.from(config);
+    settings = Settings.from(config);
     codec = new EventsCodec((ExtendedActorSystem) context().system());
     writer = context().actorOf(JournalWriter.props(settings), "writer");
     reader = context().actorOf(JournalReader.props(writer, settings), "reader");
@@ -46,7 +76,7 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
-    List<EncodedEvents> encoded = new ArrayList<>();
+    List<EventsCodec.Encoded> encoded = new ArrayList<>();
     List<Optional<Exception>> rejections = new ArrayList<>();
     boolean mayWait = true;
     for (AtomicWrite message : messages) {
@@ -58,13 +88,14 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
         rejections.add(Optional.of(e));
       }
     }
-    PromisedAnswer<Iterable<Optional<Exception>>> promised = new PromisedAnswer<>();
+    Promise<Iterable<Optional<Exception>>> promise = Promise.apply();
     if (encoded.isEmpty()) {
-      promised.succeed(rejections);
+      promise.trySuccess(rejections);
     } else {
-      gather(new JournalRequest.Write(encoded, mayWait, promised.mapped(_ -> rejections)));
+      Answer<Done> answer = Answer.of(_ -> promise.trySuccess(rejections), promise::tryFailure);
+      gather(new JournalRequest.Write(encoded, mayWait, answer));
     }
-    return promised.future();
+    return promise.future();
   }
 
   /**
@@ -108,16 +139,17 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
     Promise<Void> promise = Promise.apply();
-    Answer<Done> answer = PromisedAnswer.toVoid(promise);
+    Answer<Done> answer = Answer.of(_ -> promise.trySuccess(null), promise::tryFailure);
     submit(new JournalRequest.Delete(persistenceId, toSequenceNr, answer));
     return promise.future();
   }
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    PromisedAnswer<Long> promised = new PromisedAnswer<>();
-    submit(new JournalRequest.Highest(persistenceId, promised));
-    return promised.future();
+    Promise<Long> promise = Promise.apply();
+    Answer<Long> answer = Answer.of(promise::trySuccess, promise::tryFailure);
+    submit(new JournalRequest.Highest(persistenceId, answer));
+    return promise.future();
   }
 
   @Override
@@ -128,12 +160,12 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
       long max,
       Consumer<PersistentRepr> replayCallback) {
     Promise<Void> promise = Promise.apply();
-    Answer<Done> answer = PromisedAnswer.toVoid(promise);
+    Answer<Done> answer = Answer.of(_ -> promise.trySuccess(null), promise::tryFailure);
     Answer<ReplayPlan> planned =
-        PromisedAnswer.leadingTo(
+        Answer.of(
             plan ->
                 reader.tell(new JournalReader.Replay(plan, max, replayCallback, answer), self()),
-            answer);
+            answer::fail);
     submit(new JournalRequest.Plan(persistenceId, fromSequenceNr, toSequenceNr, planned));
     return promise.future();
   }

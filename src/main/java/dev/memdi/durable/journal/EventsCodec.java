@@ -3,6 +3,7 @@ package dev.memdi.durable.journal;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.durable.disk.DiskSetup;
 import dev.memdi.durable.disk.Stamps;
+import dev.memdi.durable.journal.StoredEvent.StoredObject;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -23,6 +24,14 @@ final class EventsCodec {
   private static final int LARGEST_SCRATCH = 1 << 30;
   private static final int KEPT_SCRATCH = 1 << 20;
 
+  /** The events of one atomic write, encoded as the body of a record. */
+  record Encoded(String id, long first, long last, ByteWriter body, int crc) {
+    /** Upper bound of the record's size. */
+    long recordBytes() {
+      return body.size() + 3L * id.length() + Frames.OVERHEAD;
+    }
+  }
+
   private final ExtendedActorSystem system;
   private final Serialization serialization;
   private final Stamps stamps;
@@ -39,7 +48,7 @@ final class EventsCodec {
    *
    * @throws RuntimeException if one of its events has no serializer, or the serializer fails
    */
-  EncodedEvents encode(AtomicWrite write) {
+  Encoded encode(AtomicWrite write) {
     List<PersistentRepr> events = CollectionConverters.asJava(write.payload());
     String id = write.persistenceId();
     if (3L * id.length() + Frames.OVERHEAD > Frames.LONGEST_META) {
@@ -63,7 +72,7 @@ final class EventsCodec {
       }
     }
     int crc = Frames.crc(out.array(), 0, out.size());
-    return new EncodedEvents(id, write.lowestSequenceNr(), write.highestSequenceNr(), out, crc);
+    return new Encoded(id, write.lowestSequenceNr(), write.highestSequenceNr(), out, crc);
   }
 
   private void putObject(ByteWriter out, Object object) {

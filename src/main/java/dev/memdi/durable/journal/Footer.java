@@ -17,10 +17,42 @@ import org.jspecify.annotations.Nullable;
  * @param dataEnd where the records end and the index starts
  * @param summaries by persistence id
  */
-record Footer(long dataEnd, Map<String, SegmentSummary> summaries) {
+record Footer(long dataEnd, Map<String, Summary> summaries) {
   static final int TRAILER = 16;
 
   private static final int MAGIC = 0x4A6E6C45; // "JnlE"
+
+  /**
+   * Summary of one persistence id's records in a segment.
+   *
+   * @param records the number of records with events; if 0, the next three are 0 too
+   * @param previous the highest sequence number before the first of them
+   * @param first the lowest number in them
+   * @param last the highest number in them
+   * @param highest the highest number according to a state record; 0 if there is none
+   * @param deletedTo the deleted number according to a state record
+   * @param lastOffset the offset of its last record of any kind
+   * @param block the location of its entries in the file
+   */
+  record Summary(
+      int records,
+      long previous,
+      long first,
+      long last,
+      long highest,
+      long deletedTo,
+      long lastOffset,
+      Block block) {
+
+    /** A piece of the segment's index, with a checksum of its own. */
+    record Block(long offset, int length, int crc) {
+      static final Block NONE = new Block(0, 0, 0);
+    }
+
+    boolean hasState() {
+      return highest > 0;
+    }
+  }
 
   /** Encodes what a segment's file contains from {@code dataEnd} on. */
   static ByteWriter encode(long salt, long dataEnd, SegmentIndex index) {
@@ -30,7 +62,8 @@ record Footer(long dataEnd, Map<String, SegmentSummary> summaries) {
     Frames.putHead(
         out,
         salt,
-        new RecordHeader(RecordKind.INDEX, dataEnd, 0, body.size(), bodyCrc, dataEnd, "", 0, 0, 0));
+        new RecordHeader(
+            RecordHeader.Kind.INDEX, dataEnd, 0, body.size(), bodyCrc, dataEnd, "", 0, 0, 0));
     out.putRaw(body.array(), 0, body.size());
     pad(out);
     out.putLong(dataEnd);
@@ -56,7 +89,7 @@ record Footer(long dataEnd, Map<String, SegmentSummary> summaries) {
           run.entries.write(blocks);
           int length = blocks.size() - start;
           int crc = Frames.crc(blocks.array(), start, length);
-          put(directory, id, run.summary(new SegmentSummary.Block(0, length, crc)));
+          put(directory, id, run.summary(new Summary.Block(0, length, crc)));
         });
     var body = new ByteWriter(4 + directory.size() + blocks.size());
     body.putInt(directory.size());
@@ -65,7 +98,7 @@ record Footer(long dataEnd, Map<String, SegmentSummary> summaries) {
     return body;
   }
 
-  private static void put(ByteWriter out, String id, SegmentSummary summary) {
+  private static void put(ByteWriter out, String id, Summary summary) {
     out.putText(id);
     out.putVarint(summary.records());
     out.putVarint(summary.previous());
@@ -98,7 +131,7 @@ record Footer(long dataEnd, Map<String, SegmentSummary> summaries) {
     }
     var window = new ReadAheadWindow(source, salt);
     RecordHeader head = window.head(dataEnd);
-    byte[] body = head == null || head.kind() != RecordKind.INDEX ? null : window.body(head);
+    byte[] body = head == null || head.kind() != RecordHeader.Kind.INDEX ? null : window.body(head);
     if (head == null || body == null) {
       return null;
     }
@@ -109,18 +142,18 @@ record Footer(long dataEnd, Map<String, SegmentSummary> summaries) {
     }
   }
 
-  private static Map<String, SegmentSummary> summaries(byte[] body, long bodyOffset) {
+  private static Map<String, Summary> summaries(byte[] body, long bodyOffset) {
     int length = new ByteReader(body, 0, body.length).takeInt();
     if (length < 0 || length > body.length - Integer.BYTES) {
       throw new MalformedBytesException("a directory of " + length + " bytes");
     }
     var in = new ByteReader(body, Integer.BYTES, length);
     int count = in.takeCount("persistence ids");
-    Map<String, SegmentSummary> summaries = LinkedHashMap.newLinkedHashMap(count);
+    Map<String, Summary> summaries = LinkedHashMap.newLinkedHashMap(count);
     long block = bodyOffset + Integer.BYTES + length;
     for (int i = 0; i < count; i++) {
       String id = in.takeText();
-      SegmentSummary summary = take(in, block);
+      Summary summary = take(in, block);
       summaries.put(id, summary);
       block += summary.block().length();
     }
@@ -128,8 +161,8 @@ record Footer(long dataEnd, Map<String, SegmentSummary> summaries) {
     return summaries;
   }
 
-  private static SegmentSummary take(ByteReader in, long block) {
-    return new SegmentSummary(
+  private static Summary take(ByteReader in, long block) {
+    return new Summary(
         (int) in.takeVarint(),
         in.takeVarint(),
         in.takeVarint(),
@@ -137,12 +170,11 @@ record Footer(long dataEnd, Map<String, SegmentSummary> summaries) {
         in.takeVarint(),
         in.takeVarint(),
         in.takeVarint(),
-        new SegmentSummary.Block(block, (int) in.takeVarint(), in.takeInt()));
+        new Summary.Block(block, (int) in.takeVarint(), in.takeInt()));
   }
 
   /** The entries that a summary refers to, or null if they are damaged. */
-  static @Nullable RecordIndex entries(Source source, SegmentSummary.Block block)
-      throws IOException {
+  static @Nullable RecordIndex entries(Source source, Summary.Block block) throws IOException {
     byte[] bytes = new byte[block.length()];
     if (source.read(ByteBuffer.wrap(bytes), block.offset()) < bytes.length
         || Frames.crc(bytes, 0, bytes.length) != block.crc()) {

@@ -80,7 +80,7 @@ final class Frames {
    * The header at {@code at} in an array that holds {@code limit} bytes, or null if there is none.
    */
   static @Nullable RecordHeader parse(byte[] array, int at, int limit, long salt, long offset) {
-    if (at > limit - FIXED || !RecordKind.isCode(array[at + 6]) || array[at + 7] != 0) {
+    if (at > limit - FIXED || !RecordHeader.Kind.isCode(array[at + 6]) || array[at + 7] != 0) {
       return null;
     }
     ByteBuffer fixed = ByteBuffer.wrap(array, at, FIXED).slice();
@@ -93,7 +93,7 @@ final class Frames {
     }
     var meta = new ByteReader(array, at + FIXED, metaLength);
     try {
-      RecordKind kind = RecordKind.of(array[at + 6]);
+      RecordHeader.Kind kind = RecordHeader.Kind.of(array[at + 6]);
       return read(meta, kind, offset, metaLength, bodyLength, fixed.getInt(8));
     } catch (MalformedBytesException e) {
       return null; // the checksum matched by chance, which happens once in four billion times
@@ -101,18 +101,23 @@ final class Frames {
   }
 
   private static RecordHeader read(
-      ByteReader meta, RecordKind kind, long offset, int metaLength, int bodyLength, int bodyCrc) {
+      ByteReader meta,
+      RecordHeader.Kind kind,
+      long offset,
+      int metaLength,
+      int bodyLength,
+      int bodyCrc) {
     long forcedUpTo = offset - meta.takeUpTo(offset, "the distance to what was forced");
     String id = "";
     long previous = 0;
     long first = 0;
     long last = 0;
-    if (kind == RecordKind.EVENTS) {
+    if (kind == RecordHeader.Kind.EVENTS) {
       id = meta.takeText();
       previous = meta.takeVarint();
       first = previous + meta.takeVarint();
       last = first + meta.takeVarint();
-    } else if (kind == RecordKind.STATE) {
+    } else if (kind == RecordHeader.Kind.STATE) {
       id = meta.takeText();
       previous = meta.takeVarint();
       last = meta.takeVarint();

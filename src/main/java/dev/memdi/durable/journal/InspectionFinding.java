@@ -1,5 +1,6 @@
 package dev.memdi.durable.journal;
 
+import dev.memdi.durable.journal.StoredEvent.StoredObject;
 import java.util.List;
 
 /** A finding of {@code Inspection}. Offsets are those before compression. */

@@ -9,15 +9,7 @@ import java.io.IOException;
 public final class JournalDamagedException extends IOException {
   private static final long serialVersionUID = 1;
 
-  private final transient Damage damage;
-
   JournalDamagedException(String id, Damage damage) {
     super("the journal of " + id + " is damaged in " + damage);
-    this.damage = damage;
-  }
-
-  /** The place of the damage, and its description. */
-  public Damage damage() {
-    return damage;
   }
 }

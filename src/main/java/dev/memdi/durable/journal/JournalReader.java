@@ -32,7 +32,7 @@ final class JournalReader extends AbstractActor {
     final ReplayCursor cursor;
     long left;
 
-    Running(Replay replay, SharedWindow window) {
+    Running(Replay replay, ReplayCursor.SharedWindow window) {
       this.replay = replay;
       this.cursor = new ReplayCursor(replay.plan, window);
       this.left = replay.max;
@@ -41,7 +41,7 @@ final class JournalReader extends AbstractActor {
 
   private final ActorRef writer;
   private final EventsCodec codec = new EventsCodec((ExtendedActorSystem) getContext().getSystem());
-  private final SharedWindow window = new SharedWindow();
+  private final ReplayCursor.SharedWindow window = new ReplayCursor.SharedWindow();
   private final PriorityQueue<Running> replays =
       new PriorityQueue<>(Comparator.comparing(running -> running.cursor, ReplayCursor.BY_PLACE));
 
@@ -49,7 +49,7 @@ final class JournalReader extends AbstractActor {
     this.writer = writer;
   }
 
-  static Props props(ActorRef writer, JournalSettings settings) {
+  static Props props(ActorRef writer, EmbeddedJournal.Settings settings) {
     return Props.create(JournalReader.class, () -> new JournalReader(writer))
         .withDispatcher(settings.readerDispatcher());
   }

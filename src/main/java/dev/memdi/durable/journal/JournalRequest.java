@@ -6,8 +6,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A request to the journal's log. */
 sealed interface JournalRequest {
-  /** Receives a failure of the request; null if there is nobody to notify. */
-  @Nullable Answer<?> answer();
+  /** Receives the outcome; null if no caller waits for it. */
+  default @Nullable Answer<?> answer() {
+    return null;
+  }
+
+  default void fail(Throwable why) {
+    Answer<?> answer = answer();
+    if (answer != null) {
+      answer.fail(why);
+    }
+  }
 
   /** A request that writes. */
   sealed interface Change extends JournalRequest {}
@@ -16,9 +25,10 @@ sealed interface JournalRequest {
    * Appends atomic writes of one persistence id. It is answered when they are synced, or before if
    * that may wait.
    */
-  record Write(List<EncodedEvents> events, boolean mayWait, Answer<Done> answer) implements Change {
+  record Write(List<EventsCodec.Encoded> events, boolean mayWait, Answer<Done> answer)
+      implements Change {
     long bytes() {
-      return events.stream().mapToLong(EncodedEvents::recordBytes).sum();
+      return events.stream().mapToLong(EventsCodec.Encoded::recordBytes).sum();
     }
   }
 
@@ -26,28 +36,13 @@ sealed interface JournalRequest {
   record Delete(String id, long to, Answer<Done> answer) implements Change {}
 
   /** Syncs the writes that were confirmed before they were synced. */
-  record Force() implements Change {
-    @Override
-    public @Nullable Answer<?> answer() {
-      return null;
-    }
-  }
+  record Force() implements Change {}
 
   /** Deletes a segment without live events, after copying the states that only it holds. */
-  record Drop(Segment segment) implements Change {
-    @Override
-    public @Nullable Answer<?> answer() {
-      return null;
-    }
-  }
+  record Drop(Segment segment) implements Change {}
 
   /** Replaces a segment's file by a compressed one; null if that could not be created. */
-  record Swap(Segment segment, @Nullable Source packed) implements JournalRequest {
-    @Override
-    public @Nullable Answer<?> answer() {
-      return null;
-    }
-  }
+  record Swap(Segment segment, @Nullable Source packed) implements JournalRequest {}
 
   /** Asks for the highest sequence number; answered when all earlier writes are settled. */
   record Highest(String id, Answer<Long> answer) implements JournalRequest {}
@@ -56,10 +51,5 @@ sealed interface JournalRequest {
   record Plan(String id, long from, long to, Answer<ReplayPlan> answer) implements JournalRequest {}
 
   /** A plan is no longer needed. */
-  record Release(ReplayPlan plan) implements JournalRequest {
-    @Override
-    public @Nullable Answer<?> answer() {
-      return null;
-    }
-  }
+  record Release(ReplayPlan plan) implements JournalRequest {}
 }

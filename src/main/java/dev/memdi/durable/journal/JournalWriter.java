@@ -28,17 +28,17 @@ final class JournalWriter extends AbstractActor {
   /** Continues when a stage is complete. */
   private record Continue(Runnable next) {}
 
-  private final JournalSettings settings;
+  private final EmbeddedJournal.Settings settings;
   private final LoggingAdapter log = Logging.getLogger(getContext().getSystem(), this);
   private @Nullable SegmentedLog segments;
   private @Nullable Cancellable forceDue;
   private boolean turnComes;
 
-  JournalWriter(JournalSettings settings) {
+  JournalWriter(EmbeddedJournal.Settings settings) {
     this.settings = settings;
   }
 
-  static Props props(JournalSettings settings) {
+  static Props props(EmbeddedJournal.Settings settings) {
     return Props.create(JournalWriter.class, () -> new JournalWriter(settings))
         .withDispatcher(settings.writerDispatcher());
   }
@@ -62,10 +62,7 @@ final class JournalWriter extends AbstractActor {
       }
     } catch (IOException e) {
       log.error("can't open the journal in {}: {}", settings.directory(), e.getMessage());
-      Answer<?> answer = request.answer();
-      if (answer != null) {
-        answer.fail(e);
-      }
+      request.fail(e);
     }
   }
 

@@ -80,9 +80,9 @@ final class ReplayCursor {
         SegmentScan.of(searched.source(), searched.salt(), SegmentHeader.BYTES, to, false);
     RecordIndex found = new RecordIndex();
     scan.heads().stream()
-        .filter(head -> head.kind() == RecordKind.EVENTS && head.id().equals(plan.id()))
+        .filter(head -> head.kind() == RecordHeader.Kind.EVENTS && head.id().equals(plan.id()))
         .forEach(head -> found.add(head.offset(), head.first(), head.last()));
-    SegmentSummary summary = searched.summary();
+    Footer.Summary summary = searched.summary();
     if (found.size() != summary.records()) {
       throw damaged(searched, SegmentHeader.BYTES, "the records and their index are damaged");
     }
@@ -94,7 +94,7 @@ final class ReplayCursor {
       throw new IllegalStateException("not within a segment");
     }
     RecordHeader head = window.head(offset);
-    if (head == null || head.kind() != RecordKind.EVENTS || !head.id().equals(plan.id())) {
+    if (head == null || head.kind() != RecordHeader.Kind.EVENTS || !head.id().equals(plan.id())) {
       throw damaged(read, offset, "no intact record where the index has one");
     }
     boolean follows = reached < 0 ? head.previous() <= plan.after() : head.previous() == reached;
@@ -115,5 +115,38 @@ final class ReplayCursor {
 
   private JournalDamagedException damaged(ReplayPlan.Part read, long offset, String what) {
     return new JournalDamagedException(plan.id(), new Damage(read.source().name(), offset, what));
+  }
+
+  /**
+   * Lets replays that are at the same place of the journal read it together. The records of all
+   * persistence ids are mixed there, so each replay for itself would read and decompress
+   * everything.
+   */
+  static final class SharedWindow {
+    /** Much more than what is read again when the window moves on: up to a header of 64 KiB. */
+    private static final int BYTES = 1 << 20;
+
+    private @Nullable Source source;
+    private @Nullable ReadAheadWindow window;
+
+    /** The window for a part of a replay. */
+    ReadAheadWindow of(ReplayPlan.Part part) throws IOException {
+      if (part.live() != null) { // it may be written to, so what was read before may be outdated
+        return new ReadAheadWindow(part.source(), part.salt());
+      }
+      ReadAheadWindow known = window;
+      if (known == null || !part.source().equals(source)) {
+        known = new ReadAheadWindow(part.source(), part.salt(), BYTES);
+        source = part.source();
+        window = known;
+      }
+      return known;
+    }
+
+    /** Frees the memory. */
+    void clear() {
+      source = null;
+      window = null;
+    }
   }
 }

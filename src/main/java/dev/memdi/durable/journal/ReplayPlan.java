@@ -1,5 +1,7 @@
 package dev.memdi.durable.journal;
 
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,34 @@ record ReplayPlan(String id, long after, long to, List<Part> parts) {
       Segment segment,
       Source source,
       long salt,
-      SegmentSummary summary,
+      Footer.Summary summary,
       @Nullable RecordIndex live) {}
+
+  /** Locates the events, and keeps their segments open until {@link #release}. */
+  static ReplayPlan of(JournalRequest.Plan plan, SegmentCatalog catalog) {
+    long after = Math.max(plan.from() - 1, catalog.deletedTo(plan.id()));
+    List<Part> parts = new ArrayList<>();
+    for (Segment segment : catalog.holding(plan.id(), after + 1, plan.to())) {
+      SegmentIndex live = segment.live();
+      SegmentIndex.Run run = live == null ? null : live.run(plan.id());
+      Footer.Summary summary = segment.summary(plan.id());
+      if (summary != null) {
+        segment.retain();
+        parts.add(
+            new Part(
+                segment,
+                segment.source(),
+                segment.salt(),
+                summary,
+                run == null ? null : run.entries.copy()));
+      }
+    }
+    return new ReplayPlan(plan.id(), after, plan.to(), parts);
+  }
+
+  void release() throws IOException {
+    for (Part part : parts) {
+      part.segment().release();
+    }
+  }
 }

@@ -16,7 +16,7 @@ final class Segment {
   private final List<Source> retired = new ArrayList<>();
   private Source source;
   private @Nullable SegmentIndex live;
-  private Map<String, SegmentSummary> sealed = Map.of();
+  private Map<String, Footer.Summary> sealed = Map.of();
   private long dataEnd;
   private int readers;
   private boolean damaged;
@@ -87,12 +87,12 @@ final class Segment {
     return live == null ? sealed.keySet() : live.runs().keySet();
   }
 
-  @Nullable SegmentSummary summary(String id) {
+  Footer.@Nullable Summary summary(String id) {
     if (live == null) {
       return sealed.get(id);
     }
     SegmentIndex.Run run = live.run(id);
-    return run == null ? null : run.summary(SegmentSummary.Block.NONE);
+    return run == null ? null : run.summary(Footer.Summary.Block.NONE);
   }
 
   void retain() {

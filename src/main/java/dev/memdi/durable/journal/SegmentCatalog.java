@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ final class SegmentCatalog {
   void load(Segment segment) {
     segments.put(segment.number(), segment);
     for (String id : segment.ids()) {
-      SegmentSummary summary = segment.summary(id);
+      Footer.Summary summary = segment.summary(id);
       if (summary != null) {
         IdState state = state(id);
         state.segments.add(segment);
@@ -69,7 +69,7 @@ final class SegmentCatalog {
     Position at = new Position(0, 0);
     Segment last = null;
     for (Segment segment : state.segments) {
-      SegmentSummary run = segment.summary(id);
+      Footer.Summary run = segment.summary(id);
       if (run == null) {
         continue;
       }
@@ -112,6 +112,12 @@ final class SegmentCatalog {
       return state.damage;
     }
     return hole == null ? null : hole.damage;
+  }
+
+  /** The error for any request of that persistence id, or null if it is not damaged. */
+  @Nullable IOException refusal(String id) {
+    Damage damage = damage(id);
+    return damage == null ? null : new JournalDamagedException(id, damage);
   }
 
   long highest(String id) {
@@ -158,7 +164,7 @@ final class SegmentCatalog {
       state.segments.add(segment);
     }
     state.highest = Math.max(state.highest, head.last());
-    if (head.kind() == RecordKind.STATE) {
+    if (head.kind() == RecordHeader.Kind.STATE) {
       state.deletedTo = Math.max(state.deletedTo, head.previous());
       state.stateSegment = segment.number();
       if (state.deletedTo >= state.highest) {
@@ -187,7 +193,7 @@ final class SegmentCatalog {
   /** Whether all events in the segment are deleted. */
   boolean isDead(Segment segment) {
     for (String id : segment.ids()) {
-      SegmentSummary summary = segment.summary(id);
+      Footer.Summary summary = segment.summary(id);
       IdState state = states.get(id);
       if (summary == null || state == null || summary.last() > state.deletedTo) {
         return false;
@@ -216,6 +222,29 @@ final class SegmentCatalog {
     return segment.ids().stream().filter(id -> state(id).stateSegment <= segment.number()).toList();
   }
 
+  /** The size of the states that must be copied before the segment is dropped. */
+  long carried(Segment segment) {
+    return toCarry(segment).stream().mapToLong(SegmentCatalog::stateBytes).sum();
+  }
+
+  static long stateBytes(String id) {
+    return 3L * id.length() + Frames.OVERHEAD;
+  }
+
+  /** A segment without live events that is worth dropping. */
+  Optional<Segment> dropNext() {
+    return segments().stream()
+        .filter(segment -> segment.live() == null)
+        .filter(this::isDead)
+        .filter(this::isWorthDropping)
+        .findFirst();
+  }
+
+  /** Dropping a segment gains nothing if its states have to be copied again and again. */
+  private boolean isWorthDropping(Segment segment) {
+    return 2 * carried(segment) < segment.dataEnd() - SegmentHeader.BYTES + Frames.OVERHEAD;
+  }
+
   void remove(Segment segment) throws IOException {
     segments.remove(segment.number());
     for (String id : segment.ids()) {
@@ -235,14 +264,10 @@ final class SegmentCatalog {
     }
     return state.segments.stream()
         .filter(segment -> {
-          SegmentSummary run = segment.summary(id);
+          Footer.Summary run = segment.summary(id);
           return run != null && run.records() > 0 && run.last() >= from && run.first() <= to;
         })
         .toList();
-  }
-
-  Set<String> ids() {
-    return states.keySet();
   }
 
   private IdState state(String id) {

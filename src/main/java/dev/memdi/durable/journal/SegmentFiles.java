@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Creates, seals and repairs segments, which takes several fsyncs each. */
 final class SegmentFiles {
@@ -19,6 +20,15 @@ final class SegmentFiles {
   /** A step that may fail. */
   interface Step {
     void go() throws IOException;
+  }
+
+  /** Continues when a stage is complete, on the thread that owns the state. */
+  interface Turns {
+    /**
+     * Calls {@code next} with the failure, or with null on success. Calls it at once if the stage
+     * is complete.
+     */
+    void after(CompletionStage<Void> stage, Consumer<@Nullable Throwable> next);
   }
 
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
@@ -73,7 +83,7 @@ final class SegmentFiles {
                       () -> {
                         var index = new SegmentIndex();
                         long start = SegmentHeader.BYTES;
-                        var segment = new Segment(header, new PlainSource(file), index, start);
+                        var segment = new Segment(header, new Source.Plain(file), index, start);
                         begun.accept(
                             new ActiveSegment(segment, index, file, capacity, start, start));
                       }));
@@ -143,7 +153,7 @@ final class SegmentFiles {
           long end = broken.forced();
           Segment segment = broken.segment();
           DiskFile file = disk.open(broken.file().name());
-          segment.replace(new PlainSource(file));
+          segment.replace(new Source.Plain(file));
           segment.dataEnd(end);
           SegmentScan scan =
               SegmentScan.of(segment.source(), segment.salt(), SegmentHeader.BYTES, end, false);

@@ -18,9 +18,9 @@ final class SegmentIndex {
     // the highest missing sequence number between two records
     long missing;
 
-    SegmentSummary summary(SegmentSummary.Block block) {
+    Footer.Summary summary(Footer.Summary.Block block) {
       int records = entries.size();
-      return new SegmentSummary(
+      return new Footer.Summary(
           records,
           records == 0 ? 0 : previous,
           records == 0 ? 0 : entries.first(0),

@@ -30,7 +30,7 @@ public final class SegmentInspection {
   private record View(boolean sealed, boolean open, SegmentScan scan, long cut) {
     List<RecordHeader> heads() {
       return scan.heads().stream()
-          .filter(head -> head.offset() < cut && head.kind() != RecordKind.INDEX)
+          .filter(head -> head.offset() < cut && head.kind() != RecordHeader.Kind.INDEX)
           .toList();
     }
 
@@ -55,10 +55,10 @@ public final class SegmentInspection {
    */
   public void inspect(DiskFile file, boolean last) throws IOException {
     boolean packed = SegmentName.isPacked(file.name());
-    Source source = packed ? PackedSource.open(file) : new PlainSource(file);
+    Source source = packed ? PackedSource.open(file) : new Source.Plain(file);
     SegmentHeader header = SegmentHeader.read(source);
     if (header == null) {
-      if (!packed && DirectoryScan.isBlank(source)) {
+      if (!packed && JournalRecovery.isBlank(source)) {
         unfinished(source, 0, "empty: the next start deletes it");
       } else {
         wrong(source, 0, "neither copy of the header is intact");
@@ -95,7 +95,7 @@ public final class SegmentInspection {
     boolean open = mayBeOpen && trailer < 0;
     long end = trailer < 0 ? source.size() : trailer;
     SegmentScan scan = SegmentScan.of(source, salt, SegmentHeader.BYTES, end, open);
-    long cut = open ? DirectoryScan.dataEnd(scan, scan.cut()) : Long.MAX_VALUE;
+    long cut = open ? JournalRecovery.dataEnd(scan, scan.cut()) : Long.MAX_VALUE;
     return new View(footer != null, open, scan, cut);
   }
 

@@ -1,8 +1,12 @@
 package dev.memdi.durable.journal;
 
 import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.SegmentName;
 import dev.memdi.durable.journal.JournalRequest.Change;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -19,37 +23,34 @@ final class SegmentedLog {
   private final Disk disk;
   private final Consumer<String> warnings;
   private final SegmentFiles files;
-  private final WriteChecks admission;
-  private final ReplayQueries enquiries;
   private final Appender appender;
-  private final ColdSegments coldSegments;
-  private final RequestQueues queues = new RequestQueues();
+  private final Consumer<Segment> compressor;
+  private final List<JournalRequest> settling = new ArrayList<>(); // executed, but not answered
+  private Deque<JournalRequest> batch = new ArrayDeque<>(); // of the current turn
+  private Deque<JournalRequest> waiting = new ArrayDeque<>(); // for the next turn
 
   private SegmentCatalog catalog = new SegmentCatalog();
   private boolean opened;
   private boolean busy;
   private boolean closed;
-  private List<Damage> damages = List.of();
 
   SegmentedLog(
       Disk disk,
       Limits limits,
       LongSupplier salts,
-      Turns turns,
+      SegmentFiles.Turns turns,
       Consumer<String> warnings,
-      Consumer<Segment> cold) {
+      Consumer<Segment> compressor) {
     this.disk = disk;
     this.warnings = warnings;
     this.files = new SegmentFiles(disk, turns, salts, limits.segmentBytes());
-    this.admission = new WriteChecks(() -> catalog);
-    this.enquiries = new ReplayQueries(() -> catalog, admission, warnings);
-    this.appender = new Appender(files, limits, () -> catalog, admission);
-    this.coldSegments = new ColdSegments(disk, files, warnings, cold);
+    this.appender = new Appender(files, limits, () -> catalog);
+    this.compressor = compressor;
   }
 
   /** Queues a request for the next {@link #turn}. */
   void submit(JournalRequest request) {
-    queues.add(request);
+    waiting.add(request);
   }
 
   /** Whether there are confirmed writes that are not synced yet. */
@@ -61,14 +62,9 @@ final class SegmentedLog {
     return catalog;
   }
 
-  /** The damage that was found when the log was opened. */
-  List<Damage> damages() {
-    return damages;
-  }
-
   /** Executes all waiting requests; does nothing while an earlier turn is in progress. */
   void turn() {
-    if (busy || queues.nothingWaits()) {
+    if (busy || waiting.isEmpty()) {
       return;
     }
     busy = true;
@@ -83,19 +79,19 @@ final class SegmentedLog {
 
   // ---- opening ----------------------------------------------------------------------------------
 
-  private void opened(DirectoryScan opening) {
-    catalog = opening.catalog();
-    damages = opening.damages();
+  private void opened(SegmentCatalog recovered) {
+    catalog = recovered;
     opened = true;
     reclaim();
-    catalog.segments().forEach(coldSegments::offer);
+    catalog.segments().forEach(this::compress);
     begin();
   }
 
   // ---- a turn -----------------------------------------------------------------------------------
 
   private void begin() {
-    queues.begin();
+    batch = waiting;
+    waiting = new ArrayDeque<>();
     proceed();
   }
 
@@ -103,23 +99,23 @@ final class SegmentedLog {
     SegmentFiles.step(
         this::fail,
         () -> {
-          for (JournalRequest request = queues.peek(); request != null; request = queues.peek()) {
+          for (JournalRequest request = batch.peek(); request != null; request = batch.peek()) {
             if (request instanceof Change && appender.isBroken()) {
               appender.repair(this::proceed, this::fail);
               return;
             }
-            long needed = admission.needed(request);
+            long needed = appender.needed(request);
             if (needed > 0 && !appender.hasRoomFor(needed)) {
-              appender.roll(needed, this::forced, coldSegments::offer, this::proceed, this::fail);
+              appender.roll(needed, this::forced, this::compress, this::proceed, this::fail);
               return;
             }
-            queues.remove();
+            batch.remove();
             if (request instanceof JournalRequest.Swap swap) {
-              coldSegments.swap(swap, catalog, this::proceed);
+              swap(swap);
               return;
             }
             if (take(request)) {
-              queues.settling().add(request);
+              settling.add(request);
             }
           }
           finish();
@@ -136,7 +132,9 @@ final class SegmentedLog {
         yield true;
       }
       case JournalRequest.Release release -> {
-        enquiries.release(release.plan());
+        SegmentFiles.step(
+            failure -> warnings.accept("can't close a file of the journal: " + failure),
+            release.plan()::release);
         yield false;
       }
       case JournalRequest.Force _,
@@ -155,8 +153,8 @@ final class SegmentedLog {
       return;
     }
     written.write();
-    appender.confirmWhatMayWait(queues.settling());
-    if (!appender.mustForce(queues.settling())) {
+    appender.confirmWhatMayWait(settling);
+    if (!appender.mustForce(settling)) {
       settle();
       return;
     }
@@ -175,7 +173,7 @@ final class SegmentedLog {
   private void forced() throws IOException {
     appender.forced();
     boolean deleted = false;
-    for (JournalRequest request : queues.settling()) {
+    for (JournalRequest request : settling) {
       switch (request) {
         case JournalRequest.Write write -> write.answer().succeed(Done.done());
         case JournalRequest.Delete delete -> {
@@ -186,25 +184,45 @@ final class SegmentedLog {
         default -> {}
       }
     }
-    queues.settling().removeIf(Change.class::isInstance);
+    settling.removeIf(Change.class::isInstance);
     if (deleted) {
       reclaim();
     }
   }
 
   private void settle() throws IOException {
-    queues.settling().forEach(enquiries::answer);
-    queues.settling().clear();
-    if (queues.nothingWaits()) {
+    settling.forEach(this::answerQuery);
+    settling.clear();
+    if (waiting.isEmpty()) {
       appender.mark();
     }
     busy = false;
     turn();
   }
 
+  /** Answers a query. All writes before it must be settled. */
+  private void answerQuery(JournalRequest request) {
+    if (request instanceof JournalRequest.Highest highest) {
+      IOException refusal = catalog.refusal(highest.id());
+      catalog.repair(highest.id());
+      if (refusal == null) {
+        highest.answer().succeed(catalog.highest(highest.id()));
+      } else {
+        highest.fail(refusal);
+      }
+    } else if (request instanceof JournalRequest.Plan plan) {
+      IOException refusal = catalog.refusal(plan.id());
+      if (refusal == null) {
+        plan.answer().succeed(ReplayPlan.of(plan, catalog));
+      } else {
+        plan.fail(refusal);
+      }
+    }
+  }
+
   /** Drops one dead segment; if there are more, the next follows when this one is gone. */
   private void reclaim() {
-    admission.dropNext().ifPresent(segment -> queues.add(new JournalRequest.Drop(segment)));
+    catalog.dropNext().ifPresent(segment -> waiting.add(new JournalRequest.Drop(segment)));
   }
 
   private void remove(Segment segment) throws IOException {
@@ -214,13 +232,61 @@ final class SegmentedLog {
     reclaim();
   }
 
+  // ---- compressing ------------------------------------------------------------------------------
+
+  private void compress(Segment segment) {
+    if (segment.live() == null && !SegmentName.isPacked(segment.source().name())) {
+      segment.retain();
+      compressor.accept(segment);
+    }
+  }
+
+  /**
+   * Reads from the compressed file from now on, and deletes the original once the new name is
+   * durable.
+   */
+  private void swap(JournalRequest.Swap swap) throws IOException {
+    Segment segment = swap.segment();
+    segment.release();
+    Source packed = swap.packed();
+    if (packed == null) {
+      proceed();
+    } else if (!catalog.segments().contains(segment)) {
+      discard(packed);
+      proceed();
+    } else {
+      files.after(
+          disk.forceNames(),
+          failure -> {
+            // the new name may not be durable, so the original stays
+            warnings.accept(
+                packed.name() + " does not replace the original file: " + failure.getMessage());
+            SegmentFiles.step(failure::addSuppressed, () -> discard(packed));
+            proceed();
+          },
+          () -> {
+            String plain = segment.source().name();
+            segment.replace(packed);
+            disk.delete(plain);
+            proceed();
+          });
+    }
+  }
+
+  private void discard(Source packed) throws IOException {
+    packed.close();
+    disk.delete(packed.name());
+  }
+
   // ---- failing ----------------------------------------------------------------------------------
 
   /** Fails all waiting changes; nothing that was not synced is kept. */
   private void fail(Throwable why) {
-    RequestQueues.Failing requests = queues.drain(opened);
-    for (JournalRequest change : requests.failed()) {
-      if (change instanceof JournalRequest.Write write) {
+    List<JournalRequest> failed = new ArrayList<>();
+    List<JournalRequest> others = new ArrayList<>();
+    for (JournalRequest request : drain()) {
+      (request instanceof Change || !opened ? failed : others).add(request);
+      if (request instanceof JournalRequest.Write write) {
         write.events().forEach(events -> catalog.sever(events.id()));
       }
     }
@@ -230,25 +296,36 @@ final class SegmentedLog {
           "events that were confirmed before they were synced to disk are lost: " + why);
     }
     if (trusted) {
-      failed(requests, why);
+      failed(failed, others, why);
       return;
     }
     appender.repair(
-        () -> failed(requests, why),
+        () -> failed(failed, others, why),
         again -> {
           // A disk may throw the same object again, and an exception can't suppress itself.
           why.addSuppressed(new IOException(again.getMessage(), again));
-          failed(requests, why);
+          failed(failed, others, why);
         });
   }
 
-  private void failed(RequestQueues.Failing requests, Throwable why) {
+  private void failed(List<JournalRequest> failed, List<JournalRequest> others, Throwable why) {
     var failure = new IOException(text(why), why);
     warnings.accept(text(why));
-    RequestQueues.fail(requests.failed(), failure);
-    queues.addAll(requests.others());
+    failed.forEach(request -> request.fail(failure));
+    waiting.addAll(others);
     busy = false;
     turn();
+  }
+
+  /** Removes all requests, and returns them in the order of their arrival. */
+  private List<JournalRequest> drain() {
+    List<JournalRequest> all = new ArrayList<>(settling);
+    all.addAll(batch);
+    all.addAll(waiting);
+    settling.clear();
+    batch.clear();
+    waiting.clear();
+    return all;
   }
 
   private String text(Throwable why) {
@@ -291,6 +368,6 @@ final class SegmentedLog {
     SegmentFiles.step(
         failure -> warnings.accept("can't close the journal in " + disk.place() + ": " + failure),
         catalog::close);
-    queues.failAll(why);
+    drain().forEach(request -> request.fail(why));
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.durable.journal;
 
+import dev.memdi.durable.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -16,4 +17,27 @@ interface Source extends AutoCloseable {
 
   @Override
   void close() throws IOException;
+
+  /** A segment in an uncompressed file. */
+  record Plain(DiskFile file) implements Source {
+    @Override
+    public String name() {
+      return file.name();
+    }
+
+    @Override
+    public long size() throws IOException {
+      return file.size();
+    }
+
+    @Override
+    public int read(ByteBuffer into, long position) throws IOException {
+      return file.read(into, position);
+    }
+
+    @Override
+    public void close() throws IOException {
+      file.close();
+    }
+  }
 }

@@ -20,6 +20,9 @@ public record StoredEvent(
     StoredObject payload,
     Optional<StoredObject> metadata) {
 
+  /** An object as Pekko's serialization wrote it, with the serializer and manifest that read it. */
+  public record StoredObject(int serializer, String manifest, ByteBuffer bytes) {}
+
   /** Reads the events of a record; their bytes are views of {@code body}. */
   static List<StoredEvent> readAll(byte[] body) {
     var in = new ByteReader(body, 0, body.length);

@@ -37,7 +37,8 @@ public final class ChunkedSerializer extends SerializerWithStringManifest {
 
   private final ExtendedActorSystem system;
 
-  private record Listed(List<Bytes> all) implements Chunked.Chunks {
+  /** Chunks that are in memory. */
+  record Listed(List<Bytes> all) implements Chunked.Chunks {
     @Override
     public int count() {
       return all.size();

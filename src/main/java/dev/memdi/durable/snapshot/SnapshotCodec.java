@@ -40,7 +40,7 @@ final class SnapshotCodec {
     return snapshot instanceof Chunked chunked ? Optional.of(chunked.chunks()) : Optional.empty();
   }
 
-  SelectedSnapshot decode(SnapshotContent content) {
+  SelectedSnapshot decode(SnapshotLoad.Content content) {
     SnapshotHeader about = content.snapshot().about();
     Object head = read(new SnapshotHeader.Serialized(about.form(), content.snapshot().head()));
     Optional<Object> extra = about.extra().map(this::read);

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotDeletion implements SnapshotWork<Integer> {
   private final SnapshotFiles files;
   private final String persistenceId;
-  private final SnapshotRange range;
+  private final SnapshotFiles.Range range;
   private @Nullable Integer deleted;
 
-  SnapshotDeletion(SnapshotFiles files, String persistenceId, SnapshotRange range) {
+  SnapshotDeletion(SnapshotFiles files, String persistenceId, SnapshotFiles.Range range) {
     this.files = files;
     this.persistenceId = persistenceId;
     this.range = range;

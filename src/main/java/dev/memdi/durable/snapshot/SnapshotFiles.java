@@ -8,6 +8,26 @@ import java.util.Optional;
 
 /** Lists the finished snapshots on a disk. */
 final class SnapshotFiles {
+
+  /** Selects snapshots of a persistence id; all bounds are inclusive. */
+  record Range(long minSequenceNr, long maxSequenceNr, long minTimestamp, long maxTimestamp) {
+    /**
+     * @param timestamp 0 for any
+     */
+    static Range of(long sequenceNr, long timestamp) {
+      return timestamp == 0
+          ? new Range(sequenceNr, sequenceNr, 0, Long.MAX_VALUE)
+          : new Range(sequenceNr, sequenceNr, timestamp, timestamp);
+    }
+
+    boolean holds(SnapshotName name) {
+      return name.sequenceNr() >= minSequenceNr
+          && name.sequenceNr() <= maxSequenceNr
+          && name.timestamp() >= minTimestamp
+          && name.timestamp() <= maxTimestamp;
+    }
+  }
+
   private final Disk disk;
 
   SnapshotFiles(Disk disk) {
@@ -28,7 +48,7 @@ final class SnapshotFiles {
   }
 
   /** The snapshots of a persistence id in that range, oldest first. */
-  List<SnapshotName> of(String persistenceId, SnapshotRange range) throws IOException {
+  List<SnapshotName> of(String persistenceId, Range range) throws IOException {
     String owner = SnapshotName.ownerOf(persistenceId);
     return disk.list().stream()
         .map(SnapshotName::parse)

@@ -1,12 +1,12 @@
 package dev.memdi.durable.snapshot;
 
-import dev.memdi.api.Bytes;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.journal.Chunked;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +15,14 @@ import org.jspecify.annotations.Nullable;
  * error. An older one would lack the events that were deleted because the newer one contained them.
  * Only if the settings allow it is the next older snapshot tried.
  */
-final class SnapshotLoad implements SnapshotWork<Optional<SnapshotContent>> {
+final class SnapshotLoad implements SnapshotWork<Optional<SnapshotLoad.Content>> {
+
+  /** A loaded snapshot: its head as bytes, and its chunks, which are still on disk. */
+  record Content(SnapshotHeader.WithHead snapshot, Optional<Chunked.Chunks> chunks) {}
+
   private final SnapshotFiles files;
   private final String persistenceId;
-  private final SnapshotRange range;
+  private final SnapshotFiles.Range range;
   private final SnapshotSettings settings;
   private final SnapshotListener listener;
 
@@ -27,13 +31,13 @@ final class SnapshotLoad implements SnapshotWork<Optional<SnapshotContent>> {
 
   private @Nullable DiskFile file;
   private @Nullable SnapshotReader reader;
-  private @Nullable SnapshotTenths tenths;
+  private SnapshotProgress.@Nullable Tenths tenths;
   private @Nullable SnapshotDamagedException firstDamage;
 
   SnapshotLoad(
       SnapshotFiles files,
       String persistenceId,
-      SnapshotRange range,
+      SnapshotFiles.Range range,
       SnapshotSettings settings,
       SnapshotListener listener) {
     this.files = files;
@@ -44,7 +48,7 @@ final class SnapshotLoad implements SnapshotWork<Optional<SnapshotContent>> {
   }
 
   @Override
-  public Next<Optional<SnapshotContent>> step() throws IOException {
+  public Next<Optional<Content>> step() throws IOException {
     if (candidates == null) {
       candidates = new ArrayDeque<>(files.of(persistenceId, range).reversed());
     }
@@ -61,7 +65,7 @@ final class SnapshotLoad implements SnapshotWork<Optional<SnapshotContent>> {
     }
   }
 
-  private Next<Optional<SnapshotContent>> next(Deque<SnapshotName> left) throws IOException {
+  private Next<Optional<Content>> next(Deque<SnapshotName> left) throws IOException {
     if (left.isEmpty()) {
       return new Done<>(Optional.empty());
     }
@@ -69,14 +73,14 @@ final class SnapshotLoad implements SnapshotWork<Optional<SnapshotContent>> {
     file = files.disk().open(name.file());
     reader = new SnapshotReader(file, false);
     tenths =
-        new SnapshotTenths(
+        new SnapshotProgress.Tenths(
             listener, SnapshotProgress.Phase.LOADING, persistenceId, name.sequenceNr());
     return new More<>();
   }
 
-  private Next<Optional<SnapshotContent>> read(DiskFile open) throws IOException {
+  private Next<Optional<Content>> read(DiskFile open) throws IOException {
     SnapshotReader from = reader;
-    SnapshotTenths progress = tenths;
+    SnapshotProgress.Tenths progress = tenths;
     if (from == null || progress == null) {
       throw new IllegalStateException("open, and yet not being read: " + open.name());
     }
@@ -90,7 +94,7 @@ final class SnapshotLoad implements SnapshotWork<Optional<SnapshotContent>> {
     return new More<>();
   }
 
-  private SnapshotContent finish(DiskFile open, SnapshotReader from) throws IOException {
+  private Content finish(DiskFile open, SnapshotReader from) throws IOException {
     SnapshotHeader.WithHead snapshot = from.snapshot();
     if (!snapshot.about().persistenceId().equals(persistenceId)) {
       throw new SnapshotDamagedException(
@@ -98,11 +102,12 @@ final class SnapshotLoad implements SnapshotWork<Optional<SnapshotContent>> {
     }
     if (snapshot.about().chunks().orElse(0) > 0) {
       file = null; // the chunks own it now
-      return new SnapshotContent(
+      return new Content(
           snapshot, Optional.of(new SnapshotChunks(files.disk(), open, from.chunkOffsets())));
     }
     close();
-    return new SnapshotContent(snapshot, snapshot.about().chunks().map(none -> new NoChunks()));
+    return new Content(
+        snapshot, snapshot.about().chunks().map(none -> new ChunkedSerializer.Listed(List.of())));
   }
 
   @Override
@@ -119,18 +124,6 @@ final class SnapshotLoad implements SnapshotWork<Optional<SnapshotContent>> {
     file = null;
     if (open != null) {
       open.close();
-    }
-  }
-
-  private record NoChunks() implements Chunked.Chunks {
-    @Override
-    public int count() {
-      return 0;
-    }
-
-    @Override
-    public Bytes chunk(int number) {
-      throw new IndexOutOfBoundsException("chunk " + number + " of none");
     }
   }
 }

@@ -95,7 +95,7 @@ public final class SnapshotPlugin extends SnapshotStore {
 
   @Override
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
-    SnapshotRange range = SnapshotRange.of(metadata.sequenceNr(), metadata.timestamp());
+    SnapshotFiles.Range range = SnapshotFiles.Range.of(metadata.sequenceNr(), metadata.timestamp());
     return begin(
         open -> new SnapshotDeletion(open, metadata.persistenceId(), range),
         SnapshotPlugin::nothing);
@@ -181,8 +181,8 @@ public final class SnapshotPlugin extends SnapshotStore {
     return known;
   }
 
-  private static SnapshotRange range(SnapshotSelectionCriteria criteria) {
-    return new SnapshotRange(
+  private static SnapshotFiles.Range range(SnapshotSelectionCriteria criteria) {
+    return new SnapshotFiles.Range(
         criteria.minSequenceNr(),
         criteria.maxSequenceNr(),
         criteria.minTimestamp(),

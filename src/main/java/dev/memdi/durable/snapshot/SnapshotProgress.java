@@ -24,4 +24,29 @@ public record SnapshotProgress(
         .formatted(
             phase.name().toLowerCase(Locale.ROOT), persistenceId, sequenceNr, percent, bytes / 1e6);
   }
+
+  /** Reports progress once for each tenth. */
+  static final class Tenths {
+    private final SnapshotListener listener;
+    private final Phase phase;
+    private final String persistenceId;
+    private final long sequenceNr;
+    private long reported;
+
+    Tenths(SnapshotListener listener, Phase phase, String persistenceId, long sequenceNr) {
+      this.listener = listener;
+      this.phase = phase;
+      this.persistenceId = persistenceId;
+      this.sequenceNr = sequenceNr;
+    }
+
+    void at(long done, long total, long bytes) {
+      long tenths = total <= 0 ? 10 : (long) (10.0 * done / total);
+      if (tenths > reported) {
+        reported = tenths;
+        listener.progress(
+            new SnapshotProgress(phase, persistenceId, sequenceNr, (int) tenths * 10, bytes));
+      }
+    }
+  }
 }

@@ -26,8 +26,8 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
   private final Optional<Chunked.Chunks> chunks;
   private final SnapshotSettings settings;
   private final SnapshotName name;
-  private final SnapshotTenths saving;
-  private final SnapshotTenths verifying;
+  private final SnapshotProgress.Tenths saving;
+  private final SnapshotProgress.Tenths verifying;
 
   private Stage stage = Stage.CREATE;
   private boolean created;
@@ -51,9 +51,11 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
     this.name = about.name();
     String id = about.persistenceId();
     this.saving =
-        new SnapshotTenths(listener, SnapshotProgress.Phase.SAVING, id, about.sequenceNr());
+        new SnapshotProgress.Tenths(
+            listener, SnapshotProgress.Phase.SAVING, id, about.sequenceNr());
     this.verifying =
-        new SnapshotTenths(listener, SnapshotProgress.Phase.VERIFYING, id, about.sequenceNr());
+        new SnapshotProgress.Tenths(
+            listener, SnapshotProgress.Phase.VERIFYING, id, about.sequenceNr());
   }
 
   @Override

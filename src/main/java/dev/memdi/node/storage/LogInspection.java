@@ -7,7 +7,7 @@ import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.durable.journal.Damage;
 import dev.memdi.durable.journal.InspectionFinding;
 import dev.memdi.durable.journal.StoredEvent;
-import dev.memdi.durable.journal.StoredObject;
+import dev.memdi.durable.journal.StoredEvent.StoredObject;
 import dev.memdi.raft.storage.LogText;
 import dev.memdi.raft.wire.LogSerializer;
 import java.io.IOException;

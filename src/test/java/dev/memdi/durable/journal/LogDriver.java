@@ -92,7 +92,8 @@ final class LogDriver {
   /** Compresses what is no longer written to. */
   void pack() throws IOException {
     for (Segment segment : List.copyOf(cold)) {
-      Packing packing = Packing.begin(disk, segment.source(), segment.number());
+      JournalPacker.Packing packing =
+          JournalPacker.Packing.begin(disk, segment.source(), segment.number());
       boolean more;
       do {
         more = packing.step();
@@ -109,13 +110,13 @@ final class LogDriver {
   }
 
   /** One record with events of these numbers, each of which is the text. */
-  static EncodedEvents events(String id, long first, long last, String text) {
+  static EventsCodec.Encoded events(String id, long first, long last, String text) {
     var body = new ByteWriter();
     body.putRaw(text.getBytes(StandardCharsets.UTF_8), 0, text.length());
-    return new EncodedEvents(id, first, last, body, Frames.crc(body.array(), 0, body.size()));
+    return new EventsCodec.Encoded(id, first, last, body, Frames.crc(body.array(), 0, body.size()));
   }
 
-  Outcome<org.apache.pekko.Done> queue(boolean mayWait, EncodedEvents... events) {
+  Outcome<org.apache.pekko.Done> queue(boolean mayWait, EventsCodec.Encoded... events) {
     var outcome = new Outcome<org.apache.pekko.Done>();
     log.submit(new JournalRequest.Write(List.of(events), mayWait, outcome));
     return outcome;
@@ -159,7 +160,7 @@ final class LogDriver {
     ReplayPlan plan = plan(id, from, to).get();
     List<String> found = new ArrayList<>();
     try {
-      var cursor = new ReplayCursor(plan, new SharedWindow());
+      var cursor = new ReplayCursor(plan, new ReplayCursor.SharedWindow());
       for (var next = cursor.next(); next != null; next = cursor.next()) {
         RecordHeader head = next.head();
         found.add(head.first() + "-" + head.last() + ":" + next.body().utf8());

@@ -174,7 +174,7 @@ class SegmentedLogTest {
     assertThat(disk.list()).hasSize(5).filteredOn(SegmentName::isPacked).hasSize(4);
     assertThat(log.read("a")).hasSize(50);
     // One that began before goes on with the original.
-    assertThat(new ReplayCursor(planned, new SharedWindow()).next()).isNotNull();
+    assertThat(new ReplayCursor(planned, new ReplayCursor.SharedWindow()).next()).isNotNull();
     var again = new LogDriver(disk.restart(), SEGMENT);
     assertThat(again.read("a")).hasSize(50);
     again.delete("a", 49).get();
@@ -231,7 +231,7 @@ class SegmentedLogTest {
     }
     FragileDisk after = disk.restart();
     var again = new LogDriver(after, 1 << 18);
-    var window = new SharedWindow();
+    var window = new ReplayCursor.SharedWindow();
     var replays = new PriorityQueue<ReplayCursor>(ReplayCursor.BY_PLACE);
     for (int id = 0; id < logs; id++) {
       again.highest("log" + id).get();

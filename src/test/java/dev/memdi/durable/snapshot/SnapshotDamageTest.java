@@ -150,7 +150,7 @@ class SnapshotDamageTest {
 
   @Test
   void aSnapshotBeingReadMayBeDeleted() throws IOException {
-    SnapshotContent content = SnapshotRun.load(disk).orElseThrow();
+    SnapshotLoad.Content content = SnapshotRun.load(disk).orElseThrow();
     SnapshotRun.finish(new SnapshotDeletion(new SnapshotFiles(disk), Sample.ID, SnapshotRun.ALL));
     assertThat(disk.list()).isEmpty();
 

@@ -87,7 +87,7 @@ class SnapshotGoldenBytesTest {
     for (Golden golden : stored()) {
       Sample sample = samples.get(golden.sample());
       String id = sample.snapshot().about().persistenceId();
-      SnapshotContent content =
+      SnapshotLoad.Content content =
           SnapshotRun.finish(
                   new SnapshotLoad(
                       new SnapshotFiles(diskWith(golden)),

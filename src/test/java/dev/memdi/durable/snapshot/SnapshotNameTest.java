@@ -94,14 +94,15 @@ class SnapshotNameTest {
     }
     var files = new SnapshotFiles(disk);
     assertThat(
-            SnapshotRun.finish(new SnapshotDeletion(files, "a", new SnapshotRange(0, 3, 20, 99))))
+            SnapshotRun.finish(
+                new SnapshotDeletion(files, "a", new SnapshotFiles.Range(0, 3, 20, 99))))
         .isEqualTo(2);
     assertThat(files.of("a", SnapshotRun.ALL))
         .extracting(SnapshotName::sequenceNr)
         .containsExactly(1L, 4L, 5L);
-    assertThat(SnapshotRun.finish(new SnapshotDeletion(files, "a", SnapshotRange.of(4, 0))))
+    assertThat(SnapshotRun.finish(new SnapshotDeletion(files, "a", SnapshotFiles.Range.of(4, 0))))
         .isEqualTo(1);
-    assertThat(SnapshotRun.finish(new SnapshotDeletion(files, "a", SnapshotRange.of(5, 49))))
+    assertThat(SnapshotRun.finish(new SnapshotDeletion(files, "a", SnapshotFiles.Range.of(5, 49))))
         .isZero();
     assertThat(files.of("a", SnapshotRun.ALL)).hasSize(2);
     assertThat(files.of("b", SnapshotRun.ALL)).hasSize(5);

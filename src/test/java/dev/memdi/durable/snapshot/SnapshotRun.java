@@ -17,7 +17,8 @@ import java.util.concurrent.CompletionException;
 final class SnapshotRun {
   static final SnapshotSettings SETTINGS = new SnapshotSettings(Path.of("data"), 1, 200, 0, false);
 
-  static final SnapshotRange ALL = new SnapshotRange(0, Long.MAX_VALUE, 0, Long.MAX_VALUE);
+  static final SnapshotFiles.Range ALL =
+      new SnapshotFiles.Range(0, Long.MAX_VALUE, 0, Long.MAX_VALUE);
 
   /** Remembers what it hears. */
   static final class Heard implements SnapshotListener {
@@ -73,7 +74,7 @@ final class SnapshotRun {
       return new SnapshotSave(disk, snapshot(), Optional.of(this), settings, listener);
     }
 
-    void assertSame(SnapshotContent content) {
+    void assertSame(SnapshotLoad.Content content) {
       assertThat(content.snapshot()).isEqualTo(snapshot());
       Chunked.Chunks loaded = content.chunks().orElseThrow();
       assertThat(loaded.count()).isEqualTo(chunks);
@@ -85,11 +86,11 @@ final class SnapshotRun {
 
   private SnapshotRun() {}
 
-  static Optional<SnapshotContent> load(Disk disk) throws IOException {
+  static Optional<SnapshotLoad.Content> load(Disk disk) throws IOException {
     return load(disk, SETTINGS, new Heard());
   }
 
-  static Optional<SnapshotContent> load(
+  static Optional<SnapshotLoad.Content> load(
       Disk disk, SnapshotSettings settings, SnapshotListener listener) throws IOException {
     return finish(new SnapshotLoad(new SnapshotFiles(disk), Sample.ID, ALL, settings, listener));
   }

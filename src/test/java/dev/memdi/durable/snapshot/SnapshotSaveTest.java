@@ -48,7 +48,7 @@ class SnapshotSaveTest {
     SnapshotRun.finish(
         new SnapshotSave(disk, headOnly, Optional.empty(), SnapshotRun.SETTINGS, new Heard()));
 
-    SnapshotContent content = SnapshotRun.load(disk).orElseThrow();
+    SnapshotLoad.Content content = SnapshotRun.load(disk).orElseThrow();
     assertThat(content.snapshot()).isEqualTo(headOnly);
     assertThat(content.chunks()).isEmpty();
   }
@@ -71,7 +71,7 @@ class SnapshotSaveTest {
       new SnapshotFiles(after).sweep();
 
       assertThat(after.list()).noneMatch(SnapshotName::isUnfinished);
-      SnapshotContent content = SnapshotRun.load(after).orElseThrow();
+      SnapshotLoad.Content content = SnapshotRun.load(after).orElseThrow();
       long sequenceNr = content.snapshot().about().sequenceNr();
       (sequenceNr == 9 ? NEWER : OLDER).assertSame(content);
       if (finished) {
