@@ -5,7 +5,10 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.table.StoredValue;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Makes the leader remove expired keys soon, and close the sessions of clients that are gone, both
@@ -18,35 +21,38 @@ final class ExpiryScheduler {
   /** The scheduler does not accept delays of years. */
   private static final long LONGEST_WAIT_MILLIS = 3_600_000;
 
-  /** Calls {@link #rang} after a delay. */
-  interface Alarm {
-    /** Replaces the delay that was set before. */
-    void set(Duration in);
+  private static final int MOST_IN_FLIGHT = 4;
 
-    void cancel();
-  }
+  /** A proposal that is not applied within this time counts as lost. */
+  private static final long LOST_AFTER_MILLIS = 1_000;
+
+  /** A proposal to remove the keys that are due at {@code until}. */
+  private record InFlight(long until, long proposedAt) {}
 
   private final StateMachine state;
   private final Clock clock;
   private final StoreRules rules;
-  private final Alarm alarm;
+  private final TimerScheduler<Store.Command> timers;
   private final Consumer<Burst> proposer;
-  private final ExpiryProposals proposals;
+  private final Deque<InFlight> inFlight = new ArrayDeque<>();
 
   private boolean leading;
-  private long looksAt; // for idle sessions, in shard time
+  private long idleCheckAt; // for idle sessions, in shard time
   private long offset;
   private long alarmAt = StoredValue.NO_DEADLINE; // in shard time
 
   /** {@code proposer} appends a burst to the log if it can, and need not report when it can't. */
   ExpiryScheduler(
-      StateMachine state, Clock clock, StoreRules rules, Consumer<Burst> proposer, Alarm alarm) {
+      StateMachine state,
+      Clock clock,
+      StoreRules rules,
+      Consumer<Burst> proposer,
+      TimerScheduler<Store.Command> timers) {
     this.state = state;
     this.clock = clock;
     this.rules = rules;
-    this.alarm = alarm;
+    this.timers = timers;
     this.proposer = proposer;
-    this.proposals = new ExpiryProposals(proposer);
   }
 
   /**
@@ -56,15 +62,15 @@ final class ExpiryScheduler {
   void lead(long offsetMillis) {
     leading = true;
     offset = offsetMillis;
-    looksAt = shardTime() + IdleSessions.EVERY_MILLIS;
+    idleCheckAt = shardTime() + Sessions.IDLE_CHECK_MILLIS;
     review();
   }
 
   /** This replica stepped down as leader. */
   void follow() {
     leading = false;
-    proposals.clear();
-    alarm.cancel();
+    inFlight.clear();
+    timers.cancel(Store.ExpiryTimer.class);
     alarmAt = StoredValue.NO_DEADLINE;
   }
 
@@ -76,10 +82,10 @@ final class ExpiryScheduler {
   void rang() {
     alarmAt = StoredValue.NO_DEADLINE;
     if (leading && state.nextDeadline() <= shardTime()) {
-      proposals.propose(state.nextDeadline(), shardTime());
+      propose(state.nextDeadline(), shardTime());
     }
-    if (leading && looksAt <= shardTime()) {
-      looksAt = shardTime() + IdleSessions.EVERY_MILLIS;
+    if (leading && idleCheckAt <= shardTime()) {
+      idleCheckAt = shardTime() + Sessions.IDLE_CHECK_MILLIS;
       state.idleSessions(shardTime()).forEach(id -> proposer.accept(BurstEncoder.forget(id)));
     }
     review();
@@ -87,13 +93,15 @@ final class ExpiryScheduler {
 
   /** A read waits for the removal of the keys that are due at that shard time. */
   void hurry(long due) {
-    proposals.propose(due, shardTime());
+    propose(due, shardTime());
     review();
   }
 
-  /** The log removed the keys that were due at that shard time. */
-  void applied(long due) {
-    proposals.applied(due);
+  /** The log removed the keys that were due at that time. */
+  void applied(long until) {
+    while (!inFlight.isEmpty() && inFlight.getFirst().until <= until) {
+      inFlight.removeFirst();
+    }
   }
 
   /**
@@ -101,12 +109,12 @@ final class ExpiryScheduler {
    * lost. And for the next look at the sessions, if there are any.
    */
   void review() {
-    long wake = proposals.isEmpty() ? state.nextDeadline() : proposals.lostAt();
+    long wake = inFlight.isEmpty() ? state.nextDeadline() : lostAt();
     if (state.hasClients()) {
-      wake = Math.min(wake, looksAt);
+      wake = Math.min(wake, idleCheckAt);
     }
     if (wake == StoredValue.NO_DEADLINE && alarmAt != StoredValue.NO_DEADLINE) {
-      alarm.cancel();
+      timers.cancel(Store.ExpiryTimer.class);
       alarmAt = StoredValue.NO_DEADLINE;
     }
     if (!leading || wake >= alarmAt) {
@@ -118,7 +126,29 @@ final class ExpiryScheduler {
         wake > now + LONGEST_WAIT_MILLIS
             ? LONGEST_WAIT_MILLIS
             : Math.max(wake - now, SHORTEST_WAIT_MILLIS);
-    alarm.set(Duration.ofMillis(wait));
+    timers.startSingleTimer(
+        Store.ExpiryTimer.class, new Store.ExpiryTimer(), Duration.ofMillis(wait));
+  }
+
+  /**
+   * Ensures that the keys due at {@code needed} will be removed, and proposes to remove all that
+   * are due at {@code now}.
+   */
+  private void propose(long needed, long now) {
+    if (!inFlight.isEmpty() && lostAt() <= now) {
+      inFlight.clear();
+    }
+    boolean underWay = !inFlight.isEmpty() && inFlight.getLast().until >= needed;
+    if (!underWay && inFlight.size() < MOST_IN_FLIGHT) {
+      long until = Math.max(needed, now);
+      inFlight.addLast(new InFlight(until, now));
+      proposer.accept(BurstEncoder.expire(until));
+    }
+  }
+
+  /** When the oldest proposal counts as lost; there must be one. */
+  private long lostAt() {
+    return inFlight.getFirst().proposedAt + LOST_AFTER_MILLIS;
   }
 
   private long shardTime() {

@@ -54,11 +54,6 @@ final class History {
     this.rules = rules;
   }
 
-  /** The first revision from which the history is complete. */
-  long first() {
-    return first;
-  }
-
   /** Adds a change: the value that is in the table, or that the key was removed. */
   void add(StoredValue change, List<Cause> ofChange) {
     if (count == ring.length) {

@@ -29,10 +29,10 @@ public final class PublishedTable {
   /** The state after everything up to {@code appliedIndex} was applied. */
   public static final class View {
     private final long appliedIndex;
-    private final TableView table;
+    private final Table.View table;
     private final StoreBounds bounds;
 
-    private View(long appliedIndex, TableView table, StoreBounds bounds) {
+    private View(long appliedIndex, Table.View table, StoreBounds bounds) {
       this.appliedIndex = appliedIndex;
       this.table = table;
       this.bounds = bounds;

@@ -5,18 +5,24 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Answers the reads of a store, and keeps those that wait for the removal of an expired key. */
 final class ReadExecutor {
   private static final Assurance LINEARIZABLE = new Assurance.Linearizable();
 
+  /** A linearizable read that waits until the log has removed an expired key. */
+  private record Waiting(ActorRef<Answers> replyTo, NumberedRead read, long shardTime) {}
+
   private final StateMachine state;
   private final StoreRules rules;
   private final StoreBounds bounds;
   private final AnswerBatcher replies;
   private final ExpiryScheduler expiry;
-  private final WaitingReads waiting;
+  private List<Waiting> waiting = new ArrayList<>();
+  private long latest = Long.MIN_VALUE; // the latest shard time that a read waits for
 
   ReadExecutor(
       StateMachine state,
@@ -29,7 +35,6 @@ final class ReadExecutor {
     this.bounds = bounds;
     this.replies = replies;
     this.expiry = expiry;
-    this.waiting = new WaitingReads(bounds.waitingReads());
   }
 
   void read(Store.Read read) {
@@ -37,7 +42,9 @@ final class ReadExecutor {
     for (NumberedRead one : read.reads()) {
       if (!rules.readsWaitForRemoval() || !state.touchesDue(one.read(), now)) {
         answerLinearizable(read.replyTo(), one, now);
-      } else if (expiry.leads() && !waiting.add(read.replyTo(), one, now)) {
+      } else if (expiry.leads() && waiting.size() < bounds.waitingReads()) {
+        await(new Waiting(read.replyTo(), one, now));
+      } else if (expiry.leads()) {
         Outcome busy = new Outcome.Refused(new Refusal.Busy("the queue of waiting reads"));
         replies.add(read.replyTo(), one.sequence(), busy);
       }
@@ -56,7 +63,13 @@ final class ReadExecutor {
   /** The state has changed: answers the reads that need not wait any more. */
   void review() {
     if (!waiting.isEmpty()) {
-      waiting.review(state, this::answerLinearizable);
+      for (Waiting one : takeWaiting()) {
+        if (state.touchesDue(one.read.read(), one.shardTime)) {
+          await(one);
+        } else {
+          answerLinearizable(one.replyTo, one.read, one.shardTime);
+        }
+      }
       replies.send();
       hurry();
     }
@@ -65,17 +78,29 @@ final class ReadExecutor {
   /** Has the keys removed for which reads wait. */
   void hurry() {
     if (!waiting.isEmpty()) {
-      expiry.hurry(waiting.latest());
+      expiry.hurry(latest);
     }
   }
 
   /** The leadership has ended, so the reads that wait get no answer. */
   void drop() {
+    List<Waiting> dropped = takeWaiting();
     if (!rules.dropsReadsWithLeadership()) {
-      waiting.answerAll(this::answerLinearizable);
+      dropped.forEach(one -> answerLinearizable(one.replyTo, one.read, one.shardTime));
       replies.send();
     }
-    waiting.clear();
+  }
+
+  private void await(Waiting read) {
+    waiting.add(read);
+    latest = Math.max(latest, read.shardTime);
+  }
+
+  private List<Waiting> takeWaiting() {
+    List<Waiting> taken = waiting;
+    waiting = new ArrayList<>();
+    latest = Long.MIN_VALUE;
+    return taken;
   }
 
   private void answerLinearizable(ActorRef<Answers> replyTo, NumberedRead one, long at) {

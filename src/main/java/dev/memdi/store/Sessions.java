@@ -23,9 +23,9 @@ final class Sessions {
   /** The outcomes of one edge from {@code floor} on. */
   static final class Session {
     private final OutcomeWindow kept = new OutcomeWindow();
-    private final long openedAt;
+    private final long openedAt; // shard time of the first command, or of the installed snapshot
     private long floor;
-    private long usedAt;
+    private long usedAt; // shard time of the last command, or of the installed snapshot
 
     private Session(long floor, long stampMillis) {
       this.floor = floor;
@@ -41,16 +41,6 @@ final class Sessions {
       return kept;
     }
 
-    /** The shard time of the first command. After a snapshot was installed: of the snapshot. */
-    long openedAt() {
-      return openedAt;
-    }
-
-    /** The shard time of the last command, or of the snapshot. */
-    long usedAt() {
-      return usedAt;
-    }
-
     private void raiseFloor(long stated, StoreRules rules) {
       if (stated > floor) {
         floor = stated;
@@ -64,6 +54,12 @@ final class Sessions {
    * for. Replicas may differ in what they have dropped, since no key depends on it.
    */
   private static final long MOST_BYTES = 32 << 20;
+
+  /** How often the leader looks for idle sessions, while any client has a session. */
+  static final long IDLE_CHECK_MILLIS = 60_000;
+
+  private static final long IDLE_MILLIS = 2 * ClientSession.USED_FOR.toMillis();
+  private static final long OLD_MILLIS = 2 * IDLE_MILLIS;
 
   private static final Outcome.Unknown DROPPED =
       new Outcome.Unknown("it was done, but its result was not kept for so long");
@@ -130,7 +126,7 @@ final class Sessions {
   /** Begins with the clients that have written nothing for longest: most have their answers. */
   private void dropResults() {
     List<Session> clients = new ArrayList<>(ofClients().values());
-    clients.sort(Comparator.comparingLong(Session::usedAt));
+    clients.sort(Comparator.comparingLong(session -> session.usedAt));
     for (Session session : clients) {
       if (clientBytes <= MOST_BYTES / 2) {
         return;
@@ -170,6 +166,38 @@ final class Sessions {
     }
     Long next = closed.ceiling(incarnation);
     return next != null && ClientSession.firstOf(next) == ClientSession.firstOf(incarnation);
+  }
+
+  /**
+   * The sessions of clients that the leader should close: the last one of each series.
+   *
+   * <p>A client begins writes in a session for at most {@link ClientSession#USED_FOR}. So a session
+   * that was idle for much longer is over. All earlier sessions of its series are over too, even
+   * those that this shard has not seen. A client that keeps using an old session also loses it. A
+   * write that arrives after that is not applied, and its outcome is unknown.
+   */
+  List<Long> idle(long shardTime) {
+    List<Long> idle = new ArrayList<>();
+    long blocked = 0; // the series in which a session is in use
+    for (Map.Entry<Long, Session> client : ofClients().entrySet()) {
+      long session = client.getKey();
+      long series = ClientSession.firstOf(session);
+      if (series == blocked) {
+        continue;
+      }
+      if (!isOver(client.getValue(), shardTime)) {
+        blocked = series;
+      } else if (!idle.isEmpty() && ClientSession.firstOf(idle.getLast()) == series) {
+        idle.set(idle.size() - 1, session);
+      } else {
+        idle.add(session);
+      }
+    }
+    return idle;
+  }
+
+  private static boolean isOver(Session session, long shardTime) {
+    return shardTime - session.usedAt >= IDLE_MILLIS || shardTime - session.openedAt >= OLD_MILLIS;
   }
 
   Map<Long, Session> open() {

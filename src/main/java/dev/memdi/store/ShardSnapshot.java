@@ -60,11 +60,11 @@ public final class ShardSnapshot {
   private final long stamp;
   private final int chunkBytes;
   private final List<Row> sessions;
-  private final TableView table;
+  private final Table.View table;
   private volatile @Nullable Cut cut; // computed on first use, outside the store's thread
 
   ShardSnapshot(
-      int shard, long index, long stamp, int chunkBytes, List<Row> sessions, TableView table) {
+      int shard, long index, long stamp, int chunkBytes, List<Row> sessions, Table.View table) {
     if (chunkBytes < 1) {
       throw new IllegalArgumentException("a chunk has at least one byte: " + chunkBytes);
     }
@@ -88,10 +88,6 @@ public final class ShardSnapshot {
   /** The shard time of the last entry that the snapshot includes. */
   public long stampMillis() {
     return stamp;
-  }
-
-  public int chunkBytes() {
-    return chunkBytes;
   }
 
   /** At least one, so that an empty shard can be sent too. */
@@ -150,32 +146,11 @@ public final class ShardSnapshot {
     return new SnapshotPages(table, maxBytes, shardTime).at(position);
   }
 
-  /** Equal for equal states, whatever led to them. */
-  long digest() {
-    Digest digest = new Digest();
-    ByteWriter out = new ByteWriter(256);
-    out.putVarint(index);
-    out.putSigned(stamp);
-    for (Row row : sessions) {
-      encode(row, out);
-      digest.take(out);
-    }
-    for (BPlusTree.View view : List.of(table.keys(), table.elements())) {
-      view.scan(stored -> {
-        encode(stored, view == table.elements(), out);
-        digest.take(out);
-        return true;
-      });
-    }
-    digest.take(out);
-    return digest.value();
-  }
-
   List<Row> sessions() {
     return sessions;
   }
 
-  TableView table() {
+  Table.View table() {
     return table;
   }
 

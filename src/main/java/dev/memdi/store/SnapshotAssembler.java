@@ -86,7 +86,7 @@ public final class SnapshotAssembler {
         first.stamp,
         first.chunkBytes,
         sessions,
-        new TableView(entries.view(), elements.view()));
+        new Table.View(entries.view(), elements.view()));
   }
 
   /** Whether a chunk arrived intact, whether or not it is the next one. */

@@ -27,11 +27,11 @@ final class SnapshotPages {
   /** The most keys that one page looks at, so that it does not take long. */
   private static final int MOST_KEYS = 100_000;
 
-  private final TableView table;
+  private final Table.View table;
   private final int maxBytes;
   private final long shardTime;
 
-  SnapshotPages(TableView table, int maxBytes, long shardTime) {
+  SnapshotPages(Table.View table, int maxBytes, long shardTime) {
     this.table = table;
     this.maxBytes = maxBytes;
     this.shardTime = shardTime;

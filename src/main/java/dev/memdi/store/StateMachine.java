@@ -43,16 +43,6 @@ public final class StateMachine {
     void expired(long untilMillis);
   }
 
-  /** For entries whose outcomes nobody waits for. */
-  public static final OutcomeListener NOBODY =
-      new OutcomeListener() {
-        @Override
-        public void answered(int burst, long sequence, Outcome outcome) {}
-
-        @Override
-        public void expired(long untilMillis) {}
-      };
-
   /**
    * Creates an empty state, before the first entry, with a history of at most {@code historyBytes}.
    */
@@ -133,11 +123,6 @@ public final class StateMachine {
     return appliedIndex;
   }
 
-  /** The shard time of the last applied entry. */
-  public long stampMillis() {
-    return stamp;
-  }
-
   public long keys() {
     return table.count();
   }
@@ -164,7 +149,7 @@ public final class StateMachine {
 
   /** The sessions that the leader should close at that shard time, with all before them. */
   List<Long> idleSessions(long shardTime) {
-    return IdleSessions.at(shardTime, sessions.ofClients());
+    return sessions.idle(shardTime);
   }
 
   /** Whether any client has a session. */
@@ -210,7 +195,7 @@ public final class StateMachine {
   }
 
   /** An immutable view of the current table. */
-  TableView view() {
+  Table.View view() {
     return table.view();
   }
 
@@ -250,11 +235,6 @@ public final class StateMachine {
       history.restart(appliedIndex + 1);
     }
     return true;
-  }
-
-  /** A fingerprint of the whole state: equal for equal states, whatever led to them. */
-  public long digest() {
-    return capture(1 << 20).digest();
   }
 
   private void restoreSessions(ShardSnapshot snapshot) {

@@ -6,6 +6,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NumberedRead;
+import dev.memdi.api.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +74,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   public record Describe(ActorRef<Description> replyTo) implements Command {}
 
-  private record ExpiryTimer() implements Command {}
+  record ExpiryTimer() implements Command {}
 
   private record WatchTimer() implements Command {}
 
@@ -92,7 +93,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final ReadExecutor reads;
   private final PendingWatches watches;
   private final ExpiryScheduler expiry;
-  private final EntryOutcomes outcomes;
+  private final Outcomes outcomes = new Outcomes();
   private Optional<Long> leadingSince = Optional.empty();
 
   /**
@@ -147,11 +148,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.replies = new AnswerBatcher(shard, bounds.pieceBytes(), delivery);
 
     this.watches = new PendingWatches(shard, bounds, delivery);
-    this.expiry =
-        new ExpiryScheduler(
-            state, clock, rules, proposer, new ExpiryAlarm<>(timers, new ExpiryTimer()));
+    this.expiry = new ExpiryScheduler(state, clock, rules, proposer, timers);
     this.reads = new ReadExecutor(state, rules, bounds, replies, expiry);
-    this.outcomes = new EntryOutcomes(replies, expiry);
   }
 
   @Override
@@ -220,10 +218,27 @@ public final class Store extends AbstractBehavior<Store.Command> {
   }
 
   private void applyEntry(CommittedEntry entry) {
-    outcomes.begin(entry.requesters());
+    outcomes.requesters = entry.requesters();
     if (state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), outcomes)
         && entry.skipped() > 0) {
       state.skipTo(entry.lastIndex());
+    }
+  }
+
+  /** Passes the outcomes of the current entry to its requesters. */
+  private final class Outcomes implements StateMachine.OutcomeListener {
+    List<Optional<ActorRef<Answers>>> requesters = List.of();
+
+    @Override
+    public void answered(int burst, long sequence, Outcome outcome) {
+      if (!requesters.isEmpty()) {
+        requesters.get(burst).ifPresent(requester -> replies.add(requester, sequence, outcome));
+      }
+    }
+
+    @Override
+    public void expired(long untilMillis) {
+      expiry.applied(untilMillis);
     }
   }
 

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * deadlines in order of time.
  */
 final class Table {
+
+  /** The contents of a table at one moment: its keys, and the elements of its collections. */
+  record View(BPlusTree.View keys, BPlusTree.View elements) {}
+
   private final BPlusTree tree = new BPlusTree();
   private final Elements elements = new Elements();
   private final Deadlines deadlines = new Deadlines();
@@ -85,12 +89,12 @@ final class Table {
   }
 
   /** An immutable view of the current contents. */
-  TableView view() {
-    return new TableView(tree.view(), elements.view());
+  View view() {
+    return new View(tree.view(), elements.view());
   }
 
   /** Replaces the contents by those of a view. */
-  void restore(TableView view) {
+  void restore(View view) {
     clear();
     tree.restore(view.keys());
     elements.restore(view.elements());
@@ -106,7 +110,7 @@ final class Table {
   }
 
   /** Adds the contents of a view; keys that are in both get its values. */
-  void add(TableView view) {
+  void add(View view) {
     view.keys()
         .scan(stored -> {
           put(stored);

@@ -43,11 +43,6 @@ public final class BPlusTree implements OrderedCells {
       return root.weightOf(rank);
     }
 
-    /** The sum of all entries' weights. */
-    long weight() {
-      return root.weight();
-    }
-
     public void scan(Visitor visitor) {
       root.scan(visitor);
     }

@@ -80,11 +80,6 @@ public final class Elements {
     return tree;
   }
 
-  /** The number of elements of all collections. */
-  public long count() {
-    return tree.count();
-  }
-
   /** The bytes of all names and values. */
   public long bytes() {
     return tree.bytes() - PREFIX * tree.count();

@@ -28,6 +28,7 @@ import dev.memdi.raft.core.log.MembershipChange;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.store.DataMemory;
 import dev.memdi.store.StateMachine;
+import dev.memdi.store.StateMachines;
 import dev.memdi.store.StoreRules;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -101,7 +102,7 @@ class StatusBoardTest {
 
     for (long index = 1; index <= 2; index++) {
       assertThat(board.isReplaying(1)).isTrue();
-      state.apply(index, 0, List.of(), StateMachine.NOBODY);
+      state.apply(index, 0, List.of(), StateMachines.NOBODY);
       board.storeListener(1).applied(index, index, state);
     }
     assertThat(board.isReplaying(1)).isFalse();
@@ -189,7 +190,7 @@ class StatusBoardTest {
   @Test
   void replicaThatWasDiscardedIsUnborn() {
     StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND);
-    state.apply(1, 1_000, List.of(BurstEncoder.expire(5)), StateMachine.NOBODY);
+    state.apply(1, 1_000, List.of(BurstEncoder.expire(5)), StateMachines.NOBODY);
     lead();
     board.storeListener(1).applied(1, 1, state);
 
@@ -336,7 +337,7 @@ class StatusBoardTest {
   @Test
   void showsWhatTheStoreHasApplied() {
     StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND);
-    state.apply(1, 1_000, List.of(BurstEncoder.expire(5)), StateMachine.NOBODY);
+    state.apply(1, 1_000, List.of(BurstEncoder.expire(5)), StateMachines.NOBODY);
 
     board.storeListener(1).applied(1, 1, state);
 
@@ -355,7 +356,7 @@ class StatusBoardTest {
     StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND);
     BurstEncoder writes = new BurstEncoder(1);
     writes.add(1, Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1000])));
-    state.apply(1, 1_000, List.of(writes.build(1)), StateMachine.NOBODY);
+    state.apply(1, 1_000, List.of(writes.build(1)), StateMachines.NOBODY);
 
     board.storeListener(0).applied(1, 1, state);
     board.storeListener(1).applied(1, 1, state);

@@ -10,6 +10,7 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.StateMachine;
+import dev.memdi.store.StateMachines;
 import dev.memdi.store.Store;
 import dev.memdi.store.StoreRules;
 import java.time.Duration;
@@ -42,7 +43,7 @@ class SnapshotExporterTest {
     BurstEncoder burst = new BurstEncoder(7);
     long index = state.appliedIndex() + 1;
     burst.add(index, Operation.Set.of(Key.utf8(key), Bytes.utf8(value)));
-    state.apply(index, 0, List.of(burst.build(index)), StateMachine.NOBODY);
+    state.apply(index, 0, List.of(burst.build(index)), StateMachines.NOBODY);
   }
 
   private ActorRef<SnapshotExporter.Command> start() {

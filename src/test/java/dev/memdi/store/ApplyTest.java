@@ -20,8 +20,8 @@ class ApplyTest {
   @Test
   void anEntryThatIsInTheStateIsSkipped() {
     Burst burst = TestShard.burst(1, 1, 1, set("a", "1"), set("b", "1"));
-    assertThat(shard.state.apply(1, 0, List.of(burst), StateMachine.NOBODY)).isTrue();
-    assertThat(shard.state.apply(1, 0, List.of(burst), StateMachine.NOBODY)).isFalse();
+    assertThat(shard.state.apply(1, 0, List.of(burst), StateMachines.NOBODY)).isTrue();
+    assertThat(shard.state.apply(1, 0, List.of(burst), StateMachines.NOBODY)).isFalse();
     assertThat(shard.state.appliedIndex()).isEqualTo(2);
     assertThat(shard.changes("", 1)).containsExactly("a=1@1", "b=1@2");
   }

@@ -63,8 +63,8 @@ class CollectionsPropertyTest {
       check(shard);
     }
     check(restored);
-    assertThat(replayed.state.digest()).isEqualTo(shard.state.digest());
-    assertThat(restored.state.digest()).isEqualTo(shard.state.digest());
+    assertThat(StateMachines.digest(replayed.state)).isEqualTo(StateMachines.digest(shard.state));
+    assertThat(StateMachines.digest(restored.state)).isEqualTo(StateMachines.digest(shard.state));
     assertThat(restored.state.footprint()).isEqualTo(shard.state.footprint());
     assertThat(restored.state.bytes()).isEqualTo(shard.state.bytes());
     for (String key : KEYS) {

@@ -45,7 +45,8 @@ class ShardSnapshotTest {
       large += snapshot.chunk(i).length() > 600 ? 1 : 0;
     }
     assertThat(large).isEqualTo(1);
-    assertThat(TestShard.travelled(snapshot).digest()).isEqualTo(shard.state.digest());
+    assertThat(StateMachines.digest(TestShard.travelled(snapshot)))
+        .isEqualTo(StateMachines.digest(shard.state));
   }
 
   @Test
@@ -97,7 +98,8 @@ class ShardSnapshotTest {
     for (int i = 1; i < snapshot.chunkCount(); i++) {
       assembler.add(snapshot.chunk(i));
     }
-    assertThat(assembler.snapshot().digest()).isEqualTo(shard.state.digest());
+    assertThat(StateMachines.digest(assembler.snapshot()))
+        .isEqualTo(StateMachines.digest(shard.state));
   }
 
   @Test

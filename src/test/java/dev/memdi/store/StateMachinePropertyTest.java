@@ -76,7 +76,7 @@ class StateMachinePropertyTest {
     for (Logs.Entry entry : log.entries().subList(0, captured)) {
       apply(original, entry);
     }
-    long digest = original.digest();
+    long digest = StateMachines.digest(original);
     ShardSnapshot snapshot = original.capture(chunkBytes);
     Bytes firstChunk = snapshot.chunk(0);
 
@@ -87,7 +87,7 @@ class StateMachinePropertyTest {
       outcomes.add(apply(original, entry));
     }
     assertThat(snapshot.chunk(0)).isEqualTo(firstChunk);
-    assertThat(snapshot.digest()).isEqualTo(digest);
+    assertThat(StateMachines.digest(snapshot)).isEqualTo(digest);
 
     StateMachine copy = newState();
     apply(copy, new Logs.Entry(0, List.of())); // something to be replaced
@@ -98,7 +98,7 @@ class StateMachinePropertyTest {
       return;
     }
     assertThat(newer).isTrue();
-    assertThat(copy.digest()).isEqualTo(digest);
+    assertThat(StateMachines.digest(copy)).isEqualTo(digest);
     assertThat(copy.capture(chunkBytes).chunkCount()).isEqualTo(snapshot.chunkCount());
     assertThat(travelled.chunk(0)).isEqualTo(firstChunk);
 
@@ -106,7 +106,7 @@ class StateMachinePropertyTest {
     for (int i = 0; i < rest.size(); i++) {
       assertThat(apply(copy, rest.get(i))).isEqualTo(outcomes.get(i));
     }
-    assertThat(copy.digest()).isEqualTo(original.digest());
+    assertThat(StateMachines.digest(copy)).isEqualTo(StateMachines.digest(original));
     assertThat(copy.bytes()).isEqualTo(original.bytes());
     assertThat(copy.nextDeadline()).isEqualTo(original.nextDeadline());
   }
@@ -146,10 +146,12 @@ class StateMachinePropertyTest {
     StateMachine one = newState();
     StateMachine other = new StateMachine(TestShard.SHARD, 100, StoreRules.SOUND);
     for (Logs.Entry entry : log.entries()) {
-      long before = one.digest();
+      long before = StateMachines.digest(one);
       apply(one, entry);
       apply(other, entry);
-      assertThat(one.digest()).isEqualTo(other.digest()).isNotEqualTo(before);
+      assertThat(StateMachines.digest(one))
+          .isEqualTo(StateMachines.digest(other))
+          .isNotEqualTo(before);
     }
   }
 

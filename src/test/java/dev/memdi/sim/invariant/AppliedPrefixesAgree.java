@@ -1,6 +1,7 @@
 package dev.memdi.sim.invariant;
 
 import dev.memdi.store.StateMachine;
+import dev.memdi.store.StateMachines;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -14,7 +15,7 @@ public final class AppliedPrefixesAgree implements Invariant {
 
   @Override
   public void applied(int shard, String node, long index, StateMachine state) {
-    Seen now = new Seen(node, state.digest());
+    Seen now = new Seen(node, StateMachines.digest(state));
     Seen earlier = seen.putIfAbsent(new Place(shard, index), now);
     Invariant.require(
         earlier == null || earlier.digest() == now.digest(),

@@ -22,6 +22,7 @@ import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.store.StateMachine;
+import dev.memdi.store.StateMachines;
 import dev.memdi.store.StoreRules;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,14 +87,14 @@ class RemovedWritesTest {
     for (Entry entry : a.core.log().between(state.appliedIndex(), commit)) {
       List<Burst> bursts =
           entry.payload() instanceof Payload.Commands commands ? commands.bursts() : List.of();
-      state.apply(entry.first(), entry.stamp(), bursts, StateMachine.NOBODY);
+      state.apply(entry.first(), entry.stamp(), bursts, StateMachines.NOBODY);
     }
   }
 
   private void install(long index) {
     StateMachine other = new StateMachine(0, 0, StoreRules.SOUND);
     for (long i = 1; i <= index; i++) {
-      other.apply(i, i, List.of(), StateMachine.NOBODY);
+      other.apply(i, i, List.of(), StateMachines.NOBODY);
     }
     state.install(other.capture(1_000));
   }
@@ -230,7 +231,7 @@ class RemovedWritesTest {
     append(1, 0, 0, 0, entry(1, 1, burst(EDGE, 20, 20, set("k"))), noOp(1, 2));
     append(1, 2, 1, 2, entry(1, 3, burst(EDGE, 20, 20, set("k"))));
     replaceFrom(3);
-    state.apply(3, 3, List.of(burst(EDGE, 21, 21, set("x"))), StateMachine.NOBODY);
+    state.apply(3, 3, List.of(burst(EDGE, 21, 21, set("x"))), StateMachines.NOBODY);
     append(2, 3, 2, 4, entry(2, 4, burst(EDGE, 21, 21, set("x"))));
     assertThat(only().lost()).isFalse();
     assertThat(ledger.lost()).isZero();

@@ -1,0 +1,48 @@
+package dev.memdi.store;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Outcome;
+import java.nio.ByteBuffer;
+
+/** Lets tests apply entries to state machines, and compare their states. */
+public final class StateMachines {
+  /** Ignores all outcomes. */
+  public static final StateMachine.OutcomeListener NOBODY =
+      new StateMachine.OutcomeListener() {
+        @Override
+        public void answered(int burst, long sequence, Outcome outcome) {}
+
+        @Override
+        public void expired(long untilMillis) {}
+      };
+
+  private static final int CHUNK_BYTES = 4 << 10;
+  private static final long ODD = 0x9E3779B97F4A7C15L; // 2^64 / golden ratio: spreads bits well
+
+  private StateMachines() {}
+
+  /** A fingerprint of the whole state: equal for equal states, whatever led to them. */
+  public static long digest(StateMachine state) {
+    return digest(state.capture(CHUNK_BYTES));
+  }
+
+  /** The fingerprint of the snapshot's state, whatever the size of its chunks. */
+  public static long digest(ShardSnapshot snapshot) {
+    var same =
+        new ShardSnapshot(
+            0,
+            snapshot.index(),
+            snapshot.stampMillis(),
+            CHUNK_BYTES,
+            snapshot.sessions(),
+            snapshot.table());
+    long digest = ODD;
+    for (int i = 0; i < same.chunkCount(); i++) {
+      Bytes chunk = same.chunk(i);
+      int checksum = ByteBuffer.wrap(chunk.array()).getInt(chunk.length() - Integer.BYTES);
+      digest = (digest ^ checksum ^ ((long) chunk.length() << 32)) * ODD;
+      digest ^= digest >>> 29;
+    }
+    return digest;
+  }
+}
