@@ -78,9 +78,8 @@ class CollectionsPropertyTest {
     String name = KEYS.get(random.nextInt(KEYS.size()));
     CollectionType type = random.nextBoolean() ? CollectionType.HASH : CollectionType.SET;
     Held held = model.get(name);
-    boolean wrong = held != null && !held.type.equals(Optional.of(type));
-    TreeMap<Bytes, Bytes> elements = wrong || held == null ? new TreeMap<>() : held.elements;
-    switch (random.nextInt(13)) {
+    int kind = random.nextInt(13);
+    switch (kind) {
       case 0 -> {
         steps.add(new Step.Make(Operation.Set.of(key(name), bytes("text"))));
         model.put(name, new Held(Optional.empty(), "text", new TreeMap<>()));
@@ -107,6 +106,17 @@ class CollectionsPropertyTest {
         steps.add(new Step.Retime(key(name), Optional.of(Duration.ofHours(1)), Step.When.ALWAYS));
         return held == null ? "condition" : "written";
       }
+      default -> {
+        return stepOnElements(steps, kind, name, type);
+      }
+    }
+  }
+
+  private Object stepOnElements(List<Step> steps, int kind, String name, CollectionType type) {
+    Held held = model.get(name);
+    boolean wrong = held != null && !held.type.equals(Optional.of(type));
+    TreeMap<Bytes, Bytes> elements = wrong || held == null ? new TreeMap<>() : held.elements;
+    switch (kind) {
       case 4 -> {
         steps.add(new Step.Alter(key(name), type, new ElementEdit.Increase(bytes("n"), 3)));
         if (wrong) {

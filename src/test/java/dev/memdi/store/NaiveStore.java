@@ -187,31 +187,7 @@ final class NaiveStore {
               : new Result.Missing();
       case Step.Make(Operation.Change change) -> perform(change);
       case Step.Together(Operation.Batch batch) -> perform(batch);
-      case Step.Retime(Key key, Optional<Duration> ttl, Step.When when) -> {
-        Value old = require(key, Condition.PRESENT);
-        long forEver = Long.MAX_VALUE;
-        long was = old.deadline.orElse(forEver);
-        long is = ttl.map(duration -> stamp + duration.toMillis()).orElse(forEver);
-        boolean holds =
-            switch (when) {
-              case ALWAYS -> true;
-              case NONE -> was == forEver;
-              case SOME -> was != forEver;
-              case LATER -> is > was;
-              case EARLIER -> is < was;
-              case SOME_EARLIER -> was != forEver && is < was;
-            };
-        if (!holds) {
-          throw new Refuse(new Refusal.ConditionFailed(key, new Revision(old.revision)));
-        }
-        if (is <= stamp) {
-          values.remove(key);
-          yield new Result.Deleted(new Revision(index), true);
-        }
-        values.put(
-            key, new Value(old.bytes, index, ttl.isEmpty() ? Optional.empty() : Optional.of(is)));
-        yield new Result.Written(new Revision(index), false);
-      }
+      case Step.Retime(Key key, Optional<Duration> ttl, Step.When when) -> retime(key, ttl, when);
       case Step.Splice(Key key, long offset, Bytes bytes) -> {
         Value old = values.get(key);
         StringBuilder text = new StringBuilder(old == null ? "" : old.bytes.utf8());
@@ -256,6 +232,32 @@ final class NaiveStore {
         yield new Result.Written(new Revision(index), there == null);
       }
     };
+  }
+
+  private Result retime(Key key, Optional<Duration> ttl, Step.When when) {
+    Value old = require(key, Condition.PRESENT);
+    long forEver = Long.MAX_VALUE;
+    long was = old.deadline.orElse(forEver);
+    long is = ttl.map(duration -> stamp + duration.toMillis()).orElse(forEver);
+    boolean holds =
+        switch (when) {
+          case ALWAYS -> true;
+          case NONE -> was == forEver;
+          case SOME -> was != forEver;
+          case LATER -> is > was;
+          case EARLIER -> is < was;
+          case SOME_EARLIER -> was != forEver && is < was;
+        };
+    if (!holds) {
+      throw new Refuse(new Refusal.ConditionFailed(key, new Revision(old.revision)));
+    }
+    if (is <= stamp) {
+      values.remove(key);
+      return new Result.Deleted(new Revision(index), true);
+    }
+    values.put(
+        key, new Value(old.bytes, index, ttl.isEmpty() ? Optional.empty() : Optional.of(is)));
+    return new Result.Written(new Revision(index), false);
   }
 
   private Result update(Key key, Bytes bytes, Value old) {

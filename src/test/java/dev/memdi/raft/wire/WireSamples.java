@@ -275,6 +275,11 @@ final class WireSamples {
                     List.of(Cause.EXPIRED, Cause.SET)),
                 new Changes.Event(
                     Key.utf8("k"), new Revision(102), Optional.empty(), List.of(Cause.DELETE)))));
+    snapshotPages();
+    samples.put("parcel", new LargeMessageReceiver.LargeMessage<>(answersTo, answers));
+  }
+
+  private void snapshotPages() {
     samples.put("copy-opened", new SnapshotExporter.Opened(103, copiesFrom));
     samples.put(
         "copy-piece",
@@ -290,7 +295,6 @@ final class WireSamples {
                     Bytes.EMPTY,
                     new Revision(103),
                     Optional.of(Duration.ofMillis(1500))))));
-    samples.put("parcel", new LargeMessageReceiver.LargeMessage<>(answersTo, answers));
   }
 
   private static Burst stepsBurst() {
