@@ -35,11 +35,11 @@ final class BrokenRules {
     broken.put("installed", new KeepsItsConfigurationThroughASnapshot());
     broken.put("mustPersist", new ForgetsItsVote());
     broken.put("mustWait", new AnswersBeforeItIsDurable());
-    broken.put("toldAtOnce", new AcknowledgesAtOnce());
+    broken.put("acknowledgedAtOnce", new AcknowledgesAtOnce());
     broken.put("heldByLeader", new CountsWhatItsOwnDiskLacks());
-    broken.put("remembers", new SpeaksForWhatItMayHaveForgotten());
-    broken.put("regainGoal", new CountsAgainTooEarly());
-    broken.put("isOfThisLife", new CountsAnswersOfAnEarlierRun());
+    broken.put("logComplete", new SpeaksForWhatItMayHaveForgotten());
+    broken.put("catchUpIndex", new CountsAgainTooEarly());
+    broken.put("isOfThisRun", new CountsAnswersOfAnEarlierRun());
     broken.put("mustForce", new ForgetsItsTerm());
     broken.put("answeredBeforeRecovery", new ComesBackWithoutRegardForLeases());
     return broken;

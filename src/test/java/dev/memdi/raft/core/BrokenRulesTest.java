@@ -20,12 +20,14 @@ class BrokenRulesTest {
    * Rules of what only the actors do: DeliberateBugsTest and the arranged runs of it break them.
    */
   private static final List<String> OF_ACTORS =
-      List.of("isMeantFor", "kept", "knowsMembershipOf", "mayReadDirectly", "mayTakeBirthBack");
+      List.of("isMeantFor", "kept", "knowsMembershipOf", "mayReadDirectly", "mayRollBackBootstrap");
 
   /** Each row has a rule, the check that must miss it, and the seed to try if no trace does. */
   private static final String CAUGHT =
       """
+      acknowledgedAtOnce | NoVoteWithSuspectLog | 0
       answeredBeforeRecovery | LeasesNeverOverlap | 0
+      catchUpIndex | NoVoteWithSuspectLog | 2156
       contradicts | is told to replace committed index | 1
       followerCommit | Committed | 0
       heldByLeader | LeaderCompleteness | 907
@@ -35,10 +37,11 @@ class BrokenRulesTest {
       installed | ConfigurationsAgree | 88
       isConfirmed | ReadsSeeWhatWasCommitted | 0
       isElected | both lead term | 12
-      isOfThisLife | CommittedEntriesAreHeld | 5524
+      isOfThisRun | CommittedEntriesAreHeld | 5524
       isStale | CommittedNeverLost | 0
       isSuperseded | NoProgress | 0
       isUpToDate | LeaderCompleteness | 0
+      logComplete | NoVoteWithSuspectLog | 69
       mayChangeMembers | LeaderCompleteness | 338
       mayCommitByCounting | LeaderCompleteness | 0
       mayServeReads | ReadsSeeWhatWasCommitted | 0
@@ -47,9 +50,6 @@ class BrokenRulesTest {
       mustPersist | FoldingGivesTheDurableState | 0
       mustWait | NoVoteWithSuspectLog | 0
       refusesVotes | LeasesNeverOverlap | 0
-      regainGoal | NoVoteWithSuspectLog | 2156
-      remembers | NoVoteWithSuspectLog | 69
-      toldAtOnce | NoVoteWithSuspectLog | 0
       """;
 
   static Stream<PlantedBug> bugs() {
