@@ -9,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.JsonFields;
 import dev.memdi.edge.http.route.Problem;
@@ -21,6 +22,7 @@ import dev.memdi.edge.http.route.Utf8;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -98,7 +100,6 @@ public final class BatchRoutes {
   }
 
   private static Operation batch(JsonFields fields, int most) {
-
     List<Operation.Check> checks = new ArrayList<>();
     for (JsonNode node : fields.optionalList("conditions", most)) {
       checks.add(check(node, "conditions[%d]".formatted(checks.size())));
@@ -113,9 +114,34 @@ public final class BatchRoutes {
   private static Operation.Check check(JsonNode node, String where) {
     JsonFields fields = JsonFields.of(node, where);
     Key key = key(fields);
-    Condition condition = BatchConditions.condition(fields);
+    Condition condition = condition(fields);
     fields.end();
     return new Operation.Check(key, condition);
+  }
+
+  /**
+   * Reads exactly one of {@code "exists": true} or {@code false}, {@code "revision": 42} or {@code
+   * "42"}, and {@code "holds": "value"} ({@code "holdsBase64"}).
+   */
+  private static Condition condition(JsonFields fields) {
+    Optional<Bytes> holds = fields.optionalBytes("holds");
+    boolean revision = fields.has("revision");
+    boolean exists = fields.has("exists");
+    if ((holds.isPresent() ? 1 : 0) + (revision ? 1 : 0) + (exists ? 1 : 0) != 1) {
+      throw Rejection.invalid(
+          fields.where() + ": needs exactly one of 'exists', 'revision' and 'holds'");
+    }
+    if (holds.isPresent()) {
+      return new Condition.Holds(holds.get());
+    }
+    if (exists) {
+      return fields.flag("exists") ? Condition.PRESENT : Condition.ABSENT;
+    }
+    long index = fields.integerOrDigits("revision");
+    if (index < 0) {
+      throw fields.wrong("revision", "is negative");
+    }
+    return new Condition.AtRevision(new Revision(index));
   }
 
   private static Operation.Change change(JsonNode node, String where) {

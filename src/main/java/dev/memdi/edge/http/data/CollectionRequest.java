@@ -25,6 +25,7 @@ import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  */
 record CollectionRequest(
     RequestContext context, Sending sending, Key key, CollectionType type, String element) {
+
+  private static final Bytes MARK = Bytes.wrap(new byte[1]);
 
   static CollectionRequest of(RequestContext context, CollectionType type) {
     Key key = context.key();
@@ -77,7 +80,7 @@ record CollectionRequest(
       return read(new ElementQuery.Size()).thenApply(ScanRoutes::counted);
     }
     return read(new ElementQuery.Page(
-            context.bytes("after").flatMap(ElementToken::name), ScanRoutes.limit(context)))
+            context.bytes("after").flatMap(CollectionRequest::nameIn), ScanRoutes.limit(context)))
         .thenApplyAsync(done -> page(done, page), context.backend().executor());
   }
 
@@ -89,9 +92,29 @@ record CollectionRequest(
         json -> {
           writing.apply(page.elements()).to(json);
           if (page.more() && !page.elements().isEmpty()) {
-            ScanRoutes.writeNext(json, ElementToken.after(page.elements().getLast().name()));
+            ScanRoutes.writeNext(json, tokenAfter(page.elements().getLast().name()));
           }
         });
+  }
+
+  /**
+   * The token for the next page. It is the name of the last element, but never empty: many clients
+   * take an empty text for the end. So the empty name, and each name that begins with a zero byte,
+   * has one more zero byte in front.
+   */
+  private static Bytes tokenAfter(Bytes name) {
+    return name.isEmpty() || name.startsWith(MARK) ? MARK.concat(name) : name;
+  }
+
+  /** Returns the name after which a page begins; none if it is the first page. */
+  private static Optional<Bytes> nameIn(Bytes token) {
+    if (token.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        token.startsWith(MARK)
+            ? Bytes.wrap(Arrays.copyOfRange(token.array(), 1, token.length()))
+            : token);
   }
 
   /** The name of the element in the path. */
@@ -182,7 +205,7 @@ record CollectionRequest(
           if (!(results(done).getFirst() instanceof Result.Updated updated)) {
             throw Responses.unexpected(done.result());
           }
-          return UpdateRoutes.updated(updated, done.assurance());
+          return KeyRoutes.updated(updated, done.assurance());
         });
   }
 

@@ -1,5 +1,8 @@
 package dev.memdi.edge.http.data;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
@@ -7,6 +10,10 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
+import dev.memdi.edge.http.route.Json;
+import dev.memdi.edge.http.route.JsonFields;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -14,6 +21,7 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +32,12 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Routes for one key: the value is the body, and the revision is the ETag. */
+/**
+ * Routes for one key: get, put and delete, atomic updates, type and TTL. The value is the body, and
+ * the revision is the ETag.
+ */
 public final class KeyRoutes {
+
   private KeyRoutes() {}
 
   public static List<Route> routes() {
@@ -34,7 +46,12 @@ public final class KeyRoutes {
         // reads the value too, since the response contains its length
         Route.read(HttpMethods.HEAD, "/kv/{key}", KeyRoutes::get),
         Route.write(HttpMethods.PUT, "/kv/{key}", KeyRoutes::put, "ttl"),
-        Route.write(HttpMethods.DELETE, "/kv/{key}", KeyRoutes::delete));
+        Route.write(HttpMethods.DELETE, "/kv/{key}", KeyRoutes::delete),
+        Route.write(HttpMethods.POST, "/kv/{key}/incr", KeyRoutes::increment, "by"),
+        Route.write(HttpMethods.POST, "/kv/{key}/append", KeyRoutes::append),
+        Route.write(HttpMethods.POST, "/kv/{key}/cas", KeyRoutes::compareAndSet, "ttl"),
+        Route.read(HttpMethods.GET, "/kv/{key}/type", KeyRoutes::type),
+        Route.write(HttpMethods.POST, "/kv/{key}/expire", KeyRoutes::expire, "ttl"));
   }
 
   private static CompletionStage<HttpResponse> get(RequestContext context) {
@@ -145,6 +162,129 @@ public final class KeyRoutes {
           return Responses.empty(204)
               .addHeader(RawHeader.create("Memdi-Revision", deleted.revision().toString()))
               .addHeaders(assurance);
+        });
+  }
+
+  private static CompletionStage<HttpResponse> increment(RequestContext context) {
+    Key key = context.key();
+    context.refuseHeaders("If-Match", "If-None-Match");
+    long by = context.integer("by").orElse(1L);
+    return context.sending().submit(new Operation.Increment(key, by)).thenApply(KeyRoutes::updated);
+  }
+
+  private static CompletionStage<HttpResponse> append(RequestContext context) {
+    Key key = context.key();
+    context.refuseHeaders("If-Match", "If-None-Match");
+    Sending sending = context.sending();
+    return context
+        .body()
+        .read("the value", context.limits().value())
+        .thenCompose(suffix -> sending.submit(new Operation.Append(key, suffix)))
+        .thenApply(KeyRoutes::updated);
+  }
+
+  private static HttpResponse updated(Outcome.Done done) {
+    return updated(Responses.result(done, Result.Updated.class), done.assurance());
+  }
+
+  static HttpResponse updated(Result.Updated updated, Assurance assurance) {
+    return newValue(updated.value(), updated.revision(), assurance);
+  }
+
+  private static CompletionStage<HttpResponse> compareAndSet(RequestContext context) {
+    Key key = context.key();
+    Expiry expiry = context.expiry();
+    context.refuseHeaders("If-Match", "If-None-Match");
+    Sending sending = context.sending();
+    return context
+        .json()
+        .thenCompose(fields -> {
+          Condition condition = expected(fields);
+          Bytes value = fields.bytes("new");
+          fields.end();
+          return sending
+              .submit(new Operation.Set(key, value, expiry, condition))
+              .thenApply(done -> swapped(value, done));
+        });
+  }
+
+  /** Null expects that the key does not exist. */
+  private static Condition expected(JsonFields fields) {
+    return fields.isNull("expected")
+        ? Condition.ABSENT
+        : new Condition.Holds(fields.bytes("expected"));
+  }
+
+  private static HttpResponse swapped(Bytes value, Outcome.Done done) {
+    return newValue(
+        value, Responses.result(done, Result.Written.class).revision(), done.assurance());
+  }
+
+  private static HttpResponse newValue(Bytes value, Revision revision, Assurance assurance) {
+    return Responses.object(
+            assurance,
+            json -> {
+              Json.writeBytes(json, "value", value);
+              Json.writeRevision(json, revision.index());
+            })
+        .addHeader(Conditions.tag(revision));
+  }
+
+  private static CompletionStage<HttpResponse> type(RequestContext context) {
+    Key key = context.key();
+    context.refuseHeaders("If-Match", "If-None-Match");
+    return context
+        .sending()
+        .submit(new Operation.Contains(key))
+        .thenApply(done -> {
+          Result.Found found = found(key, done);
+          return typeAndTtl(done, Optional.of(found.value()), found.ttl());
+        });
+  }
+
+  /**
+   * @param type as {@link Operation.Contains} returns it
+   */
+  static void writeType(JsonGenerator json, Bytes type) throws IOException {
+    json.writeStringField("type", type.isEmpty() ? "string" : type.utf8());
+  }
+
+  private static CompletionStage<HttpResponse> expire(RequestContext context) {
+    Key key = context.key();
+    context.refuseHeaders("If-Match", "If-None-Match", VersionResponses.CONTEXT);
+    Optional<Duration> ttl =
+        switch (context.expiryOrKeep()) {
+          case Expiry.Keep _ -> throw Rejection.invalid("ttl: give a time such as 30s, or never");
+          case Expiry.Never _ -> Optional.empty();
+          case Expiry.After(Duration time) -> Optional.of(time);
+        };
+    Step step = new Step.Retime(key, ttl, Step.When.ALWAYS);
+    return context
+        .sending()
+        .submit(new Operation.Steps(List.of(), List.of(step)))
+        .thenApply(done -> {
+          List<Result> results = Responses.result(done, Result.Many.class).results();
+          if (results.getFirst() instanceof Result.Failed(Refusal refusal)) {
+            throw new Rejection(
+                refusal instanceof Refusal.ConditionFailed
+                    ? notFound(key)
+                    : context.node().problem(refusal));
+          }
+          return typeAndTtl(done, Optional.empty(), ttl);
+        });
+  }
+
+  private static HttpResponse typeAndTtl(
+      Outcome.Done done, Optional<Bytes> type, Optional<Duration> ttl) {
+    return Responses.object(
+        done.assurance(),
+        json -> {
+          if (type.isPresent()) {
+            writeType(json, type.get());
+          }
+          if (ttl.isPresent()) {
+            json.writeNumberField("ttlMillis", ttl.get().toMillis());
+          }
         });
   }
 }

@@ -126,7 +126,7 @@ public final class ScanRoutes {
       json.writeStartObject();
       Json.writeBytes(json, "key", entry.key().bytes());
       if (show != Show.VALUES) {
-        AnyKeyRoutes.writeType(json, row.type());
+        KeyRoutes.writeType(json, row.type());
       }
       if (row.hasValue() && show != Show.NAMES) {
         Json.writeBytes(json, "value", entry.value());

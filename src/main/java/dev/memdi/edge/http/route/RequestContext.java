@@ -10,12 +10,14 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.config.Durations;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +36,9 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 public final class RequestContext {
   private static final Duration LEAST_PATIENCE = Duration.ofSeconds(5);
   private static final Duration LONGEST_MARGIN = Duration.ofSeconds(1);
+
+  /** A century, so that deadlines in milliseconds can't overflow. */
+  private static final Duration LONGEST_DURATION = Duration.ofDays(36_500);
 
   private final HttpRequest request;
   private final RequestTarget target;
@@ -175,7 +180,7 @@ public final class RequestContext {
     return switch (ttl.orElse("never")) {
       case "never" -> Expiry.NEVER;
       case "keep" -> Expiry.KEEP;
-      case String text -> new Expiry.After(DurationText.require("ttl", text));
+      case String text -> new Expiry.After(duration("ttl", text));
     };
   }
 
@@ -194,10 +199,26 @@ public final class RequestContext {
                     "there is no keyspace '%s'".formatted(keyspace.get()))));
   }
 
+  /**
+   * Returns whole milliseconds. Rejects the request unless {@code text} is a duration from 1 ms to
+   * 36500 days.
+   *
+   * @param name the parameter, for the message
+   */
+  private static Duration duration(String name, String text) {
+    return Durations.parse(text)
+        .map(duration -> duration.truncatedTo(ChronoUnit.MILLIS))
+        .filter(duration -> duration.isPositive() && duration.compareTo(LONGEST_DURATION) <= 0)
+        .orElseThrow(() ->
+            Rejection.invalid(
+                "%s: '%s' is not a duration of at least 1ms with a unit, such as 250ms, 30s or 1h30m"
+                    .formatted(name, text)));
+  }
+
   /** The timeout that the client asks for. */
   private Optional<Duration> timeout() {
     return text("timeout")
-        .map(text -> DurationText.require("timeout", text))
+        .map(text -> duration("timeout", text))
         .map(asked ->
             asked.compareTo(RequestDefaults.LONGEST) > 0 ? RequestDefaults.LONGEST : asked);
   }

@@ -1,6 +1,10 @@
 package dev.memdi.edge.http.watch;
 
+import dev.memdi.access.Caller;
 import dev.memdi.access.Need;
+import dev.memdi.access.Prefixes;
+import dev.memdi.access.User;
+import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.edge.http.route.RequestContext;
@@ -78,5 +82,40 @@ public final class WatchRoute {
   /** Whether the keyspace was not dropped, even if there is another one of its name. */
   private static boolean isThere(RequestContext context, Keyspace keyspace) {
     return context.node().routers().of(keyspace.first()).isPresent();
+  }
+
+  /** The keys below a prefix that a caller may read, as they were when a watch began. */
+  private static final class ReadableKeys {
+    private final Caller caller;
+    private final String keyspace;
+    private final Bytes prefix;
+    private final Prefixes first;
+    private volatile User last;
+
+    ReadableKeys(Caller caller, String keyspace, Bytes prefix) {
+      this.caller = caller;
+      this.keyspace = keyspace;
+      this.prefix = prefix;
+      this.last = caller.user();
+      this.first = of(last);
+    }
+
+    private Prefixes of(User user) {
+      return user.grants().keys(Verb.READ, keyspace).within(prefix);
+    }
+
+    /** Whether the caller may still read the same keys. */
+    @SuppressWarnings("ReferenceEquality") // fast, and a needless comparison does no harm
+    boolean areTheSame() {
+      User now = caller.user();
+      if (now == last) {
+        return true;
+      }
+      if (!of(now).equals(first)) {
+        return false;
+      }
+      last = now;
+      return true;
+    }
   }
 }

@@ -177,7 +177,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
 
   @Test
   void onlyAnOperatorRaisesRevisionsFarBeyondTheClock() throws Exception {
-    Route route = RevisionsRoute.routes().getFirst();
+    Route route = BackupRoutes.routes().getLast();
     Example far = new Example("/revisions?above=7000000000000000");
     access.with("user", "secret", "write");
     assertThat(status(route, far, basic("user", "secret"))).isEqualTo(403);

@@ -19,20 +19,33 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Routes for the fields of a hash. A key that does not exist is an empty hash. */
-public final class FieldRoutes {
-  private FieldRoutes() {}
+/** Routes for the members of a set and the fields of a hash. A missing key counts as empty. */
+public final class CollectionRoutes {
+
+  private CollectionRoutes() {}
 
   public static List<Route> routes() {
     return List.of(
         Route.read(
             HttpMethods.GET,
-            "/kv/{key}/fields",
-            context -> hash(context).list(fields -> json -> write(json, fields)),
+            "/kv/{key}/members",
+            CollectionRoutes::listMembers,
             "limit",
             "after",
             "count"),
-        Route.write(HttpMethods.POST, "/kv/{key}/fields", FieldRoutes::change, "ttl"),
+        Route.write(HttpMethods.POST, "/kv/{key}/members", CollectionRoutes::changeMembers, "ttl"),
+        Route.read(
+            HttpMethods.GET,
+            "/kv/{key}/members/{member}",
+            context -> set(context).one(_ -> Responses.empty(204))),
+        Route.read(
+            HttpMethods.GET,
+            "/kv/{key}/fields",
+            context -> hash(context).list(fields -> json -> writeFields(json, fields)),
+            "limit",
+            "after",
+            "count"),
+        Route.write(HttpMethods.POST, "/kv/{key}/fields", CollectionRoutes::changeFields, "ttl"),
         Route.read(
             HttpMethods.GET,
             "/kv/{key}/fields/{field}",
@@ -44,12 +57,40 @@ public final class FieldRoutes {
             "by"));
   }
 
+  private static CollectionRequest set(RequestContext context) {
+    return CollectionRequest.of(context, CollectionType.SET);
+  }
+
+  private static CompletionStage<HttpResponse> listMembers(RequestContext context) {
+    return set(context)
+        .list(members ->
+            json ->
+                Json.writeStrings(json, "members", members.stream().map(Element::name).toList()));
+  }
+
+  private static CompletionStage<HttpResponse> changeMembers(RequestContext context) {
+    CollectionRequest set = set(context);
+    return context
+        .json()
+        .thenCompose(fields -> {
+          int most = context.limits().batchOperations();
+          List<Bytes> added = fields.optionalStrings("add", most);
+          List<Bytes> removed = fields.optionalStrings("remove", most);
+          fields.end();
+          if (added.isEmpty() && removed.isEmpty() && !set.hasTtl()) {
+            throw Rejection.invalid("the body: name members in 'add' or 'remove'");
+          }
+          return set.change(
+              new ElementEdit.Put(added.stream().map(Element::named).toList(), false), removed);
+        });
+  }
+
   private static CollectionRequest hash(RequestContext context) {
     return CollectionRequest.of(context, CollectionType.HASH);
   }
 
   /** A field whose name or value is not text is written with both in base64. */
-  private static void write(JsonGenerator json, List<Element> fields) throws IOException {
+  private static void writeFields(JsonGenerator json, List<Element> fields) throws IOException {
     List<Element> others = new ArrayList<>();
     json.writeObjectFieldStart("fields");
     for (Element field : fields) {
@@ -71,7 +112,7 @@ public final class FieldRoutes {
     }
   }
 
-  private static CompletionStage<HttpResponse> change(RequestContext context) {
+  private static CompletionStage<HttpResponse> changeFields(RequestContext context) {
     CollectionRequest hash = hash(context);
     return context
         .json()

@@ -1,0 +1,237 @@
+package dev.memdi.edge.http.data;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Siblings;
+import dev.memdi.api.Step;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.api.codec.CopyStream;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.edge.http.route.GuardedServices;
+import dev.memdi.edge.http.route.Problem;
+import dev.memdi.edge.http.route.ProblemType;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.RequestContext.Sending;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.guard.SizeCheck;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** Routes for backup and restore. A restore writes plain values with {@code /mset}. */
+public final class BackupRoutes {
+  private static final Route RAISE =
+      new Route(
+          HttpMethods.POST,
+          "/revisions",
+          Need.WRITE,
+          Set.of("keyspace", "above", "timeout"),
+          BackupRoutes::raise);
+
+  private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+
+  private BackupRoutes() {}
+
+  public static List<Route> routes() {
+    return List.of(
+        new Route(
+            HttpMethods.GET,
+            "/cluster/shards/{n}/copy",
+            Need.OPERATE,
+            Set.of("timeout"),
+            BackupRoutes::copy),
+        Route.write(HttpMethods.POST, "/collections", BackupRoutes::restore),
+        RAISE);
+  }
+
+  /** Streams the keys of a shard at one point in time, in the format of {@link CopyStream}. */
+  private static CompletionStage<HttpResponse> copy(RequestContext context) {
+    int shard = context.path().shard();
+    Router router =
+        context
+            .node()
+            .routers()
+            .of(shard)
+            .orElseThrow(() ->
+                new Rejection(Problem.of(ProblemType.NOT_FOUND, "there is no shard " + shard)));
+    int shards =
+        router.keyspace().isLeaderless()
+            ? router.shards()
+            : context.node().routers().keyspaces().shards();
+    RequestContext.Sending sending = context.sending();
+    CompletableFuture<ShardCopy.Opening> opening = new CompletableFuture<>();
+    router.copy(shard - router.keyspace().first(), opening::complete);
+    return sending
+        .await(opening, ProblemType.UNAVAILABLE)
+        .whenComplete((opened, failure) -> {
+          if (failure != null) {
+            var _ = opening.thenAccept(BackupRoutes::closeLate);
+          }
+        })
+        .thenApply(opened -> answer(context.node(), opened, shard, shards));
+  }
+
+  /** Closes a copy that was opened after the request had timed out. */
+  private static void closeLate(ShardCopy.Opening opening) {
+    if (opening instanceof ShardCopy.Opening.Opened(ShardCopy copy)) {
+      copy.close();
+    }
+  }
+
+  private static HttpResponse answer(
+      GuardedServices node, ShardCopy.Opening opening, int shard, int shards) {
+    return switch (opening) {
+      case ShardCopy.Opening.Refused refused ->
+          throw new Rejection(node.problem(refused.refusal()));
+      case ShardCopy.Opening.Opened(ShardCopy copy) -> {
+        CopyStream.Head head =
+            new CopyStream.Head(shard, shards, copy.revision(), System.currentTimeMillis());
+        yield Responses.stream(
+            ContentTypes.APPLICATION_OCTET_STREAM, Source.fromGraph(new CopySource(copy, head)));
+      }
+    };
+  }
+
+  /**
+   * Writes the hashes and sets of a backup, as {@link #copy} sends them. The first part of a key
+   * replaces it; later parts add to it.
+   */
+  private static CompletionStage<HttpResponse> restore(RequestContext context) {
+    Sending sending = context.sending();
+    return context
+        .body()
+        .read("the body", context.limits().sessionPendingBytes())
+        .thenCompose(body -> {
+          List<CompletableFuture<?>> writes = new ArrayList<>();
+          for (Operation write : writes(context, sending, body)) {
+            writes.add(
+                sending
+                    .submit(write)
+                    .thenAccept(done -> check(context, done))
+                    .toCompletableFuture());
+          }
+          return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new));
+        })
+        .thenApply(_ -> Responses.empty(204));
+  }
+
+  /** One write for each shard. */
+  private static List<Operation> writes(RequestContext context, Sending sending, Bytes body) {
+    if (!body.isEmpty() && !sending.router().allowsCollections()) {
+      throw new Rejection(
+          Problem.of(
+              ProblemType.IMPOSSIBLE,
+              "the cluster can't hold hashes and sets: a node of an earlier version is in it"));
+    }
+    Condition replaced = replaced(sending);
+    Map<Integer, List<Step>> shards = new TreeMap<>();
+    try {
+      for (Result.Entry entry :
+          body.isEmpty() ? List.<Result.Entry>of() : CopyStream.readPage(new ByteReader(body))) {
+        Key key = RequestContext.nonEmptyKey(entry.key().bytes());
+        shards
+            .computeIfAbsent(sending.router().shardOf(key), _ -> new ArrayList<>())
+            .addAll(steps(key, entry, replaced));
+      }
+    } catch (MalformedBytesException e) {
+      throw Rejection.invalid("the body is not a page of a backup: " + e.getMessage());
+    }
+    List<Operation> writes =
+        shards.values().stream()
+            .<Operation>map(steps -> new Operation.Steps(List.of(), steps))
+            .toList();
+    // before the first write, since a refused request must have changed nothing
+    writes.forEach(write -> context.rejectIf(SizeCheck.refuse(write, context.limits())));
+    return writes;
+  }
+
+  /** Some keyspaces refuse a deletion that has neither a context nor a condition. */
+  private static Condition replaced(Sending sending) {
+    return sending
+        .router()
+        .leaderless()
+        .filter(keyspace -> keyspace.siblings().blind() == Siblings.Blind.REFUSE)
+        .map(_ -> Condition.PRESENT)
+        .orElse(Condition.ALWAYS);
+  }
+
+  private static List<Step> steps(Key key, Result.Entry entry, Condition replaced) {
+    CollectionPart part = CollectionPart.of(entry.value());
+    List<Step> steps = new ArrayList<>();
+    if (part.first()) {
+      steps.add(new Step.Make(new Operation.Delete(key, replaced)));
+    }
+    steps.add(new Step.Alter(key, part.type(), new ElementEdit.Put(part.elements(), true)));
+    entry.ttl().ifPresent(_ -> steps.add(new Step.Retime(key, entry.ttl(), Step.When.ALWAYS)));
+    return steps;
+  }
+
+  private static void check(RequestContext context, Outcome.Done done) {
+    if (done.result() instanceof Result.Many(List<Result> results)) {
+      for (Result result : results) {
+        if (result instanceof Result.Failed(Refusal refusal)
+            && !(refusal instanceof Refusal.ConditionFailed)) { // there was nothing to delete
+          throw new Rejection(context.node().problem(refusal));
+        }
+      }
+    }
+  }
+
+  /** Raises the revisions of a keyspace above those of a backup, before its keys are restored. */
+  private static CompletionStage<HttpResponse> raise(RequestContext context) {
+    Router router = context.router();
+    if (router.keyspace().isLeaderless()) {
+      throw Rejection.invalid(
+          "the revisions of a leaderless keyspace follow the wall clock; they can't be raised");
+    }
+    long above = context.integer("above").orElse(0L);
+    if (above < 0 || above > Revision.HIGHEST_FLOOR.index()) {
+      throw Rejection.invalid(
+          "above: %d is not from 0 to %s".formatted(above, Revision.HIGHEST_FLOOR));
+    }
+    long millis = System.currentTimeMillis();
+    if (above > Revision.floorAt(millis + DAY_MILLIS).index()) {
+      context.node().admitTo(RAISE, Need.OPERATE); // keyspaces that are created later inherit it
+    }
+    // The old cluster may have gone on after the backup, until now.
+    long now = Revision.floorAt(millis).index();
+    Revision floor = new Revision(Math.max(above, now));
+    Duration timeout = context.sending().patience();
+    CompletableFuture<?>[] shards = new CompletableFuture<?>[router.shards()];
+    for (int shard = 0; shard < shards.length; shard++) {
+      CompletableFuture<Void> raised = new CompletableFuture<>();
+      shards[shard] = raised;
+      router.raise(
+          shard,
+          floor,
+          timeout,
+          refusal ->
+              refusal.ifPresentOrElse(
+                  why -> raised.completeExceptionally(new Rejection(context.node().problem(why))),
+                  () -> raised.complete(null)));
+    }
+    return CompletableFuture.allOf(shards).thenApply(_ -> Responses.empty(204));
+  }
+}
