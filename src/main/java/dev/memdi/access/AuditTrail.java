@@ -3,11 +3,13 @@ package dev.memdi.access;
 import dev.memdi.api.Clock;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,5 +112,47 @@ final class AuditTrail implements AuditLog {
   @Override
   public synchronized List<Entry> denials() {
     return List.copyOf(denials);
+  }
+
+  /** Writes an entry of the audit log as one line of JSON. */
+  private static final class AuditLine {
+    private final StringBuilder json = new StringBuilder(200);
+
+    private AuditLine() {}
+
+    /** {@code count} is the number of entries that the line stands for. */
+    static String of(String node, AuditLog.Entry entry, long count) {
+      AuditLine line = new AuditLine();
+      line.add("time", Instant.ofEpochMilli(entry.epochMillis()).toString());
+      line.add("node", node);
+      line.add("user", entry.user());
+      line.add("address", entry.origin().address());
+      line.add("protocol", entry.origin().protocol());
+      line.add("action", entry.action());
+      line.add("target", entry.target());
+      line.add("outcome", entry.outcome().name().toLowerCase(Locale.ROOT));
+      return line.json + (count > 1 ? ",\"count\":" + count : "") + "}";
+    }
+
+    private void add(String name, String value) {
+      json.append(json.isEmpty() ? "{\"" : ",\"").append(name).append("\":\"");
+      value.chars().forEach(this::add);
+      json.append('"');
+    }
+
+    private void add(int character) {
+      switch (character) {
+        case '"' -> json.append("\\\"");
+        case '\\' -> json.append("\\\\");
+        default -> {
+          boolean breaksLines = character < 0x20 || (character >= 0x7f && character < 0xa0);
+          if (breaksLines || character == 0x2028 || character == 0x2029) {
+            json.append("\\u%04x".formatted(character));
+          } else {
+            json.append((char) character);
+          }
+        }
+      }
+    }
   }
 }

@@ -4,10 +4,13 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the leader of a session's shard. The replica on the same node knows best. If there is none,
@@ -134,7 +137,27 @@ final class LeaderSearch {
 
   /** The replicas to ask for changes, in that order. */
   List<Peer> toBeWatched() {
-    return WatchOrder.of(self, hasReplica, leader, view);
+    return watchOrder(self, hasReplica, leader, view);
+  }
+
+  /**
+   * The local replica if there is one, then the leader, which knows of every revision, then all
+   * other nodes. Unreachable ones are left out. Nodes are compared by address, since a replica with
+   * a log has the incarnation in which it was founded, not that of its node.
+   */
+  static List<Peer> watchOrder(
+      Peer self, boolean hasReplica, Optional<Peer> leader, ClusterView view) {
+    Map<String, Peer> there = new LinkedHashMap<>();
+    view.nodes().stream()
+        .filter(node -> view.reaches(node.id()))
+        .forEach(node -> there.put(node.address(), new Peer(node.id(), node.address())));
+    there.remove(self.address());
+    return Stream.of(
+            hasReplica ? Stream.of(self) : Stream.<Peer>empty(),
+            leader.map(Peer::address).map(there::remove).stream(),
+            there.values().stream())
+        .flatMap(peers -> peers)
+        .toList();
   }
 
   private static Peer peer(ClusterView.Node node) {

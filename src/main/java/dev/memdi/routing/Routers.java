@@ -11,6 +11,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The routers of all keyspaces of a cluster. Keyspaces may come and go, so each call finds those of
@@ -166,5 +167,34 @@ public record Routers(
   /** The router of a shard or partition, by its number in the cluster; empty if there is none. */
   public Optional<Router> of(int shard) {
     return all().stream().filter(router -> router.keyspace().holds(shard)).findFirst();
+  }
+
+  /**
+   * A list that is made from another one, and made again when that is replaced. Thread-safe, and as
+   * fast to read as the other one while that stays.
+   */
+  private static final class DerivedList<S, T> implements Supplier<List<T>> {
+    private record Derived<S, T>(List<S> source, List<T> result) {}
+
+    private final Supplier<List<S>> source;
+    private final Function<List<S>, List<T>> derivation;
+    private volatile @Nullable Derived<S, T> last;
+
+    DerivedList(Supplier<List<S>> source, Function<List<S>, List<T>> derivation) {
+      this.source = source;
+      this.derivation = derivation;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // fast, and a needless derivation does no harm
+    public List<T> get() {
+      List<S> now = source.get();
+      Derived<S, T> known = last;
+      if (known == null || known.source() != now) {
+        known = new Derived<>(now, derivation.apply(now));
+        last = known;
+      }
+      return known.result();
+    }
   }
 }

@@ -30,15 +30,18 @@ class WatchOrderTest {
 
   @Test
   void theReplicaHereComesFirstThenTheLeaderThenTheOthers() {
-    assertThat(WatchOrder.of(SELF, true, Optional.of(THIRD), ALL))
+    assertThat(LeaderSearch.watchOrder(SELF, true, Optional.of(THIRD), ALL))
         .containsExactly(SELF, THIRD, OTHER);
   }
 
   @Test
   void aNodeWithoutAReplicaAsksTheOthersAlone() {
-    assertThat(WatchOrder.of(SELF, false, Optional.empty(), ALL)).containsExactly(OTHER, THIRD);
-    assertThat(WatchOrder.of(SELF, false, Optional.of(THIRD), ALL)).containsExactly(THIRD, OTHER);
-    assertThat(WatchOrder.of(SELF, false, Optional.of(SELF), ALL)).containsExactly(OTHER, THIRD);
+    assertThat(LeaderSearch.watchOrder(SELF, false, Optional.empty(), ALL))
+        .containsExactly(OTHER, THIRD);
+    assertThat(LeaderSearch.watchOrder(SELF, false, Optional.of(THIRD), ALL))
+        .containsExactly(THIRD, OTHER);
+    assertThat(LeaderSearch.watchOrder(SELF, false, Optional.of(SELF), ALL))
+        .containsExactly(OTHER, THIRD);
   }
 
   @Test
@@ -46,10 +49,11 @@ class WatchOrderTest {
     ClusterView some =
         new ClusterView(List.of(node(OTHER, false, false), there(SELF), node(THIRD, true, true)));
 
-    assertThat(WatchOrder.of(SELF, true, Optional.of(OTHER), some)).containsExactly(SELF);
-    assertThat(WatchOrder.of(SELF, false, Optional.of(peer("gone")), ALL))
+    assertThat(LeaderSearch.watchOrder(SELF, true, Optional.of(OTHER), some)).containsExactly(SELF);
+    assertThat(LeaderSearch.watchOrder(SELF, false, Optional.of(peer("gone")), ALL))
         .containsExactly(OTHER, THIRD);
-    assertThat(WatchOrder.of(SELF, false, Optional.of(OTHER), ClusterView.EMPTY)).isEmpty();
+    assertThat(LeaderSearch.watchOrder(SELF, false, Optional.of(OTHER), ClusterView.EMPTY))
+        .isEmpty();
   }
 
   @Test
@@ -57,10 +61,10 @@ class WatchOrderTest {
     Peer earlier = new Peer(new NodeId("c", 1), THIRD.address());
     Peer own = new Peer(new NodeId("b", 1), SELF.address());
 
-    assertThat(WatchOrder.of(SELF, true, Optional.of(earlier), ALL))
+    assertThat(LeaderSearch.watchOrder(SELF, true, Optional.of(earlier), ALL))
         .extracting(Peer::address)
         .containsExactly("b:1", "c:1", "a:1");
-    assertThat(WatchOrder.of(SELF, true, Optional.of(own), ALL))
+    assertThat(LeaderSearch.watchOrder(SELF, true, Optional.of(own), ALL))
         .extracting(Peer::address)
         .containsExactly("b:1", "a:1", "c:1");
   }

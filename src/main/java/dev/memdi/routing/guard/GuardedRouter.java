@@ -305,4 +305,27 @@ public final class GuardedRouter implements Router {
         ? new ShardCopy.Opening.Opened(new GuardedCopy(copy, caller))
         : opening;
   }
+
+  /** A copy that ends when its reader loses the right to it. */
+  private record GuardedCopy(ShardCopy copy, Caller caller) implements ShardCopy {
+    @Override
+    public long revision() {
+      return copy.revision();
+    }
+
+    @Override
+    public void next(Consumer<Next> whenDone) {
+      if (caller.user().grants().allows(Verb.OPERATE)) {
+        copy.next(whenDone);
+      } else {
+        copy.close();
+        whenDone.accept(new Next.Lost(caller.user().denied(Verb.OPERATE, "").message()));
+      }
+    }
+
+    @Override
+    public void close() {
+      copy.close();
+    }
+  }
 }
