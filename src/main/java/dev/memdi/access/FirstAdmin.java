@@ -6,7 +6,6 @@ import dev.memdi.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
@@ -55,15 +54,7 @@ public final class FirstAdmin {
    */
   private static String secretIn(Path file) throws IOException {
     if (!Files.exists(file)) {
-      Path draft = // only the owner can read it
-          Files.createTempFile(file.toAbsolutePath().getParent(), ".secret", ".new");
-      try {
-        DurableFile.write(draft, Secrets.generate() + "\n");
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-        DurableFile.forceName(file); // before the users have the secret's hash
-      } finally {
-        Files.deleteIfExists(draft);
-      }
+      DurableFile.replace(file, Secrets.generate() + "\n"); // before the users have its hash
     }
     return TextFile.read(file).strip();
   }

@@ -6,7 +6,6 @@ import dev.memdi.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Duration;
@@ -169,19 +168,14 @@ public final class UserFileEditor {
   private void write(UserText changed) throws IOException {
     boolean exists = Files.exists(file);
     Path target = target();
-    Path draft = // only the owner can read it
-        Files.createTempFile(target.getParent(), ".users", ".new");
-    try {
-      DurableFile.write(draft, changed.text());
-      if (exists) {
-        copyOwner(target, draft);
-      }
-      Files.move(
-          draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      DurableFile.forceName(target);
-    } finally {
-      Files.deleteIfExists(draft);
-    }
+    DurableFile.replace(
+        target,
+        changed.text(),
+        draft -> {
+          if (exists) {
+            copyOwner(target, draft);
+          }
+        });
   }
 
   /** Otherwise a node could no longer read the file after root has changed it. */

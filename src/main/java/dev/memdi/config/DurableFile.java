@@ -9,6 +9,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
@@ -20,8 +21,33 @@ import java.util.Objects;
 public final class DurableFile {
   private DurableFile() {}
 
-  /** Replaces the content of a file that does not have its final name yet. */
-  public static void write(Path draft, String text) throws IOException {
+  /**
+   * Replaces a file as a whole, so that a reader sees the old or the new text. Only its owner can
+   * read it, unless {@code prepare} changes that before the draft gets its final name.
+   */
+  public static void replace(Path file, String text, Preparation prepare) throws IOException {
+    Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), ".new-", "");
+    try {
+      write(draft, text);
+      prepare.accept(draft);
+      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      forceName(file);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+  }
+
+  /** Replaces a file as a whole with one that only its owner can read. */
+  public static void replace(Path file, String text) throws IOException {
+    replace(file, text, _ -> {});
+  }
+
+  /** Changes the attributes of a draft. */
+  public interface Preparation {
+    void accept(Path draft) throws IOException;
+  }
+
+  private static void write(Path draft, String text) throws IOException {
     try (FileChannel channel =
         FileChannel.open(draft, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
       ByteBuffer content = UTF_8.encode(text);

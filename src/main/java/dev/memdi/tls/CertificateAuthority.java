@@ -7,7 +7,6 @@ import dev.memdi.tls.CertificateWriter.Wish;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -133,20 +132,7 @@ public final class CertificateAuthority {
 
   private static void write(Path directory, String name, Issued issued)
       throws IOException, GeneralSecurityException {
-    write(directory.resolve(name + KEY), PemFile.text(issued.key()));
-    write(directory.resolve(name + CERTIFICATE), PemFile.text(issued.certificate()));
-  }
-
-  /** Replaces the file as a whole, since a node may read it at any time. */
-  private static void write(Path file, String text) throws IOException {
-    Path unfinished = // only its owner can read it
-        Files.createTempFile(file.toAbsolutePath().getParent(), ".new-", "");
-    try {
-      DurableFile.write(unfinished, text);
-      Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-      DurableFile.forceName(file);
-    } finally {
-      Files.deleteIfExists(unfinished);
-    }
+    DurableFile.replace(directory.resolve(name + KEY), PemFile.text(issued.key()));
+    DurableFile.replace(directory.resolve(name + CERTIFICATE), PemFile.text(issued.certificate()));
   }
 }

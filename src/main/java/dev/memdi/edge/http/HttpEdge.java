@@ -57,7 +57,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /** Starts and stops the HTTP server of a node. */
@@ -118,7 +117,7 @@ public final class HttpEdge {
       UnguardedServices node,
       RouteTable routes,
       PrometheusMeterRegistry meters) {
-    ServerDrain drain = drain(system);
+    ServerDrain drain = ServerDrain.of(system);
     return bind(system, threads, settings, node, routes, meters, drain)
         .thenApply(server -> {
           stopInOrder(server, drain, system);
@@ -131,14 +130,9 @@ public final class HttpEdge {
         });
   }
 
-  private static UnguardedServices services(
+  static UnguardedServices services(
       Routers routers, Administration administration, Access access, LiveSettings settings) {
     return new UnguardedServices(routers, administration, access, () -> settings.get().limits());
-  }
-
-  private static ServerDrain drain(ActorSystem<?> system) {
-    return ServerDrain.by(
-        system.dispatchers().lookup(DispatcherSelector.fromConfig(Settings.DATA_PATH)), system);
   }
 
   private static void stopInOrder(HttpServer server, ServerDrain drain, ActorSystem<?> system) {
@@ -154,27 +148,8 @@ public final class HttpEdge {
         () -> server.terminate(STOPS_WITHIN));
   }
 
-  /** Starts a server that the caller stops, with its own heartbeat interval for watches. */
-  public static CompletionStage<HttpServer> bind(
-      ActorSystem<?> system,
-      EventLoopGroup threads,
-      LiveSettings settings,
-      Routers routers,
-      Administration administration,
-      Access access,
-      PrometheusMeterRegistry meters,
-      Duration beat) {
-    return bind(
-        system,
-        threads,
-        settings,
-        services(routers, administration, access, settings),
-        routes(administration, meters, beat),
-        meters,
-        drain(system));
-  }
-
-  private static CompletionStage<HttpServer> bind(
+  /** Starts a server that the caller stops. */
+  static CompletionStage<HttpServer> bind(
       ActorSystem<?> system,
       EventLoopGroup threads,
       LiveSettings live,

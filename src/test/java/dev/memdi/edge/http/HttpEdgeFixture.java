@@ -10,9 +10,12 @@ import dev.memdi.access.Access;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.server.HttpServer;
+import dev.memdi.edge.http.server.ServerDrain;
+import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -24,6 +27,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -71,7 +75,7 @@ public abstract class HttpEdgeFixture {
   @BeforeAll
   void bind() throws Exception {
     binding =
-        HttpEdge.bind(
+        bind(
                 system,
                 DataPath.threadsOf(system),
                 settings(),
@@ -242,5 +246,25 @@ public abstract class HttpEdgeFixture {
       assertThat(problem.path("detail").asText()).contains(detail);
       return this;
     }
+  }
+
+  /** Starts a server that the caller stops, with its own heartbeat interval for watches. */
+  public static CompletionStage<HttpServer> bind(
+      ActorSystem<?> system,
+      EventLoopGroup threads,
+      LiveSettings settings,
+      Routers routers,
+      Administration administration,
+      Access access,
+      PrometheusMeterRegistry meters,
+      Duration beat) {
+    return HttpEdge.bind(
+        system,
+        threads,
+        settings,
+        HttpEdge.services(routers, administration, access, settings),
+        HttpEdge.routes(administration, meters, beat),
+        meters,
+        ServerDrain.of(system));
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.edge.http.server;
 
+import dev.memdi.config.Settings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -41,8 +43,10 @@ public final class ServerDrain {
     this.soon = soon;
   }
 
-  /** Creates a drain that checks on {@code threads}. */
-  public static ServerDrain by(Executor threads, ActorSystem<?> system) {
+  /** Creates a drain that checks on the threads of the data path. */
+  public static ServerDrain of(ActorSystem<?> system) {
+    Executor threads =
+        system.dispatchers().lookup(DispatcherSelector.fromConfig(Settings.DATA_PATH));
     return new ServerDrain(
         System::nanoTime,
         look ->

@@ -6,7 +6,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.config.LiveSettings;
-import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.edge.http.RawHttpClient;
 import dev.memdi.edge.http.route.ShutdownSignal;
@@ -186,7 +185,7 @@ public class ConnectionsTest extends HttpEdgeFixture {
     LiveSettings same =
         LiveSettings.of(ConfigFactory.parseString("memdi.node.http.port = " + port()));
     CompletableFuture<HttpServer> second =
-        HttpEdge.bind(
+        HttpEdgeFixture.bind(
                 system(),
                 LoopExecutor.ownThreads(system()),
                 same,

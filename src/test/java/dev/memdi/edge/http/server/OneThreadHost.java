@@ -5,7 +5,6 @@ import dev.memdi.access.FixedAccess;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.DataPath;
 import dev.memdi.edge.http.FakeAdministration;
-import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.edge.http.RawHttpClient;
 import dev.memdi.routing.Router;
@@ -38,7 +37,7 @@ final class OneThreadHost {
   }
 
   HttpServer serve(Router router) throws Exception {
-    return HttpEdge.bind(
+    return HttpEdgeFixture.bind(
             system,
             threads,
             HttpEdgeFixture.SETTINGS,
