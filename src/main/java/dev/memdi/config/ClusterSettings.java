@@ -54,9 +54,6 @@ public record ClusterSettings(
       boolean joins,
       boolean othersLost,
       String clusterName) {
-    /** The list of seeds is all there is. */
-    public static final Discovery NONE =
-        new Discovery(List.of(), "", Optional.empty(), true, false);
 
     static Discovery read(ConfigReader reader) {
       String dns = reader.text("memdi.cluster.dns");
@@ -73,16 +70,6 @@ public record ClusterSettings(
       registries = List.copyOf(registries);
     }
 
-    /** For a cluster without a name. */
-    public Discovery(
-        List<Address> registries,
-        String registrySecret,
-        Optional<Address> dns,
-        boolean joins,
-        boolean othersLost) {
-      this(registries, registrySecret, dns, joins, othersLost, "");
-    }
-
     /** Whether the node looks for others without a list of seeds. */
     public boolean findsOthers() {
       return joins && !(registries.isEmpty() && dns.isEmpty());
@@ -90,8 +77,8 @@ public record ClusterSettings(
 
     @Override
     public String toString() {
-      return "Discovery[registries=%s, dns=%s, joins=%s, othersLost=%s, clusterName=%s]" // not the
-          // secret
+      // without the secret
+      return "Discovery[registries=%s, dns=%s, joins=%s, othersLost=%s, clusterName=%s]"
           .formatted(registries, dns, joins, othersLost, clusterName);
     }
   }
@@ -99,21 +86,6 @@ public record ClusterSettings(
   public ClusterSettings {
     seeds = List.copyOf(seeds);
     leaderless = List.copyOf(leaderless);
-  }
-
-  /** Without leaderless keyspaces. */
-  public ClusterSettings(
-      String host,
-      int port,
-      List<Address> seeds,
-      int expect,
-      int replicas,
-      Keyspaces keyspaces,
-      Duration rebalanceAfter,
-      Link link,
-      Discovery discovery) {
-    this(
-        host, port, seeds, expect, replicas, keyspaces, List.of(), rebalanceAfter, link, discovery);
   }
 
   /** Whether a node has data on disk. */
@@ -151,11 +123,7 @@ public record ClusterSettings(
         host,
         "must be the address at which other nodes reach this one, not all interfaces");
     problems.expect(host.isBlank() || isHost(host), "memdi.cluster.host", host, NO_HOST);
-    problems.expect(
-        port >= 0 && port <= 65535,
-        "memdi.cluster.port",
-        port,
-        "must be a port from 0 (any free one) to 65535");
+    problems.expectPort("memdi.cluster.port", port);
     problems.expect(
         Set.copyOf(seeds).size() == seeds.size(),
         "memdi.cluster.seeds",
@@ -184,8 +152,8 @@ public record ClusterSettings(
         "memdi.cluster.name",
         discovery.clusterName,
         "must have at most 63 letters, digits, dots, hyphens and underscores");
-    problems.expect(expect >= 1, "memdi.cluster.expect", expect, "must be at least 1");
-    problems.expect(replicas >= 1, "memdi.cluster.replicas", replicas, "must be at least 1");
+    problems.expectCount("memdi.cluster.expect", expect);
+    problems.expectCount("memdi.cluster.replicas", replicas);
     problems.expect(
         expect <= replicas || replicas < 1,
         "memdi.cluster.expect",
@@ -194,16 +162,8 @@ public record ClusterSettings(
             + replicas
             + "), because the first nodes become the initial voters of each shard",
         "memdi.cluster.replicas");
-    problems.expect(
-        rebalanceAfter.isPositive(),
-        "memdi.cluster.rebalance-after",
-        rebalanceAfter,
-        "must be positive");
-    problems.expect(
-        link.port >= 0 && link.port <= 65535,
-        "memdi.cluster.link.port",
-        link.port,
-        "must be a port from 0 (any free one) to 65535");
+    problems.expectPositive("memdi.cluster.rebalance-after", rebalanceAfter);
+    problems.expectPort("memdi.cluster.link.port", link.port);
     problems.expect(
         link.pendingBytes >= 1 << 20 && link.pendingBytes <= 1 << 30,
         "memdi.cluster.link.pending-bytes",

@@ -5,12 +5,12 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -141,14 +141,13 @@ final class ConfigReader {
         });
   }
 
+  /** Reads an optional setting. */
+  <E extends Enum<E>> E choiceOr(String key, E otherwise) {
+    return has(key) ? choice(key, otherwise.getDeclaringClass()) : otherwise;
+  }
+
   Address address(String key) {
-    return read(
-        key,
-        "\"host:port\"",
-        new Address("", 0),
-        path ->
-            Address.parse(config.getString(path))
-                .orElseThrow(() -> new IllegalArgumentException(path)));
+    return read(key, "\"host:port\"", new Address("", 0), path -> parsed(config.getString(path)));
   }
 
   List<Address> addresses(String key) {
@@ -156,14 +155,11 @@ final class ConfigReader {
         key,
         "a list of \"host:port\"",
         List.of(),
-        path -> {
-          List<Address> addresses = new ArrayList<>();
-          for (String text : config.getStringList(path)) {
-            addresses.add(
-                Address.parse(text).orElseThrow(() -> new IllegalArgumentException(text)));
-          }
-          return addresses;
-        });
+        path -> config.getStringList(path).stream().map(ConfigReader::parsed).toList());
+  }
+
+  private static Address parsed(String text) {
+    return Address.parse(text).orElseThrow(() -> new IllegalArgumentException(text));
   }
 
   private long whole(String key, long min, long max) {
@@ -182,19 +178,14 @@ final class ConfigReader {
         });
   }
 
-  /** Converts the value at a path. */
-  private interface Get<T> {
-    T from(String path);
-  }
-
-  private <T> T read(String key, String expected, T standIn, Get<T> get) {
+  private <T> T read(String key, String expected, T placeholder, Function<String, T> get) {
     known.add(key);
     try {
-      return get.from(key);
+      return get.apply(key);
     } catch (ConfigException | IllegalArgumentException | ArithmeticException e) {
       unreadable(key, expected);
     }
-    return standIn;
+    return placeholder;
   }
 
   private void unreadable(String key, String expected) {

@@ -108,8 +108,8 @@ final class KeyspaceEntries {
       if (problems.none()) {
         throw e;
       }
-      return Keyspaces.single(
-          1, Durability.MEMORY); // never used, because the problems stop the node
+      // never used, because the problems stop the node
+      return Keyspaces.single(1, Durability.MEMORY);
     }
   }
 
@@ -128,7 +128,7 @@ final class KeyspaceEntries {
   }
 
   private Mode mode(String at) {
-    Mode mode = reader.has(at + "mode") ? reader.choice(at + "mode", Mode.class) : Mode.LEADER;
+    Mode mode = reader.choiceOr(at + "mode", Mode.LEADER);
     problems.expect(
         mode == Mode.LEADER || !at.equals(KEY + ".0."),
         at + "mode",
@@ -144,11 +144,8 @@ final class KeyspaceEntries {
         problems.unknown(at + setting, "a leaderless keyspace does not have this setting");
       }
     }
-    Durability kept =
-        reader.has(at + "durability")
-            ? reader.choice(at + "durability", Durability.class)
-            : Durability.MEMORY;
-    Ack ack = reader.has(at + "ack") ? reader.choice(at + "ack", Ack.class) : Ack.QUORUM;
+    Durability kept = reader.choiceOr(at + "durability", Durability.MEMORY);
+    Ack ack = reader.choiceOr(at + "ack", Ack.QUORUM);
     problems.expect(
         LeaderlessKeyspace.takes(ack, kept),
         at + "ack",
@@ -157,8 +154,7 @@ final class KeyspaceEntries {
             ? "needs durability = async or sync"
             : "needs a leader: use one, quorum or all",
         at + "durability");
-    Consistency read =
-        reader.has(at + "read") ? reader.choice(at + "read", Consistency.class) : Consistency.ONE;
+    Consistency read = reader.choiceOr(at + "read", Consistency.ONE);
     problems.expect(
         LeaderlessKeyspace.takes(read),
         at + "read",
@@ -184,8 +180,7 @@ final class KeyspaceEntries {
   }
 
   private Siblings siblings(String at) {
-    boolean shown =
-        reader.has(at + "merge") && reader.choice(at + "merge", Merge.class) == Merge.SIBLINGS;
+    boolean shown = reader.choiceOr(at + "merge", Merge.LAST) == Merge.SIBLINGS;
     Siblings.Blind blind = shown ? Siblings.Blind.BESIDE : Siblings.Blind.REPLACE;
     if (reader.has(at + "blind")) {
       blind = reader.choice(at + "blind", Siblings.Blind.class);
@@ -221,14 +216,8 @@ final class KeyspaceEntries {
         "makes %d shards in total; the maximum is 1024".formatted(first + (long) own),
         at + "shards",
         SHARDS);
-    Durability kept =
-        reader.has(at + "durability")
-            ? reader.choice(at + "durability", Durability.class)
-            : durability;
-    OnMajorityLoss policy =
-        reader.has(at + "on-majority-loss")
-            ? reader.choice(at + "on-majority-loss", OnMajorityLoss.class)
-            : onMajorityLoss;
+    Durability kept = reader.choiceOr(at + "durability", durability);
+    OnMajorityLoss policy = reader.choiceOr(at + "on-majority-loss", onMajorityLoss);
     return new Keyspace(name, first, own, kept, policy, ack(at, name, kept), consistency(at));
   }
 
@@ -242,7 +231,7 @@ final class KeyspaceEntries {
 
   private Ack ack(String at, String name, Durability kept) {
     boolean given = reader.has(at + "ack");
-    Ack ack = given ? reader.choice(at + "ack", Ack.class) : requests.ack();
+    Ack ack = reader.choiceOr(at + "ack", requests.ack());
     problems.expect(
         kept.gives(ack),
         given ? at + "ack" : ACK,
@@ -258,7 +247,7 @@ final class KeyspaceEntries {
 
   private Consistency consistency(String at) {
     boolean given = reader.has(at + "read");
-    Consistency read = given ? reader.choice(at + "read", Consistency.class) : requests.read();
+    Consistency read = reader.choiceOr(at + "read", requests.read());
     problems.expect(
         read == Consistency.LINEARIZABLE || read == Consistency.LOCAL,
         given ? at + "read" : READ,

@@ -90,12 +90,8 @@ public record Limits(
         "memdi.limits.value",
         value,
         "must be from 1 byte to 512MiB");
-    problems.expect(
-        batchOperations >= 1,
-        "memdi.limits.batch-operations",
-        batchOperations,
-        "must be at least 1");
-    problems.expect(scan >= 1, "memdi.limits.scan", scan, "must be at least 1");
+    problems.expectCount("memdi.limits.batch-operations", batchOperations);
+    problems.expectCount("memdi.limits.scan", scan);
     problems.expect(
         sessionPendingBytes >= usualLargestWrite(),
         "memdi.limits.session-pending-bytes",
@@ -103,6 +99,6 @@ public record Limits(
         TOO_SMALL_FOR_WRITE,
         "memdi.limits.key",
         "memdi.limits.value");
-    problems.expect(memory >= 1, "memdi.limits.memory", memory, "must be at least 1 byte");
+    problems.expectSize("memdi.limits.memory", memory);
   }
 }

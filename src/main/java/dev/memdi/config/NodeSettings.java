@@ -20,11 +20,6 @@ public record NodeSettings(
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@\\[\\]-]{1,255}");
   private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{0,63}");
 
-  /** Without a zone and a warm-up. */
-  public NodeSettings(String name, Storage storage, Http http, Resp resp) {
-    this(name, "", storage, http, resp, Duration.ZERO);
-  }
-
   /**
    * Where the node keeps its log and its snapshots.
    *
@@ -40,13 +35,17 @@ public record NodeSettings(
     /** memdi's own snapshot store. */
     public static final String EMBEDDED_SNAPSHOT_STORE = "memdi-snapshot-store";
 
-    /** With a directory that was not restored. */
-    public Storage(String data, String journal, String snapshotStore) {
-      this(data, journal, snapshotStore, false);
+    public boolean hasEmbeddedJournal() {
+      return journal.equals(EMBEDDED_JOURNAL);
     }
 
+    public boolean hasEmbeddedSnapshots() {
+      return snapshotStore.equals(EMBEDDED_SNAPSHOT_STORE);
+    }
+
+    /** Whether at least one of the two plugins uses the data directory. */
     public boolean isEmbedded() {
-      return journal.equals(EMBEDDED_JOURNAL) || snapshotStore.equals(EMBEDDED_SNAPSHOT_STORE);
+      return hasEmbeddedJournal() || hasEmbeddedSnapshots();
     }
   }
 
@@ -65,11 +64,7 @@ public record NodeSettings(
     void check(Problems problems) {
       problems.expect(
           !host.isBlank(), "memdi.node.http.host", host, "must be the address to listen on");
-      problems.expect(
-          port >= 0 && port <= 65535,
-          "memdi.node.http.port",
-          port,
-          "must be a port from 0 (any free one) to 65535");
+      problems.expectPort("memdi.node.http.port", port);
       problems.expect(
           allowedHosts.stream().allMatch(name -> HOST_NAME.matcher(name).matches()),
           "memdi.node.http.allowed-hosts",
@@ -104,11 +99,7 @@ public record NodeSettings(
     void check(Problems problems, Limits limits, ClusterSettings cluster) {
       problems.expect(
           !host.isBlank(), "memdi.node.resp.host", host, "must be the address to listen on");
-      problems.expect(
-          port >= 0 && port <= 65535,
-          "memdi.node.resp.port",
-          port,
-          "must be a port from 0 (any free one) to 65535");
+      problems.expectPort("memdi.node.resp.port", port);
       problems.expect(
           cluster.hasKeyspace(keyspace),
           "memdi.node.resp.keyspace",
@@ -119,8 +110,7 @@ public record NodeSettings(
           "memdi.node.resp.advertise",
           advertised.orElse(""),
           "must be host:port or empty");
-      problems.expect(
-          maxClients >= 1, "memdi.node.resp.max-clients", maxClients, "must be at least 1");
+      problems.expectCount("memdi.node.resp.max-clients", maxClients);
       problems.expect(
           !enabled || (inFlightBytes >= 1 && inFlightBytes <= limits.sessionPendingBytes() / 2),
           "memdi.node.resp.in-flight-bytes",

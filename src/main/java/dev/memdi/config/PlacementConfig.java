@@ -18,14 +18,11 @@ public record PlacementConfig(
     Duration replaceOnDiskAfter,
     long rate,
     Duration reportInterval) {
-  /** That of the reference configuration. */
-  public static final PlacementConfig DEFAULT =
-      new PlacementConfig(
-          true, Duration.ofSeconds(30), Duration.ofMinutes(10), 64 << 20, Duration.ofSeconds(10));
 
   /** The balancer asks so often while something changes. */
   private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
 
+  private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(10);
   private static final String INTERVAL = "memdi.placement.report-interval";
   private static final long LOWEST_RATE = 1 << 20;
 
@@ -45,7 +42,7 @@ public record PlacementConfig(
         rate >= LOWEST_RATE, "memdi.placement.rate", rate, "must be at least 1MiB (a second)");
     problems.expect(
         reportInterval.compareTo(SHORTEST_INTERVAL) >= 0
-            && reportInterval.compareTo(DEFAULT.reportInterval) <= 0,
+            && reportInterval.compareTo(LONGEST_INTERVAL) <= 0,
         INTERVAL,
         reportInterval,
         "must be from 1s to 10s");

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,18 +18,13 @@ import java.util.Set;
 final class Problems {
   private static final ConfigRenderOptions CONCISE = ConfigRenderOptions.concise();
 
-  private final Optional<Config> source;
+  private final Config source;
   private final List<String> found = new ArrayList<>();
   private final Set<String> unreadable = new HashSet<>();
 
-  /** For settings that were built in code and have no origin. */
-  Problems() {
-    this.source = Optional.empty();
-  }
-
-  /** For settings from {@code source}. Problems then include the file and the line. */
+  /** Each problem includes the file and the line of its key in {@code source}. */
   Problems(Config source) {
-    this.source = Optional.of(source);
+    this.source = source;
   }
 
   /** Reports that the value of {@code key} has the wrong type or format. */
@@ -61,6 +57,22 @@ final class Problems {
     found.add(key + " = " + shown(key, value) + ": " + message + origin(key));
   }
 
+  void expectCount(String key, long count) {
+    expect(count >= 1, key, count, "must be at least 1");
+  }
+
+  void expectSize(String key, long bytes) {
+    expect(bytes >= 1, key, bytes, "must be at least 1 byte");
+  }
+
+  void expectPositive(String key, Duration time) {
+    expect(time.isPositive(), key, time, "must be positive");
+  }
+
+  void expectPort(String key, int port) {
+    expect(port >= 0 && port <= 65535, key, port, "must be a port from 0 (any free one) to 65535");
+  }
+
   boolean none() {
     return found.isEmpty();
   }
@@ -87,6 +99,6 @@ final class Problems {
   }
 
   private Optional<ConfigValue> value(String key) {
-    return source.filter(c -> c.hasPathOrNull(key) && !c.getIsNull(key)).map(c -> c.getValue(key));
+    return source.hasPath(key) ? Optional.of(source.getValue(key)) : Optional.empty();
   }
 }

@@ -100,8 +100,7 @@ public record RaftSettings(
   }
 
   private void checkTimes(Problems problems) {
-    problems.expect(
-        beatInterval.isPositive(), "memdi.raft.beat-interval", beatInterval, "must be positive");
+    problems.expectPositive("memdi.raft.beat-interval", beatInterval);
     problems.expect(
         beatInterval.multipliedBy(2).compareTo(lease) < 0,
         "memdi.raft.beat-interval",
@@ -126,10 +125,8 @@ public record RaftSettings(
             + text(suspectAfter.max)
             + "), or all followers start an election at once",
         "memdi.raft.suspect-after.max");
-    problems.expect(
-        flush.after.isPositive(), "memdi.raft.flush.after", flush.after, "must be positive");
-    problems.expect(
-        canvassRetry.isPositive(), "memdi.raft.canvass-retry", canvassRetry, "must be positive");
+    problems.expectPositive("memdi.raft.flush.after", flush.after);
+    problems.expectPositive("memdi.raft.canvass-retry", canvassRetry);
     problems.expect(
         clockDrift >= 0 && clockDrift <= 0.2,
         "memdi.raft.clock-drift",
@@ -138,8 +135,7 @@ public record RaftSettings(
   }
 
   private void checkSizes(Problems problems, Limits limits) {
-    problems.expect(
-        batchBytes >= 1, "memdi.raft.batch-bytes", batchBytes, "must be at least 1 byte");
+    problems.expectSize("memdi.raft.batch-bytes", batchBytes);
     problems.expect(
         windowBytes >= batchBytes,
         "memdi.raft.window-bytes",
@@ -153,26 +149,10 @@ public record RaftSettings(
         Limits.TOO_SMALL_FOR_WRITE,
         "memdi.limits.key",
         "memdi.limits.value");
-    problems.expect(
-        snapshot.logBytes >= 1,
-        "memdi.raft.snapshot.log-bytes",
-        snapshot.logBytes,
-        "must be at least 1 byte");
-    problems.expect(
-        snapshot.memoryLogBytes >= 1,
-        "memdi.raft.snapshot.memory-log-bytes",
-        snapshot.memoryLogBytes,
-        "must be at least 1 byte");
-    problems.expect(
-        snapshot.logEntries >= 1,
-        "memdi.raft.snapshot.log-entries",
-        snapshot.logEntries,
-        "must be at least 1");
-    problems.expect(
-        snapshot.chunkBytes >= 1,
-        "memdi.raft.snapshot.chunk-bytes",
-        snapshot.chunkBytes,
-        "must be at least 1 byte");
+    problems.expectSize("memdi.raft.snapshot.log-bytes", snapshot.logBytes);
+    problems.expectSize("memdi.raft.snapshot.memory-log-bytes", snapshot.memoryLogBytes);
+    problems.expectCount("memdi.raft.snapshot.log-entries", snapshot.logEntries);
+    problems.expectSize("memdi.raft.snapshot.chunk-bytes", snapshot.chunkBytes);
     problems.expect(
         caughtUpEntries >= 0,
         "memdi.raft.caught-up-entries",

@@ -3,10 +3,13 @@ package dev.memdi.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValue;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
- * All settings of memdi. Instances are always valid: the constructor throws an {@link
+ * All settings of memdi. {@link #from} reads and checks them, and throws an {@link
  * InvalidConfigException} that lists all problems.
  */
 public record Settings(
@@ -23,35 +26,7 @@ public record Settings(
   /** The dispatcher that runs the actors of the data path. */
   public static final String DATA_PATH = "memdi-dispatcher";
 
-  public Settings {
-    Problems problems = new Problems();
-    check(problems, node, cluster, raft, store, limits, requests, access, tls, placement);
-    problems.throwIfAny();
-  }
-
-  /** With the defaults of {@code memdi.placement}. */
-  public Settings(
-      NodeSettings node,
-      ClusterSettings cluster,
-      RaftSettings raft,
-      StoreSettings store,
-      Limits limits,
-      RequestDefaults requests,
-      AccessSettings access,
-      TlsSettings tls) {
-    this(node, cluster, raft, store, limits, requests, access, tls, PlacementConfig.DEFAULT);
-  }
-
-  /** Reads the default configuration of an application, with {@code application.conf}. */
-  public static Settings load() {
-    Config config;
-    try {
-      config = ConfigFactory.load();
-    } catch (ConfigException e) { // not HOCON, or a substitution that does not resolve
-      throw new InvalidConfigException(List.of(String.valueOf(e.getMessage())));
-    }
-    return from(config);
-  }
+  private static final Pattern NUMBER_BUT_ZERO = Pattern.compile("[0.]*[1-9][0-9.]*");
 
   /** Reads {@code config}, with defaults from {@code reference.conf}. */
   public static Settings from(Config config) {
@@ -61,15 +36,25 @@ public record Settings(
   }
 
   /**
-   * Returns a warning for each value that probably means something else than its author thinks.
-   * {@code config} must be valid.
+   * Returns a warning for each duration without a unit, which HOCON reads as milliseconds. {@code
+   * config} must be valid.
    */
   public static List<String> doubts(Config config) {
     Config whole = whole(config);
     Problems problems = new Problems(whole);
     ConfigReader reader = new ConfigReader(whole, problems);
     read(whole, reader, problems);
-    return SettingsWarnings.ofDurations(whole, reader.durations());
+    List<String> warnings = new ArrayList<>();
+    for (String key : reader.durations()) {
+      ConfigValue value = whole.getValue(key);
+      String given = String.valueOf(value.unwrapped()).strip();
+      if (NUMBER_BUT_ZERO.matcher(given).matches()) {
+        warnings.add(
+            "%s = %s: has no unit and means milliseconds; write %sms, or %ss%s"
+                .formatted(key, given, given, given, Problems.place(value.origin())));
+      }
+    }
+    return warnings;
   }
 
   /** Adds the defaults. The keyspaces are numbered sections then. */
@@ -94,25 +79,6 @@ public record Settings(
     TlsSettings tls = TlsSettings.read(reader);
     PlacementConfig placement = PlacementConfig.read(reader);
 
-    check(problems, node, cluster, raft, store, limits, requests, access, tls, placement);
-    raft.checkFrames(problems, whole);
-    limits.checkFrames(problems, whole);
-    new UnknownKeys(reader.known(), problems).report(whole);
-    problems.throwIfAny();
-    return new Settings(node, cluster, raft, store, limits, requests, access, tls, placement);
-  }
-
-  private static void check(
-      Problems problems,
-      NodeSettings node,
-      ClusterSettings cluster,
-      RaftSettings raft,
-      StoreSettings store,
-      Limits limits,
-      RequestDefaults requests,
-      AccessSettings access,
-      TlsSettings tls,
-      PlacementConfig placement) {
     node.check(problems, cluster, limits);
     cluster.check(problems);
     raft.check(problems, limits);
@@ -122,5 +88,10 @@ public record Settings(
     access.check(problems);
     tls.check(problems);
     placement.check(problems);
+    raft.checkFrames(problems, whole);
+    limits.checkFrames(problems, whole);
+    new UnknownKeys(reader.known(), problems).report(whole);
+    problems.throwIfAny();
+    return new Settings(node, cluster, raft, store, limits, requests, access, tls, placement);
   }
 }

@@ -44,9 +44,10 @@ public final class Reports {
         3,
         3,
         keyspaces,
+        List.of(),
         Duration.ofSeconds(2),
         new ClusterSettings.Link(true, 0, 16 << 20),
-        ClusterSettings.Discovery.NONE);
+        new ClusterSettings.Discovery(List.of(), "", Optional.empty(), true, false, ""));
   }
 
   private Reports() {}

@@ -46,7 +46,7 @@ class SettingsTest {
   }
 
   @Test
-  void theDefaultsAreThoseOfTheReference() {
+  void nodeAndClusterHaveTheDefaultsOfTheReference() {
     Settings settings = Settings.from(ConfigFactory.empty());
 
     assertAll(
@@ -55,7 +55,7 @@ class SettingsTest {
                 new NodeSettings(
                     "127.0.0.1:25521",
                     "",
-                    new NodeSettings.Storage("", "memdi-journal", "memdi-snapshot-store"),
+                    new NodeSettings.Storage("", "memdi-journal", "memdi-snapshot-store", false),
                     new NodeSettings.Http(true, "127.0.0.1", 3001, List.of()),
                     new NodeSettings.Resp(
                         false,
@@ -79,10 +79,19 @@ class SettingsTest {
                     3,
                     3,
                     Keyspaces.single(8, Durability.MEMORY),
+                    List.of(),
                     Duration.ofSeconds(2),
                     new ClusterSettings.Link(true, 0, 16 << 20),
-                    ClusterSettings.Discovery.NONE),
-                settings.cluster()),
+                    new ClusterSettings.Discovery(
+                        List.of(), "", Optional.empty(), true, false, "")),
+                settings.cluster()));
+  }
+
+  @Test
+  void otherSectionsHaveTheDefaultsOfTheReference() {
+    Settings settings = Settings.from(ConfigFactory.empty());
+
+    assertAll(
         () ->
             assertEquals(
                 new RaftSettings(
@@ -136,13 +145,7 @@ class SettingsTest {
                     Duration.ofMinutes(10),
                     64 << 20,
                     Duration.ofSeconds(10)),
-                settings.placement()),
-        () -> assertEquals(PlacementConfig.DEFAULT, settings.placement()));
-  }
-
-  @Test
-  void loadReadsWhatIsOnTheClassPath() {
-    assertEquals(Settings.from(ConfigFactory.load()), Settings.load());
+                settings.placement()));
   }
 
   @Test
@@ -299,28 +302,6 @@ class SettingsTest {
         problems
             .getFirst()
             .startsWith("memdi.raft.batch-bytes = \"128KiB\": plus 4KiB of overhead"));
-  }
-
-  @Test
-  void settingsBuiltInCodeAreCheckedAsWell() {
-    Settings valid = Settings.from(ConfigFactory.empty());
-
-    InvalidConfigException invalid =
-        assertThrows(
-            InvalidConfigException.class,
-            () ->
-                new Settings(
-                    valid.node(),
-                    valid.cluster(),
-                    valid.raft(),
-                    new StoreSettings(-1),
-                    valid.limits(),
-                    valid.requests(),
-                    valid.access(),
-                    valid.tls()));
-
-    assertEquals(
-        List.of("memdi.store.history-bytes = -1: must not be negative"), invalid.problems());
   }
 
   @Test

@@ -54,9 +54,10 @@ class StatusBoardTest {
           3,
           3,
           Keyspaces.single(2, Durability.MEMORY),
+          List.of(),
           Duration.ofSeconds(2),
           new ClusterSettings.Link(true, 0, 16 << 20),
-          ClusterSettings.Discovery.NONE);
+          new ClusterSettings.Discovery(List.of(), "", Optional.empty(), true, false, ""));
 
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   private final TestClock clock = new TestClock();

@@ -61,7 +61,7 @@ class CatalogAdministrationTest {
             TestInbox.<CatalogWriter.Command>create().getRef(),
             router,
             LiveSettings.of(ConfigFactory.empty()),
-            Settings.load().cluster(),
+            Settings.from(ConfigFactory.empty()).cluster(),
             () -> true,
             new MachineClock()));
   }
