@@ -89,14 +89,7 @@ public record Keyspaces(List<Keyspace> inOrder) {
 
   /** The keyspace of a catalog of that generation. */
   public Keyspace system(int generation) {
-    return new Keyspace(
-        Keyspace.SYSTEM,
-        SYSTEM_SHARD + generation,
-        1,
-        areOnDisk() ? Durability.SYNC : Durability.MEMORY,
-        byDefault().onMajorityLoss(),
-        Ack.QUORUM,
-        Consistency.LINEARIZABLE);
+    return internal(Keyspace.SYSTEM, SYSTEM_SHARD + generation);
   }
 
   /**
@@ -104,9 +97,13 @@ public record Keyspaces(List<Keyspace> inOrder) {
    * when it is created.
    */
   public Keyspace referee() {
+    return internal(Keyspace.REFEREE, FIRST_CREATED);
+  }
+
+  private Keyspace internal(String name, int shard) {
     return new Keyspace(
-        Keyspace.REFEREE,
-        FIRST_CREATED,
+        name,
+        shard,
         1,
         areOnDisk() ? Durability.SYNC : Durability.MEMORY,
         byDefault().onMajorityLoss(),

@@ -6,7 +6,10 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Reads numbers, text and byte strings from untrusted bytes. Every length is checked against the
@@ -120,6 +123,16 @@ public final class ByteReader {
               .formatted(Long.toUnsignedString(count), what, remaining()));
     }
     return (int) count;
+  }
+
+  /** Reads a {@linkplain #takeCount count}, and then that many elements. */
+  public <T> List<T> takeList(String what, Supplier<T> element) {
+    int count = takeCount(what);
+    List<T> list = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      list.add(element.get());
+    }
+    return list;
   }
 
   /** Reads a byte string as a copy, so that a small value does not keep a large burst in memory. */

@@ -57,20 +57,14 @@ public final class ChangesCodec {
         throw new MalformedBytesException("an event's revision is negative: " + revision);
       }
       Optional<Bytes> value = in.takeBoolean() ? Optional.of(in.takeBytes()) : Optional.empty();
-      List<Cause> ofEvent = causes ? takeCauses(in) : List.of();
+      List<Cause> ofEvent = causes ? in.takeList("causes", () -> takeCause(in)) : List.of();
       events.add(new Changes.Event(key, new Revision(revision), value, ofEvent));
     }
     return new Changes(shard, from, next, gap, events);
   }
 
-  private static List<Cause> takeCauses(ByteReader in) {
-    int count = in.takeCount("causes");
-    List<Cause> causes = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      int code = (int) in.takeUpTo(Integer.MAX_VALUE, "a cause");
-      causes.add(
-          Cause.of(code).orElseThrow(() -> new MalformedBytesException("unknown cause " + code)));
-    }
-    return causes;
+  private static Cause takeCause(ByteReader in) {
+    int code = (int) in.takeUpTo(Integer.MAX_VALUE, "a cause");
+    return Cause.of(code).orElseThrow(() -> new MalformedBytesException("unknown cause " + code));
   }
 }

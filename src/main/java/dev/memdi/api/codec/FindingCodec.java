@@ -1,7 +1,6 @@
 package dev.memdi.api.codec;
 
 import dev.memdi.api.Finding;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -22,13 +21,12 @@ public final class FindingCodec {
 
   /** A kind of a later version stays a problem or a warning, and keeps its text. */
   public static List<Finding> read(ByteReader in) {
-    int count = in.takeCount("findings");
-    List<Finding> findings = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      findings.add(
-          new Finding(kind(in.takeText(), in.takeBoolean()), in.takeText(), keyspaces(in)));
-    }
-    return findings;
+    return in.takeList("findings", () -> takeFinding(in));
+  }
+
+  private static Finding takeFinding(ByteReader in) {
+    Finding.Kind kind = kind(in.takeText(), in.takeBoolean());
+    return new Finding(kind, in.takeText(), in.takeList("keyspaces", in::takeText));
   }
 
   private static Finding.Kind kind(String label, boolean isProblem) {
@@ -36,14 +34,5 @@ public final class FindingCodec {
         .filter(kind -> kind.label().equals(label))
         .findFirst()
         .orElse(isProblem ? Finding.Kind.OTHER_PROBLEM : Finding.Kind.OTHER_WARNING);
-  }
-
-  private static List<String> keyspaces(ByteReader in) {
-    int count = in.takeCount("keyspaces");
-    List<String> keyspaces = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      keyspaces.add(in.takeText());
-    }
-    return keyspaces;
   }
 }

@@ -6,11 +6,10 @@ import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.Status;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes and decodes the {@link Status} of replicas, nodes and the cluster. */
+/** Encodes and decodes the {@link Status} of replicas and nodes. */
 public final class StatusCodec {
   /** The lowest bit of the recall tag, in the byte that it shares with the role. */
   private static final int RECALL = 4;
@@ -44,7 +43,7 @@ public final class StatusCodec {
         in.takeVarint(),
         in.takeVarint(),
         in.takeVarint(),
-        takePeers(in));
+        in.takeList("peers", () -> takePeer(in)));
   }
 
   public static void writeLosses(Status.NodeLosses losses, ByteWriter out) {
@@ -68,20 +67,19 @@ public final class StatusCodec {
     NodeId node = readNodeId(in);
     long lost = in.takeUpTo(Long.MAX_VALUE, "a number of writes");
     long dropped = in.takeUpTo(Long.MAX_VALUE, "a number of writes");
-    int count = in.takeCount("writes");
-    List<Status.Loss> losses = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      losses.add(
-          new Status.Loss(
-              takeShard(in),
-              OperationCodec.takeKey(in),
-              OperationCodec.takeRevision(in),
-              in.takeLong(),
-              in.takeSigned(),
-              in.takeSigned(),
-              in.takeBoolean(),
-              in.takeText()));
-    }
+    List<Status.Loss> losses =
+        in.takeList(
+            "writes",
+            () ->
+                new Status.Loss(
+                    takeShard(in),
+                    OperationCodec.takeKey(in),
+                    OperationCodec.takeRevision(in),
+                    in.takeLong(),
+                    in.takeSigned(),
+                    in.takeSigned(),
+                    in.takeBoolean(),
+                    in.takeText()));
     return new Status.NodeLosses(node, lost, dropped, losses);
   }
 
@@ -135,23 +133,16 @@ public final class StatusCodec {
     NodeId node = readNodeId(in);
     Status.Memory memory = new Status.Memory(takeSize(in), takeSize(in));
     long disk = takeSize(in);
-    int count = in.takeCount("shards");
-    List<NodeUsage.ShardSize> leads = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      leads.add(new NodeUsage.ShardSize(takeShard(in), takeSize(in), takeSize(in)));
-    }
-    return new NodeUsage(node, memory, disk, leads, takeCopies(in), takeLoad(in));
+    List<NodeUsage.ShardSize> leads =
+        in.takeList(
+            "shards", () -> new NodeUsage.ShardSize(takeShard(in), takeSize(in), takeSize(in)));
+    List<ReplicaCopy> copies = // the messages of earlier versions end here
+        in.remaining() == 0 ? List.of() : in.takeList("copies", () -> takeCopy(in));
+    return new NodeUsage(node, memory, disk, leads, copies, takeLoad(in));
   }
 
-  /** Earlier versions end before them. */
-  private static List<ReplicaCopy> takeCopies(ByteReader in) {
-    int count = in.remaining() == 0 ? 0 : in.takeCount("copies");
-    List<ReplicaCopy> copies = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      copies.add(
-          new ReplicaCopy(takeShard(in), in.takeText(), takeSize(in), takeSize(in), takeSize(in)));
-    }
-    return copies;
+  private static ReplicaCopy takeCopy(ByteReader in) {
+    return new ReplicaCopy(takeShard(in), in.takeText(), takeSize(in), takeSize(in), takeSize(in));
   }
 
   private static long takeSize(ByteReader in) {
@@ -176,51 +167,8 @@ public final class StatusCodec {
     Duration uptime = in.takeDuration();
     boolean ready = in.takeBoolean();
     String readiness = in.takeText();
-    int count = in.takeCount("replicas");
-    List<Status.Replica> replicas = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      replicas.add(readReplica(in));
-    }
+    List<Status.Replica> replicas = in.takeList("replicas", () -> readReplica(in));
     return new Status.Node(id, version, uptime, ready, readiness, replicas);
-  }
-
-  public static void writeCluster(Status.Cluster cluster, ByteWriter out) {
-    out.putVarint(cluster.nodes().size());
-    for (Status.Member member : cluster.nodes()) {
-      writeNodeId(member.id(), out);
-      out.putText(member.address());
-      out.putBoolean(member.http().isPresent());
-      member.http().ifPresent(out::putText);
-      out.putText(member.state());
-      out.putBoolean(member.reachable());
-    }
-    out.putVarint(cluster.shards().size());
-    for (Status.Shard shard : cluster.shards()) {
-      out.putVarint(shard.shard());
-      putNodeId(shard.leader(), out);
-      out.putVarint(shard.term());
-      out.putVarint(shard.commitIndex());
-      putPeers(shard.replicas(), out);
-    }
-  }
-
-  public static Status.Cluster readCluster(ByteReader in) {
-    int memberCount = in.takeCount("members");
-    List<Status.Member> members = new ArrayList<>(memberCount);
-    for (int i = 0; i < memberCount; i++) {
-      NodeId id = readNodeId(in);
-      String address = in.takeText();
-      Optional<String> http = in.takeBoolean() ? Optional.of(in.takeText()) : Optional.empty();
-      members.add(new Status.Member(id, address, http, in.takeText(), in.takeBoolean()));
-    }
-    int shardCount = in.takeCount("shards");
-    List<Status.Shard> shards = new ArrayList<>(shardCount);
-    for (int i = 0; i < shardCount; i++) {
-      int shard = takeShard(in);
-      Optional<NodeId> leader = takeNodeId(in);
-      shards.add(new Status.Shard(shard, leader, in.takeVarint(), in.takeVarint(), takePeers(in)));
-    }
-    return new Status.Cluster(members, shards);
   }
 
   public static void writeNodeId(NodeId node, ByteWriter out) {
@@ -255,16 +203,11 @@ public final class StatusCodec {
     }
   }
 
-  private static List<Status.Peer> takePeers(ByteReader in) {
-    int count = in.takeCount("peers");
-    List<Status.Peer> peers = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      NodeId node = readNodeId(in);
-      boolean voter = in.takeBoolean();
-      Optional<Long> lag = in.takeBoolean() ? Optional.of(in.takeVarint()) : Optional.empty();
-      peers.add(new Status.Peer(node, voter, lag));
-    }
-    return peers;
+  private static Status.Peer takePeer(ByteReader in) {
+    NodeId node = readNodeId(in);
+    boolean voter = in.takeBoolean();
+    Optional<Long> lag = in.takeBoolean() ? Optional.of(in.takeVarint()) : Optional.empty();
+    return new Status.Peer(node, voter, lag);
   }
 
   private static int takeShard(ByteReader in) {

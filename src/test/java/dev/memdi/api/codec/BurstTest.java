@@ -190,7 +190,7 @@ class BurstTest {
   }
 
   private static void malformed(String message, Burst burst) {
-    assertThatThrownBy(() -> BurstDecoder.check(burst))
+    assertThatThrownBy(() -> new BurstDecoder(burst).forEachRemaining(command -> {}))
         .isInstanceOf(MalformedBytesException.class)
         .hasMessageContaining(message);
   }
