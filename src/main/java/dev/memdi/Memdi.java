@@ -6,6 +6,7 @@ import dev.memdi.access.OpenPorts;
 import dev.memdi.admin.AdministratorClient;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.Members;
 import dev.memdi.cluster.NodeRole;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
@@ -45,7 +46,6 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -88,10 +88,7 @@ public final class Memdi implements Extension {
     this.live = LiveSettings.of(system.settings().config());
     this.settings = live.get();
     NodeRole role =
-        Cluster.get(system).selfMember().getRoles().stream()
-            .map(NodeRole::decode)
-            .flatMap(Optional::stream)
-            .findFirst()
+        NodeRole.of(Cluster.get(system).selfMember())
             .orElseThrow(() ->
                 new IllegalStateException(
                     "this actor system was not configured for memdi: create it with"
@@ -273,8 +270,7 @@ public final class Memdi implements Extension {
 
   /** The address at which other nodes reach this one, as {@code host:port}. */
   public String address() {
-    Address address = Cluster.get(system).selfMember().address();
-    return address.getHost().orElseThrow() + ":" + address.getPort().orElseThrow();
+    return Members.address(Cluster.get(system).selfMember()).toString();
   }
 
   public ActorSystem<?> system() {

@@ -2,7 +2,6 @@ package dev.memdi.cluster;
 
 import java.util.HashSet;
 import java.util.Set;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -59,14 +58,14 @@ public final class DownedWhileAlive {
       }
       return Behaviors.same();
     }
-    Address self = cluster.selfMember().address();
+
     context
         .getLog()
         .error(
             "this node stops: it was marked as down while it did not answer, and {} rejects its"
                 + " messages; start it again to rejoin",
             by.address().hostPort());
-    departure.down(self.getHost().orElseThrow() + ":" + self.getPort().orElseThrow());
+    departure.down(departure.self().toString());
     return Behaviors.stopped();
   }
 

@@ -43,13 +43,9 @@ public final class Downing extends AbstractBehavior<Downing.Command> {
   }
 
   /**
-   * @param departure marks the nodes as down
+   * @param down marks a node as down
    */
-  public static Behavior<Command> create(PekkoMembership departure) {
-    return create(node -> departure.down(node.address()));
-  }
-
-  static Behavior<Command> create(Consumer<ClusterView.Node> down) {
+  public static Behavior<Command> create(Consumer<ClusterView.Node> down) {
     return Behaviors.setup(context -> new Downing(context, down));
   }
 

@@ -4,7 +4,6 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.config.Address;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -12,6 +11,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.ClusterEvent.MemberEvent;
 import org.apache.pekko.cluster.ClusterEvent.ReachabilityEvent;
@@ -33,79 +33,68 @@ public final class Members {
 
   private record Current(CurrentClusterState state) implements Command {}
 
-  private Members() {}
+  private final ActorContext<Command> context;
+  private final Cluster cluster;
+  private final ActorRef<ClusterView> receiver;
+  private final ActorRef<CurrentClusterState> states;
+  private final ActorRef<GossipPace.Command> pace;
+  private final SharedSettingsRole.Differences differences = new SharedSettingsRole.Differences();
+  private ClusterView last = ClusterView.EMPTY;
+  private List<String> lastConflicts = List.of();
 
-  public static Behavior<Command> create(ActorRef<ClusterView> receiver) {
-    return Behaviors.setup(context -> {
-      Cluster cluster = Cluster.get(context.getSystem());
-      ActorRef<CurrentClusterState> states =
-          context.messageAdapter(CurrentClusterState.class, Current::new);
-      cluster
-          .subscriptions()
-          .tell(
-              Subscribe.create(
-                  context.messageAdapter(MemberEvent.class, event -> new Changed()),
-                  MemberEvent.class));
-      cluster
-          .subscriptions()
-          .tell(
-              Subscribe.create(
-                  context.messageAdapter(ReachabilityEvent.class, event -> new Changed()),
-                  ReachabilityEvent.class));
-      cluster.subscriptions().tell(new GetCurrentState(states));
-      ActorRef<GossipPace.Command> pace =
-          context.spawn(GossipPace.create(Adapter.toClassic(context.getSystem())), "gossip-pace");
-      context.spawn(Introduction.create(context.getSystem()), "introduction");
-      return following(
-          context,
-          cluster,
-          states,
-          pace,
-          receiver,
-          new SharedSettingsRole.Differences(),
-          ClusterView.EMPTY,
-          List.of());
-    });
+  private Members(ActorContext<Command> context, ActorRef<ClusterView> receiver) {
+    this.context = context;
+    this.cluster = Cluster.get(context.getSystem());
+    this.receiver = receiver;
+    this.states = context.messageAdapter(CurrentClusterState.class, Current::new);
+    subscribe(MemberEvent.class);
+    subscribe(ReachabilityEvent.class);
+    cluster.subscriptions().tell(new GetCurrentState(states));
+    this.pace =
+        context.spawn(GossipPace.create(Adapter.toClassic(context.getSystem())), "gossip-pace");
+    context.spawn(Introduction.create(context.getSystem()), "introduction");
   }
 
-  private static Behavior<Command> following(
-      ActorContext<Command> context,
-      Cluster cluster,
-      ActorRef<CurrentClusterState> states,
-      ActorRef<GossipPace.Command> pace,
-      ActorRef<ClusterView> receiver,
-      SharedSettingsRole.Differences differences,
-      ClusterView last,
-      List<String> lastConflicts) {
-    return Behaviors.receiveMessage(command ->
-        switch (command) {
-          case Changed changed -> {
-            // The sender of the event answers, so the state is at least as new as the event.
-            // Cluster.state may be older, because it follows the same events.
-            cluster.subscriptions().tell(new GetCurrentState(states));
-            pace.tell(new GossipPace.Changed());
-            yield Behaviors.same();
-          }
-          case Current current -> {
-            Member self = cluster.selfMember();
-            List<Member> members = new ArrayList<>();
-            current.state().getMembers().forEach(members::add);
-            List<String> conflicts = KeyspacesRole.conflicts(self, members);
-            members.removeIf(member -> KeyspacesRole.conflict(self, member).isPresent());
-            ClusterView view = view(members, current.state().getUnreachable());
-            if (view.equals(last) && conflicts.equals(lastConflicts)) {
-              yield Behaviors.same();
-            }
-            differences.next(self, members).forEach(context.getLog()::warn);
-            conflicts.stream()
-                .filter(why -> !lastConflicts.contains(why))
-                .forEach(context.getLog()::error);
-            ViewChangeLog.between(last, view)
-                .forEach(line -> context.getLog().atLevel(line.level()).log(line.text()));
-            receiver.tell(view);
-            yield following(context, cluster, states, pace, receiver, differences, view, conflicts);
-          }
-        });
+  public static Behavior<Command> create(ActorRef<ClusterView> receiver) {
+    return Behaviors.setup(context -> Behaviors.receiveMessage(new Members(context, receiver)::on));
+  }
+
+  private <E extends ClusterDomainEvent> void subscribe(Class<E> events) {
+    cluster
+        .subscriptions()
+        .tell(Subscribe.create(context.messageAdapter(events, _ -> new Changed()), events));
+  }
+
+  private Behavior<Command> on(Command command) {
+    switch (command) {
+      case Changed _ -> {
+        // The sender of the event answers, so the state is at least as new as the event.
+        // Cluster.state may be older, because it follows the same events.
+        cluster.subscriptions().tell(new GetCurrentState(states));
+        pace.tell(new GossipPace.Changed());
+      }
+      case Current(CurrentClusterState state) -> publish(state);
+    }
+    return Behaviors.same();
+  }
+
+  private void publish(CurrentClusterState state) {
+    Member self = cluster.selfMember();
+    List<Member> members = new ArrayList<>();
+    state.getMembers().forEach(members::add);
+    List<String> conflicts = KeyspacesRole.conflicts(self, members);
+    members.removeIf(member -> KeyspacesRole.conflict(self, member).isPresent());
+    ClusterView view = view(members, state.getUnreachable());
+    if (view.equals(last) && conflicts.equals(lastConflicts)) {
+      return;
+    }
+    differences.next(self, members).forEach(context.getLog()::warn);
+    conflicts.stream().filter(why -> !lastConflicts.contains(why)).forEach(context.getLog()::error);
+    ViewChangeLog.between(last, view)
+        .forEach(line -> context.getLog().atLevel(line.level()).log(line.text()));
+    receiver.tell(view);
+    last = view;
+    lastConflicts = conflicts;
   }
 
   /**
@@ -116,12 +105,12 @@ public final class Members {
   static ClusterView view(Iterable<Member> members, Set<Member> unreachable) {
     List<ClusterView.Node> nodes = new ArrayList<>();
     for (Member member : members) {
-      role(member)
+      NodeRole.of(member)
           .ifPresent(role ->
               nodes.add(
                   new ClusterView.Node(
                       role.id(),
-                      hostAndPort(member),
+                      address(member).toString(),
                       role.http(),
                       role.resp(),
                       !unreachable.contains(member),
@@ -139,14 +128,6 @@ public final class Members {
     return new ClusterView(nodes);
   }
 
-  private static Optional<NodeRole> role(Member member) {
-    return member.getRoles().stream().map(NodeRole::decode).flatMap(Optional::stream).findFirst();
-  }
-
-  private static String hostAndPort(Member member) {
-    return member.address().getHost().orElse("") + ":" + member.address().getPort().orElse(0);
-  }
-
   private static boolean isStopping(MemberStatus status) {
     return status.equals(MemberStatus.leaving()) || status.equals(MemberStatus.exiting());
   }
@@ -158,6 +139,12 @@ public final class Members {
   }
 
   public static Address address(Member member) {
-    return new Address(member.address().getHost().orElse(""), member.address().getPort().orElse(0));
+    return address(member.address());
+  }
+
+  /** Converts an address of Pekko, in which an IPv6 host has brackets. */
+  public static Address address(org.apache.pekko.actor.Address node) {
+    String host = node.getHost().orElse("");
+    return new Address(host.replaceAll("^\\[|]$", ""), node.getPort().orElse(0));
   }
 }

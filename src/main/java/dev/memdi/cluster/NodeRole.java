@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.pekko.cluster.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +41,6 @@ public record NodeRole(
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
   private static final List<String> EVERYWHERE = List.of("0.0.0.0", "::", "[::]");
 
-  /** A node without a published limit for its data. */
-  public NodeRole(NodeId id, Optional<String> http, Optional<String> resp) {
-    this(id, http, resp, Optional.empty(), 0);
-  }
-
   /**
    * A node with these settings. An edge that listens on all interfaces has the node's host. The
    * address of an edge on any free port is unknown before the node has started, unless it is
@@ -61,6 +57,11 @@ public record NodeRole(
             : Optional.empty(),
         Optional.of(settings.limits().memory()),
         ClusterView.Node.LATEST);
+  }
+
+  /** The role of a member. Empty if the member is no memdi node. */
+  public static Optional<NodeRole> of(Member member) {
+    return member.getRoles().stream().flatMap(role -> decode(role).stream()).findFirst();
   }
 
   private static Optional<String> reached(String host, int port, Settings settings) {

@@ -1,15 +1,19 @@
 package dev.memdi.cluster;
 
-import org.apache.pekko.actor.Address;
+import dev.memdi.config.Address;
+import java.util.List;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.apache.pekko.cluster.typed.Leave;
 
 /**
- * Removes nodes from the cluster. Each method starts the removal and returns. The view shows when
- * it is complete.
+ * Changes the membership of Pekko Cluster. Each change only starts here: the view shows when it is
+ * complete.
  */
 public final class PekkoMembership {
   private final Cluster cluster;
@@ -20,14 +24,31 @@ public final class PekkoMembership {
     this.system = system.name();
   }
 
+  /** The address of this node. */
+  public Address self() {
+    return Members.address(cluster.selfMember());
+  }
+
+  /** Whether this node is in a cluster. */
+  public boolean isMember() {
+    return !cluster.selfMember().status().equals(MemberStatus.removed());
+  }
+
+  /** Starts a new cluster with this node as its only member. */
+  public void startCluster() {
+    cluster.manager().tell(new Join(cluster.selfMember().address()));
+  }
+
+  /** Asks these nodes to let this one join. If it is the first of them, it may start a cluster. */
+  public void join(List<Address> seeds) {
+    cluster
+        .manager()
+        .tell(new JoinSeedNodes(seeds.stream().map(seed -> parse(seed.toString())).toList()));
+  }
+
   /** This node leaves the cluster, and then stops. */
   public void leave() {
     cluster.manager().tell(new Leave(cluster.selfMember().address()));
-  }
-
-  /** Asks the node at {@code address} ({@code host:port}) to leave and stop. It must be alive. */
-  public void leave(String address) {
-    cluster.manager().tell(new Leave(parse(address)));
   }
 
   /**
@@ -38,7 +59,7 @@ public final class PekkoMembership {
     cluster.manager().tell(new Down(parse(address)));
   }
 
-  private Address parse(String address) {
+  private org.apache.pekko.actor.Address parse(String address) {
     return AddressFromURIString.parse("pekko://" + system + "@" + address);
   }
 }

@@ -49,7 +49,7 @@ final class Connector {
   }
 
   private void listen(InetSocketAddress address, Bytes token) {
-    Acceptor acceptor = new Acceptor();
+
     var _ =
         new ServerBootstrap()
             .group(loops.group())
@@ -71,9 +71,9 @@ final class Connector {
                 (ChannelFutureListener)
                     bound -> {
                       if (bound.isSuccess()) {
-                        acceptor.listens(bound.channel());
+
                         int at = ((InetSocketAddress) bound.channel().localAddress()).getPort();
-                        links.tell(new PeerLinks.Listening(acceptor, at));
+                        links.tell(new PeerLinks.Listening(bound.channel(), at));
                       } else {
                         links.tell(new PeerLinks.CannotListen(bound.cause()));
                       }

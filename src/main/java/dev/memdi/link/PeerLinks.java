@@ -7,6 +7,7 @@ import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.config.Address;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
+import io.netty.channel.Channel;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
@@ -38,7 +39,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   public record Offer(NodeId from, NodeId to, int port, Bytes token) implements Command {}
 
   /** This node listens. */
-  record Listening(Acceptor acceptor, int port) implements Command {}
+  record Listening(Channel server, int port) implements Command {}
 
   record CannotListen(Throwable why) implements Command {}
 
@@ -228,7 +229,9 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
 
   private Behavior<Command> stopped() {
     peers.values().forEach(peer -> peer.link.ifPresent(link -> drop(peer, link)));
-    listening.ifPresent(now -> now.acceptor().close());
+    listening.ifPresent(now -> {
+      var _ = now.server().close();
+    });
     return this;
   }
 

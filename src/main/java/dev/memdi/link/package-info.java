@@ -11,7 +11,7 @@
  *
  * <pre>
  *   b: PeerLinks ──Offer(port, token)── Pekko remoting ──► a: PeerLinks
- *   a: Connector ──connect, Hello(token)── TCP ──► b: Acceptor ── known? ──► Link
+ *   a: Connector ──connect, Hello(token)── TCP ──► b: Connector ── known? ──► Link
  *
  *   MessageSender ─► LinkRegistry ─(address)─► Link ══ frames ══► Link ─► actor
  *                         │                     └ encodes at once, flushes when the loop is idle

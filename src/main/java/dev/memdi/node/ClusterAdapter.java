@@ -139,7 +139,10 @@ public final class ClusterAdapter {
       ClusterMemory memory) {
     logNameFromSeeds();
     ActorRef<Downing.Command> downing =
-        system.systemActorOf(Downing.create(membership), "memdi-downing", Props.empty());
+        system.systemActorOf(
+            Downing.create(node -> membership.down(node.address())),
+            "memdi-downing",
+            Props.empty());
     ActorRef<CrashDetector.Command> crashDetector =
         system.systemActorOf(
             CrashDetector.create(

@@ -106,9 +106,28 @@ class MembersTest {
     };
   }
 
+  @Test
+  void ipv6HostGetsOnePairOfBrackets() {
+    Address node = new Address("pekko", "memdi", "[::1]", 25521);
+    Member member =
+        new Member(
+            new UniqueAddress(node, 7L),
+            1,
+            MemberStatus.up(),
+            member(1, MemberStatus.up()).roles(),
+            Version.Zero());
+
+    assertThat(Members.address(member)).hasToString("[::1]:25521");
+  }
+
   private static Member member(String name, long incarnation, int port, MemberStatus status) {
     NodeRole role =
-        new NodeRole(new NodeId(name, incarnation), Optional.of("h:1"), Optional.empty());
+        new NodeRole(
+            new NodeId(name, incarnation),
+            Optional.of("h:1"),
+            Optional.empty(),
+            Optional.empty(),
+            0);
     return member(port, status, "backend", role.encode());
   }
 

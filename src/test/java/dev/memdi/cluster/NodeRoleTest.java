@@ -20,7 +20,11 @@ class NodeRoleTest {
   void readsLikeWhatItSays() {
     var role =
         new NodeRole(
-            new NodeId("node-1", 0xcafeL), Optional.of("127.0.0.1:3001"), Optional.of("db:6379"));
+            new NodeId("node-1", 0xcafeL),
+            Optional.of("127.0.0.1:3001"),
+            Optional.of("db:6379"),
+            Optional.empty(),
+            0);
 
     assertThat(role.encode()).isEqualTo("memdi/000000000000cafe/node-1/127.0.0.1%3A3001/db%3A6379");
   }
@@ -45,7 +49,8 @@ class NodeRoleTest {
         "a,b;c=d"
       })
   void anyNameComesBackAsItWent(String name) {
-    var role = new NodeRole(new NodeId(name, -1), Optional.empty(), Optional.empty());
+    var role =
+        new NodeRole(new NodeId(name, -1), Optional.empty(), Optional.empty(), Optional.empty(), 0);
 
     assertThat(NodeRole.decode(role.encode())).contains(role);
   }
@@ -56,7 +61,13 @@ class NodeRoleTest {
       @ForAll long incarnation,
       @ForAll("texts") String http,
       @ForAll("texts") String resp) {
-    var role = new NodeRole(new NodeId(name, incarnation), Optional.of(http), Optional.of(resp));
+    var role =
+        new NodeRole(
+            new NodeId(name, incarnation),
+            Optional.of(http),
+            Optional.of(resp),
+            Optional.empty(),
+            0);
 
     assertThat(NodeRole.decode(role.encode())).contains(role);
     assertThat(role.encode()).matches("[ -~]+").doesNotStartWith("dc-");
@@ -94,7 +105,9 @@ class NodeRoleTest {
   @Test
   void fieldsOfLaterVersionsAreIgnored() {
     assertThat(NodeRole.decode("memdi/0000000000000001/a/h%3A1/r%3A2/more/and%20more"))
-        .contains(new NodeRole(new NodeId("a", 1), Optional.of("h:1"), Optional.of("r:2")));
+        .contains(
+            new NodeRole(
+                new NodeId("a", 1), Optional.of("h:1"), Optional.of("r:2"), Optional.empty(), 0));
   }
 
   @Test
@@ -118,7 +131,9 @@ class NodeRoleTest {
   @Test
   void whatAnEarlierVersionDidNotTellIsMissing() {
     assertThat(NodeRole.decode("memdi/0000000000000001/a/h%3A1"))
-        .contains(new NodeRole(new NodeId("a", 1), Optional.of("h:1"), Optional.empty()));
+        .contains(
+            new NodeRole(
+                new NodeId("a", 1), Optional.of("h:1"), Optional.empty(), Optional.empty(), 0));
   }
 
   @Test

@@ -68,7 +68,7 @@ final class RealNode {
   }
 
   private static String role(NodeId id) {
-    return new NodeRole(id, Optional.of("h:1"), Optional.empty()).encode();
+    return new NodeRole(id, Optional.of("h:1"), Optional.empty(), Optional.empty(), 0).encode();
   }
 
   private static Config config(NodeId id, int port, Map<String, ?> settings) {

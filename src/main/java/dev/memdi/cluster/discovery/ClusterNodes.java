@@ -34,7 +34,8 @@ public final class ClusterNodes {
     for (Member member : state.getMembers()) {
       if (THERE.contains(member.status()) && !state.getUnreachable().contains(member)) {
         Address address = Members.address(member);
-        nodes.add(new NodeRegistry.Entry(nodeName(member, address), address, name, clusterName));
+        String node = NodeRole.of(member).map(role -> role.id().name()).orElse(address.toString());
+        nodes.add(new NodeRegistry.Entry(node, address, name, clusterName));
       }
     }
     return nodes;
@@ -47,13 +48,5 @@ public final class ClusterNodes {
     return members.stream()
         .min(Comparator.comparingInt(Member::upNumber))
         .map(oldest -> Members.address(oldest).toString());
-  }
-
-  private static String nodeName(Member member, Address address) {
-    return member.getRoles().stream()
-        .flatMap(role -> NodeRole.decode(role).stream())
-        .findFirst()
-        .map(role -> role.id().name())
-        .orElse(address.toString());
   }
 }

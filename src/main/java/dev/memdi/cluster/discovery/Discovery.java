@@ -1,6 +1,7 @@
 package dev.memdi.cluster.discovery;
 
 import dev.memdi.api.Clock;
+import dev.memdi.cluster.PekkoMembership;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.discovery.ClusterSearch.Round;
 import dev.memdi.cluster.discovery.Formation.Answer;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -21,10 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Join;
-import org.apache.pekko.cluster.typed.JoinSeedNodes;
 
 /**
  * Finds the cluster through a {@link NodeSource}, and joins it or starts it. {@link ClusterSearch}
@@ -58,6 +54,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
 
   private final Clock clock;
   private final Cluster cluster;
+  private final PekkoMembership membership;
   private final Address self;
   private final NodeSource source;
   private final ActorRef<Object> reader;
@@ -83,8 +80,8 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
     this.clock = clock;
     this.begun = clock.nanos();
     this.cluster = Cluster.get(context.getSystem());
-    String own = cluster.selfMember().address().hostPort();
-    this.self = Address.parse(own.substring(own.indexOf('@') + 1)).orElseThrow();
+    this.membership = new PekkoMembership(context.getSystem());
+    this.self = membership.self();
     this.source = source;
     var me = context.getSelf();
     this.reader =
@@ -223,7 +220,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
               getContext()
                   .getLog()
                   .warn("memdi.cluster.others-lost is on, so this did not count: {}", why));
-      cluster.manager().tell(new Join(cluster.selfMember().address()));
+      membership.startCluster();
       return;
     }
     round.ask().forEach(node -> send(node, new PeerMessage.Question(round.number(), self)));
@@ -232,19 +229,12 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
             .filter(AdmissionStatus.of(getContext().getSystem())::mayJoin)
             .toList();
     if (!join.isEmpty()) {
-      String system = getContext().getSystem().name();
-      cluster
-          .manager()
-          .tell(
-              new JoinSeedNodes(
-                  join.stream()
-                      .map(node -> AddressFromURIString.parse("pekko://" + system + "@" + node))
-                      .toList()));
+      membership.join(join);
     }
   }
 
   private boolean isMember() {
-    return member || !cluster.selfMember().status().equals(MemberStatus.removed());
+    return member || membership.isMember();
   }
 
   /** The search is over. */
@@ -290,7 +280,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
             self,
             waited.toSeconds(),
             search.obstacle().orElse("it is about to start one"),
-            lines.stream().collect(Collectors.joining()));
+            String.join("", lines));
   }
 
   private Duration waited() {

@@ -1,6 +1,7 @@
 package dev.memdi.cluster.discovery;
 
 import dev.memdi.api.Clock;
+import dev.memdi.cluster.PekkoMembership;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.transport.ProbeConnection;
 import dev.memdi.config.Address;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -17,10 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Join;
-import org.apache.pekko.cluster.typed.JoinSeedNodes;
 
 /**
  * Joins the cluster through the seeds. While this node sees no other, it logs which seeds it waits
@@ -59,6 +56,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
 
   private final Clock clock;
   private final Cluster cluster;
+  private final PekkoMembership membership;
   private final AdmissionStatus gate;
   private final List<Address> configured;
   private final int expect;
@@ -87,8 +85,8 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     this.clock = clock;
     this.begun = clock.nanos();
     this.cluster = Cluster.get(context.getSystem());
-    String own = cluster.selfMember().address().hostPort();
-    this.self = Address.parse(own.substring(own.indexOf('@') + 1)).orElseThrow();
+    this.membership = new PekkoMembership(context.getSystem());
+    this.self = membership.self();
     this.gate = AdmissionStatus.of(context.getSystem());
     this.configured = configured.isEmpty() ? List.of(self) : configured;
     this.expect = expect;
@@ -163,7 +161,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
 
   private Behavior<Command> look() {
     Duration waited = waited();
-    if (!member && !cluster.selfMember().status().equals(MemberStatus.removed())) {
+    if (!member && membership.isMember()) {
       member = true;
       getContext().getLog().info("joined the cluster after {} ms", waited.toMillis());
     }
@@ -190,14 +188,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     asked = seeds;
     sent = allowed(seeds);
     nextQuestion = waited().plus(untilNextQuestion());
-    String system = getContext().getSystem().name();
-    cluster
-        .manager()
-        .tell(
-            new JoinSeedNodes(
-                sent.stream()
-                    .map(seed -> AddressFromURIString.parse("pekko://" + system + "@" + seed))
-                    .toList()));
+    membership.join(sent);
   }
 
   /** While some seeds may be strangers, this node asks the others, and starts no cluster. */
@@ -281,7 +272,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
         ask(seeds);
       }
     } else if (waited.minus(lastHope).compareTo(BEGINS_ALONE_AFTER) >= 0) {
-      cluster.manager().tell(new Join(cluster.selfMember().address()));
+      membership.startCluster();
     }
   }
 

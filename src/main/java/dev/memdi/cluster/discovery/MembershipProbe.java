@@ -1,6 +1,7 @@
 package dev.memdi.cluster.discovery;
 
 import dev.memdi.cluster.Introduction;
+import dev.memdi.cluster.Members;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.config.Address;
 import java.util.function.Function;
@@ -38,12 +39,12 @@ final class MembershipProbe {
     this.question = question(Adapter.toClassic(context.getSystem()));
     context.messageAdapter(
         InternalClusterAction.InitJoinAck.class,
-        yes -> received.apply(new Answer(address(yes.address()), true)));
+        yes -> received.apply(new Answer(Members.address(yes.address()), true)));
     this.receiver =
         Adapter.toClassic(
             context.messageAdapter(
                 InternalClusterAction.InitJoinNack.class,
-                no -> received.apply(new Answer(address(no.address()), false))));
+                no -> received.apply(new Answer(Members.address(no.address()), false))));
   }
 
   /**
@@ -63,10 +64,5 @@ final class MembershipProbe {
   void ask(Address node) {
     Adapter.toClassic(actors.actorAt(node.toString(), Introduction.DAEMON))
         .tell(question, receiver);
-  }
-
-  private static Address address(org.apache.pekko.actor.Address node) {
-    String address = node.hostPort();
-    return Address.parse(address.substring(address.indexOf('@') + 1)).orElseThrow();
   }
 }

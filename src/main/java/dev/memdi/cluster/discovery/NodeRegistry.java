@@ -37,12 +37,7 @@ public final class NodeRegistry {
    * @param cluster names its cluster; empty if it is in none
    * @param clusterName its {@code memdi.cluster.name}; may be empty
    */
-  public record Entry(String name, Address address, Optional<String> cluster, String clusterName) {
-    /** A node without {@code memdi.cluster.name}. */
-    public Entry(String name, Address address, Optional<String> cluster) {
-      this(name, address, cluster, "");
-    }
-  }
+  public record Entry(String name, Address address, Optional<String> cluster, String clusterName) {}
 
   private record Reported(Entry entry, Duration until) {}
 
@@ -57,10 +52,6 @@ public final class NodeRegistry {
    */
   public NodeRegistry(Supplier<List<Entry>> members) {
     this.members = members;
-  }
-
-  NodeRegistry() {
-    this(List::of);
   }
 
   /** Adds a node or confirms it. Returns false if there are too many. */

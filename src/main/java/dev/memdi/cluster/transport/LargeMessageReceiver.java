@@ -44,15 +44,13 @@ public final class LargeMessageReceiver {
                 DESTINATIONS,
                 PATH);
       }
-      return Behaviors.receiveMessage(LargeMessageReceiver::handOn);
+      return Behaviors.receiveMessage(command -> {
+        switch (command) {
+          case LargeMessage<?> large -> large.deliver();
+        }
+        return Behaviors.same();
+      });
     });
-  }
-
-  private static Behavior<Command> handOn(Command command) {
-    switch (command) {
-      case LargeMessage<?> parcel -> parcel.deliver();
-    }
-    return Behaviors.same();
   }
 
   /** The actor on the node at that address. */

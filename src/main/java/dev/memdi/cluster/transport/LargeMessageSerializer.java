@@ -3,6 +3,7 @@ package dev.memdi.cluster.transport;
 import dev.memdi.api.codec.FrameReader;
 import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.cluster.transport.LargeMessageReceiver.LargeMessage;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -40,16 +41,16 @@ public final class LargeMessageSerializer extends SerializerWithStringManifest
   }
 
   @Override
-  public String manifest(Object parcel) {
+  public String manifest(Object large) {
     return MANIFEST;
   }
 
   @Override
   public byte[] toBinary(Object message) {
-    LargeMessageReceiver.LargeMessage<?> parcel = parcel(message);
-    Serializer serializer = serializerOf(parcel);
-    FrameWriter head = head(parcel, serializer);
-    byte[] payload = serializer.toBinary(parcel.message());
+    LargeMessage<?> large = large(message);
+    Serializer serializer = serializerOf(large);
+    FrameWriter head = head(large, serializer);
+    byte[] payload = serializer.toBinary(large.message());
     ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(head.sizeInBytes() + payload.length));
     head.writeTo(out);
     return out.put(payload).array();
@@ -57,13 +58,13 @@ public final class LargeMessageSerializer extends SerializerWithStringManifest
 
   @Override
   public void toBinary(Object message, ByteBuffer out) {
-    LargeMessageReceiver.LargeMessage<?> parcel = parcel(message);
-    Serializer serializer = serializerOf(parcel);
-    head(parcel, serializer).writeTo(out);
+    LargeMessage<?> large = large(message);
+    Serializer serializer = serializerOf(large);
+    head(large, serializer).writeTo(out);
     if (serializer instanceof ByteBufferSerializer direct) {
-      direct.toBinary(parcel.message(), out);
+      direct.toBinary(large.message(), out);
     } else {
-      out.put(serializer.toBinary(parcel.message()));
+      out.put(serializer.toBinary(large.message()));
     }
   }
 
@@ -87,8 +88,7 @@ public final class LargeMessageSerializer extends SerializerWithStringManifest
     }
   }
 
-  private LargeMessageReceiver.LargeMessage<?> read(ByteBuffer bytes)
-      throws NotSerializableException {
+  private LargeMessage<?> read(ByteBuffer bytes) throws NotSerializableException {
     FrameReader in = new FrameReader(bytes);
     ActorRef<Object> to = refs.read(in.head());
     int serializer = in.head().takeInt();
@@ -98,31 +98,31 @@ public final class LargeMessageSerializer extends SerializerWithStringManifest
       throw new MalformedBytesException("a large message within a large message");
     }
     Object message = serialization().deserializeByteBuffer(bytes, serializer, manifest);
-    return new LargeMessageReceiver.LargeMessage<>(to, message);
+    return new LargeMessage<>(to, message);
   }
 
-  private FrameWriter head(LargeMessageReceiver.LargeMessage<?> parcel, Serializer serializer) {
+  private FrameWriter head(LargeMessage<?> large, Serializer serializer) {
     FrameWriter out = new FrameWriter();
-    refs.write(parcel.to(), out.head());
+    refs.write(large.to(), out.head());
     out.head().putInt(serializer.identifier());
-    out.head().putText(Serializers.manifestFor(serializer, parcel.message()));
+    out.head().putText(Serializers.manifestFor(serializer, large.message()));
     return out;
   }
 
-  private Serializer serializerOf(LargeMessageReceiver.LargeMessage<?> parcel) {
-    if (parcel.message() instanceof LargeMessageReceiver.LargeMessage<?>) {
+  private Serializer serializerOf(LargeMessage<?> large) {
+    if (large.message() instanceof LargeMessage<?>) {
       throw new IllegalArgumentException("a large message within a large message");
     }
-    return serialization().findSerializerFor(parcel.message());
+    return serialization().findSerializerFor(large.message());
   }
 
   private Serialization serialization() {
     return SerializationExtension.get(system);
   }
 
-  private static LargeMessageReceiver.LargeMessage<?> parcel(Object message) {
-    if (message instanceof LargeMessageReceiver.LargeMessage<?> parcel) {
-      return parcel;
+  private static LargeMessage<?> large(Object message) {
+    if (message instanceof LargeMessage<?> large) {
+      return large;
     }
     throw new IllegalArgumentException("not a large message: " + message.getClass());
   }

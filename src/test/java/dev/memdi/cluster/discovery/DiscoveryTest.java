@@ -66,7 +66,7 @@ class DiscoveryTest {
     private final Way way;
     private final Random random;
     private final AtomicReference<NodeRegistry> registry =
-        new AtomicReference<>(new NodeRegistry());
+        new AtomicReference<>(new NodeRegistry(List::of));
     private final List<Integer> ports = Stream.generate(Ports::free).limit(3).sorted().toList();
     private final List<ActorTestKit> nodes = new ArrayList<>();
 
@@ -92,7 +92,7 @@ class DiscoveryTest {
         }
         terminate(nodes.get(killed));
         if (random.nextBoolean()) {
-          registry.set(new NodeRegistry());
+          registry.set(new NodeRegistry(List::of));
         }
         pause(4000);
         nodes.set(killed, start(ports.get(killed)));
@@ -149,7 +149,8 @@ class DiscoveryTest {
 
     private ActorTestKit start(int port) {
       NodeId id = new NodeId("n" + port, System.nanoTime());
-      String role = new NodeRole(id, Optional.empty(), Optional.empty()).encode();
+      String role =
+          new NodeRole(id, Optional.empty(), Optional.empty(), Optional.empty(), 0).encode();
       ActorTestKit kit =
           ActorTestKit.create(
               "memdi",
@@ -188,7 +189,7 @@ class DiscoveryTest {
           }
           Duration now = Duration.ofNanos(System.nanoTime());
           NodeRegistry current = registry.get();
-          current.report(new NodeRegistry.Entry(address.toString(), address, cluster), now);
+          current.report(new NodeRegistry.Entry(address.toString(), address, cluster, ""), now);
           receiver.accept(
               Answer.of(
                   "registry",

@@ -65,7 +65,7 @@ final class FormationSimulation {
     int enough = majority + random.nextInt(size - majority + 1);
     this.wasACluster = random.nextInt(4) == 0;
     this.expect = bug == FormationBug.NEEDS_NO_MAJORITY ? 1 : wasACluster ? 2 : enough;
-    IntStream.range(0, random.nextInt(3)).forEach(_ -> registries.add(new NodeRegistry()));
+    IntStream.range(0, random.nextInt(3)).forEach(_ -> registries.add(new NodeRegistry(List::of)));
     boolean wasStopped = wasACluster && random.nextBoolean();
     this.isSplit = wasStopped && registries.size() == 2;
     List<FormerCluster> former =
@@ -143,7 +143,7 @@ final class FormationSimulation {
         node.kill();
         after(random(SECOND.multipliedBy(8)), node::start);
       }
-      case 2 -> registries.set(registry, new NodeRegistry());
+      case 2 -> registries.set(registry, new NodeRegistry(List::of));
       case 3 -> {
         if (isReachable(1 - registry)) {
           node.cutFrom.add(registry);
@@ -243,7 +243,7 @@ final class FormationSimulation {
         NodeRegistry registry = registries.get(i);
         if (!cutFrom.contains(i)) {
           send(() -> {
-            registry.report(new NodeRegistry.Entry(address.toString(), address, name), now);
+            registry.report(new NodeRegistry.Entry(address.toString(), address, name, ""), now);
             List<Address> all =
                 registry.list(now).stream().map(NodeRegistry.Entry::address).toList();
             send(inThisLife(() -> search.found(source, all, age())));

@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class NodeRegistryTest {
-  private static final Entry A = new Entry("a", new Address("a", 1), Optional.empty());
-  private static final Entry B = new Entry("b", new Address("b", 1), Optional.of("b:1"));
+  private static final Entry A = new Entry("a", new Address("a", 1), Optional.empty(), "");
+  private static final Entry B = new Entry("b", new Address("b", 1), Optional.of("b:1"), "");
 
   private static Duration seconds(int seconds) {
     return Duration.ofSeconds(seconds);
@@ -19,7 +19,7 @@ class NodeRegistryTest {
 
   @Test
   void removesANodeAfterThreeMissedReports() {
-    NodeRegistry registry = new NodeRegistry();
+    NodeRegistry registry = new NodeRegistry(List::of);
     registry.report(B, seconds(0));
     registry.report(A, seconds(0));
 
@@ -32,7 +32,7 @@ class NodeRegistryTest {
   void listsTheNodesOfItsOwnCluster() {
     NodeRegistry registry = new NodeRegistry(() -> List.of(B));
     registry.report(A, seconds(0));
-    registry.report(new Entry("b", B.address(), Optional.empty()), seconds(0));
+    registry.report(new Entry("b", B.address(), Optional.empty(), ""), seconds(0));
 
     assertThat(registry.list(seconds(0))).containsExactly(A, B);
   }
@@ -51,9 +51,9 @@ class NodeRegistryTest {
 
   @Test
   void acceptsNoEndlessNumberOfNodes() {
-    NodeRegistry registry = new NodeRegistry();
+    NodeRegistry registry = new NodeRegistry(List::of);
     for (int i = 1; i <= 10_000; i++) {
-      registry.report(new Entry("n", new Address("n", i), Optional.empty()), seconds(0));
+      registry.report(new Entry("n", new Address("n", i), Optional.empty(), ""), seconds(0));
     }
 
     assertThat(registry.report(A, seconds(0))).isFalse();
