@@ -1,35 +1,35 @@
 package dev.memdi.node;
 
+import com.sun.management.OperatingSystemMXBean;
 import dev.memdi.api.ClusterView;
 import dev.memdi.catalog.rebuild.GenerationRules;
 import dev.memdi.cluster.admission.AdmissionController;
 import dev.memdi.cluster.discovery.ClusterMemory;
 import dev.memdi.config.LiveSettings;
+import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.metrics.StatusBoard;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.parts.SystemClock;
-import dev.memdi.node.startup.NodeCapacity;
 import dev.memdi.node.storage.CatalogFiles;
-import dev.memdi.node.storage.CatalogOnDisk;
 import dev.memdi.node.storage.IdentityOnDisk;
 import dev.memdi.node.storage.KeyspaceRecords;
 import dev.memdi.node.storage.RememberedCluster;
 import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.core.PlacementReport;
+import dev.memdi.placement.core.Space;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.store.StoreRules;
+import java.io.File;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Starts the actors of a node. */
 public final class NodeStart {
@@ -63,7 +63,7 @@ public final class NodeStart {
     SystemClock clock = new SystemClock();
     ClusterAdapter cluster = new ClusterAdapter(system, self.id(), clock, settings.cluster());
     ActorRef<AdmissionController.Command> gatekeeper = cluster.guard(identity(), board.findings());
-    Optional<CatalogFiles> catalog = CatalogOnDisk.of(system, settings);
+    Optional<CatalogFiles> catalog = CatalogFiles.of(system, settings);
     ClusterMemory memory =
         settings.cluster().discovery().findsOthers()
             ? RememberedCluster.of(system, self.id(), settings, catalog)
@@ -82,7 +82,7 @@ public final class NodeStart {
             board::losses,
             board.memory(),
             board.limits(),
-            CpuLoad::ofMachine,
+            NodeStart::cpuLoad,
             cluster.membershipActions(),
             cluster.transport(),
             keyspaceRecords,
@@ -98,7 +98,10 @@ public final class NodeStart {
             DispatcherSelector.fromConfig(Settings.DATA_PATH));
     cluster.follow(guardian, gatekeeper, memory);
     new PlannedStop(system, guardian, board::node, cluster).prepare();
-    NodeGuardian.Sessions sessions = sessions(guardian);
+    NodeGuardian.Sessions sessions =
+        NodeGuardian.ask(system, guardian, "memdi-start", NodeGuardian.DescribeSessions::new)
+            .orTimeout(STARTS_WITHIN.toSeconds(), TimeUnit.SECONDS)
+            .join();
     cluster.started();
     return sessions;
   }
@@ -115,21 +118,20 @@ public final class NodeStart {
 
   private NodeDescription describe(ClusterView view) {
     PlacementReport report = board.placement(view);
-    return new NodeDescription(
-        settings.node().zone(), new NodeCapacity(settings).with(report.used()), report);
+    return new NodeDescription(settings.node().zone(), capacity(report.used()), report);
   }
 
-  private NodeGuardian.Sessions sessions(ActorRef<NodeGuardian.Command> guardian) {
-    CompletableFuture<NodeGuardian.Sessions> answer = new CompletableFuture<>();
-    ActorRef<NodeGuardian.Sessions> asking =
-        system.systemActorOf(
-            Behaviors.receiveMessage(sessions -> {
-              answer.complete(sessions);
-              return Behaviors.stopped();
-            }),
-            "memdi-start",
-            Props.empty());
-    guardian.tell(new NodeGuardian.DescribeSessions(asking));
-    return answer.orTimeout(STARTS_WITHIN.toSeconds(), TimeUnit.SECONDS).join();
+  /** The space that the replicas may take. A disk that reports no free space counts as full. */
+  private Space capacity(Space used) {
+    NodeSettings.Storage storage = settings.node().storage();
+    boolean isOnDisk = settings.cluster().keyspaces().areOnDisk() && storage.isEmbedded();
+    long disk = isOnDisk ? used.disk() + new File(storage.data()).getUsableSpace() : Long.MAX_VALUE;
+    return new Space(settings.limits().memory(), disk);
+  }
+
+  private static double cpuLoad() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean machine
+        ? machine.getCpuLoad()
+        : -1;
   }
 }

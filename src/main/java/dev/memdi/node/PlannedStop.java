@@ -10,8 +10,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Transfers all leaderships before a node stops, so that clients wait only for milliseconds (thesis
@@ -51,17 +49,7 @@ public final class PlannedStop {
    * clients, and its replicas acknowledge nothing more.
    */
   private CompletionStage<Done> settle() {
-    CompletableFuture<Done> settled = new CompletableFuture<>();
-    ActorRef<Done> asking =
-        system.systemActorOf(
-            Behaviors.receiveMessage(done -> {
-              settled.complete(done);
-              return Behaviors.stopped();
-            }),
-            "memdi-stop",
-            Props.empty());
-    guardian.tell(new NodeGuardian.Settle(asking));
-    return settled;
+    return NodeGuardian.ask(system, guardian, "memdi-stop", NodeGuardian.Settle::new);
   }
 
   /** Leaves the cluster at once, so that other nodes transfer no leadership to this one. */

@@ -110,37 +110,28 @@ public record CatalogActors(
       settings.tell(new SettingsFollower.CatalogChanged(catalog));
       restored.accept(catalog);
     });
+    Optional<ActorRef<Balancer.Command>> balancer =
+        parts
+            .description()
+            .map(description -> Balancer.create(balancerParts(parts, description, router)))
+            .map(behavior -> context.spawn(behavior, Balancer.NAME));
+    Optional<ActorRef<CatalogFileWriter.Command>> keeper =
+        parts
+            .catalogFiles()
+            .map(files -> CatalogFileWriter.create(files.copy(), router, parts.self().id()))
+            .map(behavior ->
+                context.spawn(behavior, "catalog-keeper", DispatcherSelector.blocking()));
     return new CatalogActors(
         shard,
         generations,
         writer,
         removals,
         settings,
-        balancer(context, parts, router),
-        keeper(context, parts, router),
+        balancer,
+        keeper,
         router,
         new CachedCatalog(copy),
         parts);
-  }
-
-  private static Optional<ActorRef<Balancer.Command>> balancer(
-      ActorContext<?> context, NodeParts parts, Router router) {
-    return parts
-        .description()
-        .map(description ->
-            context.spawn(
-                Balancer.create(balancerParts(parts, description, router)), Balancer.NAME));
-  }
-
-  private static Optional<ActorRef<CatalogFileWriter.Command>> keeper(
-      ActorContext<?> context, NodeParts parts, Router router) {
-    return parts
-        .catalogFiles()
-        .map(files ->
-            context.spawn(
-                CatalogFileWriter.create(files.copy(), router, parts.self().id()),
-                "catalog-keeper",
-                DispatcherSelector.blocking()));
   }
 
   /**

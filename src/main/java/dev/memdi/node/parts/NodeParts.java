@@ -34,7 +34,8 @@ import java.util.random.RandomGenerator;
  * @param memory the memory that the data of all shards takes; the listeners keep it up to date
  * @param limits what clients can't write at the moment
  * @param membership removes nodes from the cluster when an operator asks for it
- * @param cpuLoad as in {@link CpuLoad#ofMachine}
+ * @param cpuLoad the share of CPU time that all processes used since the last call, from 0 to 1;
+ *     negative if it is unknown
  * @param transport sends the messages of the data path to other nodes, where there is a link
  * @param keyspaceRecords keeps the keyspaces that are created at run time
  * @param orderlyStart whether one node founds a new shard and one campaigns at once, while the

@@ -1,12 +1,15 @@
 package dev.memdi.node.readiness;
 
+import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Status;
 import dev.memdi.routing.Administration;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,5 +71,36 @@ public final class ReadinessMonitor {
     }
     told = news;
     return Optional.of(news.isEmpty() ? "this node can serve again" : "can't serve: " + news);
+  }
+
+  /**
+   * Logs a finding when it appears, and when no finding of its kind is left. Every start has a
+   * moment without a quorum, so that is logged only if it lasts until the next look.
+   */
+  static final class FindingLog {
+    private final Consumer<String> appeared;
+    private final Consumer<String> ended;
+    private List<Finding> seen = List.of();
+    private List<Finding> logged = List.of();
+
+    FindingLog(Consumer<String> appeared, Consumer<String> ended) {
+      this.appeared = appeared;
+      this.ended = ended;
+    }
+
+    void seen(List<Finding> now) {
+      List<Finding> current =
+          now.stream()
+              .filter(finding -> finding.kind() != Finding.Kind.NO_QUORUM || seen.contains(finding))
+              .toList();
+      seen = now;
+      current.stream()
+          .filter(finding -> logged.stream().noneMatch(finding::isLike))
+          .forEach(finding -> appeared.accept(finding.text()));
+      logged.stream()
+          .filter(earlier -> current.stream().noneMatch(left -> left.kind() == earlier.kind()))
+          .forEach(earlier -> ended.accept("resolved: " + earlier.text()));
+      logged = current;
+    }
   }
 }

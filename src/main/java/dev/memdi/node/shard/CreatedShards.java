@@ -1,9 +1,11 @@
 package dev.memdi.node.shard;
 
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.config.ClusterSettings;
+import dev.memdi.node.partition.KeyspacePartitions;
 import dev.memdi.node.partition.LeaderlessPartitions;
 import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
@@ -13,11 +15,13 @@ import dev.memdi.raft.ShardReplica;
 import dev.memdi.routing.CreatedRouter;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.store.KeyspaceUse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +63,7 @@ public final class CreatedShards {
   private final NodeParts parts;
   private final Map<Integer, RunningKeyspace> running = new TreeMap<>(); // by the first shard
   private final Set<Integer> gone = new HashSet<>(); // the first shards of dropped keyspaces
-  private final CreatedRouters routers = new CreatedRouters();
+  private final Map<String, CreatedRouter> routers = new HashMap<>(); // also of dropped keyspaces
   private CreatedKeyspaces counted; // as the catalog last counted
   private boolean unsaved;
   private boolean lost;
@@ -234,8 +238,16 @@ public final class CreatedShards {
     present.router = Optional.empty();
   }
 
+  /** Reuses the router of a dropped keyspace with the same name, since clients may have kept it. */
   private void serve(RunningKeyspace present) {
-    present.router = Optional.of(routers.serve(present.router(parts)));
+    Router shards = present.router(parts);
+    String name = shards.keyspace().name();
+    CreatedRouter router = routers.get(name);
+    if (router == null || !router.serve(shards)) {
+      router = new CreatedRouter(shards);
+      routers.put(name, router);
+    }
+    present.router = Optional.of(router);
   }
 
   private void drop(RunningKeyspace present) {
@@ -295,5 +307,49 @@ public final class CreatedShards {
         UsableRouters.of(
             leaderless.configured(),
             running.values().stream().<Router>flatMap(each -> each.router.stream()).toList());
+  }
+
+  /** A created keyspace whose data this node has, or is deleting. */
+  private static final class RunningKeyspace {
+    CreatedKeyspace created;
+    Optional<CreatedRouter> router = Optional.empty(); // while clients can use it
+    final List<ShardSpawner.ShardActors> shards;
+    final Optional<KeyspacePartitions> partitions; // if it has no leaders
+    final KeyspaceUse use;
+    final Set<Integer> left = new HashSet<>();
+    boolean dropping;
+
+    RunningKeyspace(
+        CreatedKeyspace created, List<ShardSpawner.ShardActors> shards, KeyspaceUse use) {
+      this.created = created;
+      this.shards = shards;
+      this.partitions = Optional.empty();
+      this.use = use;
+      shards.forEach(shard -> left.add(shard.number()));
+    }
+
+    /** One without leaders. */
+    RunningKeyspace(CreatedKeyspace created, KeyspacePartitions partitions) {
+      this.created = created;
+      this.shards = List.of();
+      this.partitions = Optional.of(partitions);
+      this.use = new KeyspaceUse(LeaderlessKeyspace.PARTITIONS, created.keyspace().quota());
+      for (int i = 0; i < LeaderlessKeyspace.PARTITIONS; i++) {
+        left.add(created.keyspace().first() + i);
+      }
+    }
+
+    /** A new router to its shards or partitions. */
+    Router router(NodeParts parts) {
+      return partitions
+          .map(present -> present.router(created.leaderless().orElseThrow()))
+          .orElseGet(() ->
+              ShardRouter.ofShards(
+                  created.keyspace(),
+                  shards.stream().map(ShardSpawner.ShardActors::session).toList(),
+                  shards.stream().map(ShardSpawner.ShardActors::reads).toList(),
+                  parts.settings().limits().sessionPendingBytes(),
+                  parts.limits()));
+    }
   }
 }

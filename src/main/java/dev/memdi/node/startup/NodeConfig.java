@@ -1,5 +1,9 @@
 package dev.memdi.node.startup;
 
+import static com.typesafe.config.ConfigValueFactory.fromAnyRef;
+import static dev.memdi.config.NodeSettings.Storage.EMBEDDED_JOURNAL;
+import static dev.memdi.config.NodeSettings.Storage.EMBEDDED_SNAPSHOT_STORE;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
@@ -43,7 +47,7 @@ public final class NodeConfig {
 
   private NodeConfig() {}
 
-  /** See {@link Memdi#configure}. */
+  /** Implements {@code Memdi.configure}. */
   public static Config of(Config config) {
     Config given = withNeedsOfPekko(config.withFallback(ConfigFactory.load()).resolve());
     Settings settings = Settings.from(given);
@@ -59,40 +63,24 @@ public final class NodeConfig {
     roles.add(SharedSettingsRole.encode(settings.cluster()));
     return whole
         .withValue("pekko.cluster.roles", ConfigValueFactory.fromIterable(roles))
-        .withValue(
-            ClusterNameCheck.KEY,
-            ConfigValueFactory.fromAnyRef(settings.cluster().discovery().clusterName()))
-        .withValue(KeyspacesCheck.KEY, ConfigValueFactory.fromAnyRef(keyspaces.toString()));
+        .withValue(ClusterNameCheck.KEY, fromAnyRef(settings.cluster().discovery().clusterName()))
+        .withValue(KeyspacesCheck.KEY, fromAnyRef(keyspaces.toString()));
   }
 
   /** Puts the files of the embedded journal and snapshot store into the node's data directory. */
   public static Config withData(Config given, NodeSettings.Storage storage) {
-    Config whole = given;
-    if (!storage.data().isBlank()) {
-      for (String plugin :
-          List.of(
-              NodeSettings.Storage.EMBEDDED_JOURNAL,
-              NodeSettings.Storage.EMBEDDED_SNAPSHOT_STORE)) {
-        String directory = plugin + ".directory";
-        if (!isChosen(given, directory)) {
-          whole = whole.withValue(directory, ConfigValueFactory.fromAnyRef(storage.data()));
-        }
-      }
+    if (storage.data().isBlank()) {
+      return given;
     }
-    return whole;
+    Config whole = withDefault(given, EMBEDDED_JOURNAL + ".directory", storage.data());
+    return withDefault(whole, EMBEDDED_SNAPSHOT_STORE + ".directory", storage.data());
   }
 
   /** Applies {@code memdi.raft.flush} to the background fsyncs of the embedded journal. */
   private static Config withFlush(Config given, RaftSettings.Flush flush) {
-    Config whole = given;
-    Map<String, Object> wanted = Map.of("interval", flush.after(), "bytes", flush.bytes());
-    for (Map.Entry<String, Object> each : wanted.entrySet()) {
-      String key = NodeSettings.Storage.EMBEDDED_JOURNAL + ".unforced-flush-" + each.getKey();
-      if (!isChosen(given, key)) {
-        whole = whole.withValue(key, ConfigValueFactory.fromAnyRef(each.getValue()));
-      }
-    }
-    return whole;
+    String prefix = EMBEDDED_JOURNAL + ".unforced-flush-";
+    Config whole = withDefault(given, prefix + "interval", flush.after());
+    return withDefault(whole, prefix + "bytes", flush.bytes());
   }
 
   /** Other nodes are reached by TLS only, whatever the application has chosen for remoting. */
@@ -102,10 +90,9 @@ public final class NodeConfig {
     }
     Tls.check(settings);
     return given
-        .withValue("pekko.remote.artery.transport", ConfigValueFactory.fromAnyRef("tls-tcp"))
+        .withValue("pekko.remote.artery.transport", fromAnyRef("tls-tcp"))
         .withValue(
-            "pekko.remote.artery.ssl.ssl-engine-provider",
-            ConfigValueFactory.fromAnyRef(RemotingTls.class.getName()));
+            "pekko.remote.artery.ssl.ssl-engine-provider", fromAnyRef(RemotingTls.class.getName()));
   }
 
   /** Uses this node's host name in the seeds if it differs from {@code memdi.cluster.host}. */
@@ -121,9 +108,9 @@ public final class NodeConfig {
       return given;
     }
     String written = host.indexOf(':') >= 0 ? "[" + host + "]" : host;
-    Config whole = given.withValue(name, ConfigValueFactory.fromAnyRef(written));
+    Config whole = given.withValue(name, fromAnyRef(written));
     return given.getString(listensAt).isEmpty()
-        ? whole.withValue(listensAt, ConfigValueFactory.fromAnyRef(cluster.host()))
+        ? whole.withValue(listensAt, fromAnyRef(cluster.host()))
         : whole;
   }
 
@@ -148,6 +135,10 @@ public final class NodeConfig {
       }
     }
     return whole;
+  }
+
+  private static Config withDefault(Config config, String path, Object value) {
+    return isChosen(config, path) ? config : config.withValue(path, fromAnyRef(value));
   }
 
   /** Whether the value was set on purpose, and is not the default of a library. */

@@ -1,6 +1,15 @@
 package dev.memdi.node.storage;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.catalog.entry.CatalogFile;
+import dev.memdi.config.Settings;
+import dev.memdi.durable.Note;
+import dev.memdi.durable.disk.SmallFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Base64;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * What a node with a disk keeps of the catalog besides its replica.
@@ -8,4 +17,58 @@ import dev.memdi.catalog.entry.CatalogFile;
  * @param copy the whole catalog, as the node last knew it
  * @param generation which generation it takes part in
  */
-public record CatalogFiles(CatalogFile copy, CatalogFile generation) {}
+public record CatalogFiles(CatalogFile copy, CatalogFile generation) {
+  /** Empty if the catalog is in memory. A directory must be {@linkplain DataClaim claimed}. */
+  public static Optional<CatalogFiles> of(ActorSystem<?> system, Settings settings) {
+    if (!settings.cluster().keyspaces().areOnDisk()) {
+      return Optional.empty();
+    }
+    NodeStorage storage = new NodeStorage(system, settings);
+    try {
+      return Optional.of(
+          settings.node().storage().isEmbedded()
+              ? new CatalogFiles(
+                  new OnDisk(new SmallFile(storage.disk(), "catalog")),
+                  new OnDisk(new SmallFile(storage.disk(), "catalog-generation")))
+              : new CatalogFiles(
+                  new InJournal(storage.inJournal("catalog")),
+                  new InJournal(storage.inJournal("generation"))));
+    } catch (IOException e) {
+      throw new UncheckedIOException("can't open the node's cached catalog", e);
+    }
+  }
+
+  private record OnDisk(SmallFile file) implements CatalogFile {
+    @Override
+    public Bytes read() throws IOException {
+      return Bytes.wrap(file.read());
+    }
+
+    @Override
+    public void write(Bytes content) throws IOException {
+      file.write(content.array());
+    }
+  }
+
+  /** For a node that has a database in place of a data directory. */
+  private static final class InJournal implements CatalogFile {
+    private final Note note;
+    private volatile Bytes content; // so that actors which read it do not wait for the database
+
+    InJournal(Note note) throws IOException {
+      this.note = note;
+      this.content = Bytes.wrap(Base64.getDecoder().decode(note.read()));
+    }
+
+    @Override
+    public Bytes read() {
+      return content;
+    }
+
+    @Override
+    public void write(Bytes next) throws IOException {
+      note.write(Base64.getEncoder().encodeToString(next.array()));
+      content = next;
+    }
+  }
+}

@@ -7,7 +7,6 @@ import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DataDirectory;
 import dev.memdi.durable.disk.Disk;
-import dev.memdi.durable.disk.JournalDirectory;
 import dev.memdi.durable.disk.ReadOnlyDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,11 +36,9 @@ public final class DataClaim {
       return StoredKeyspaces.NONE;
     }
     KeyspaceLayout keyspaces = settings.cluster().keyspaces().layout();
-    Path directory = Path.of(storage.data());
     String name = settings.node().name();
     try {
-      Disk disk = JournalDirectory.of(Adapter.toClassic(system), directory).disk();
-      var data = new DataDirectory(disk);
+      var data = new DataDirectory(new NodeStorage(system, settings).disk());
       data.claim(name, keyspaces).ifPresent(DataClaim::refuse);
       StoredKeyspaces created = StoredKeyspaces.read(data, name);
       created.conflict(settings.cluster()::hasKeyspace).ifPresent(DataClaim::refuse);
@@ -94,11 +91,11 @@ public final class DataClaim {
     }
   }
 
-  private static void refuse(String why) {
+  static void refuse(String why) {
     throw refusal(why);
   }
 
-  private static InvalidConfigException refusal(String why) {
+  static InvalidConfigException refusal(String why) {
     return new InvalidConfigException(List.of("memdi.node.data: " + why));
   }
 }

@@ -4,22 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.memdi.cluster.admission.Identity;
 import dev.memdi.cluster.admission.IdentityFile;
-import dev.memdi.config.InvalidConfigException;
-import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DataDirectory;
-import dev.memdi.durable.DurableLog;
-import dev.memdi.durable.JournalNote;
 import dev.memdi.durable.Note;
 import dev.memdi.durable.disk.Disk;
-import dev.memdi.durable.disk.JournalDirectory;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -54,21 +46,17 @@ public final class IdentityOnDisk implements IdentityFile {
 
   /** That of the node's logs. A directory must be {@linkplain DataClaim claimed}. */
   public static IdentityFile of(ActorSystem<?> system, Settings settings) {
-    NodeSettings.Storage storage = settings.node().storage();
+
     if (!settings.cluster().areOnDisk()) {
       return IdentityFile.NONE;
     }
+    NodeStorage storage = new NodeStorage(system, settings);
     try {
-      if (storage.journal().equals(NodeSettings.Storage.EMBEDDED_JOURNAL)) {
-        return new IdentityOnDisk(
-            JournalDirectory.of(Adapter.toClassic(system), Path.of(storage.data())).disk());
-      }
-      var plugins = new DurableLog.Plugins(storage.journal(), storage.snapshotStore());
-      return new IdentityOnDisk(
-          JournalNote.of(system, plugins, settings.node().name(), NAME), false);
+      return settings.node().storage().hasEmbeddedJournal()
+          ? new IdentityOnDisk(storage.disk())
+          : new IdentityOnDisk(storage.inJournal(NAME), false);
     } catch (IOException e) {
-      throw new InvalidConfigException(
-          List.of("memdi.node.data: can't read the identity of the data: " + e.getMessage()));
+      throw DataClaim.refusal("can't read the identity of the data: " + e.getMessage());
     }
   }
 

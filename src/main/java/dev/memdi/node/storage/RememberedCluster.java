@@ -69,9 +69,7 @@ public final class RememberedCluster implements ClusterMemory {
   private CompletableFuture<StoredLog.Result> begin() {
     CompletableFuture<StoredLog.Result> read = new CompletableFuture<>();
     Keyspace catalog = settings.cluster().keyspaces().system(note.generation());
-    DurableLog.Plugins plugins =
-        new DurableLog.Plugins(
-            settings.node().storage().journal(), settings.node().storage().snapshotStore());
+    DurableLog.Plugins plugins = new NodeStorage(system, settings).plugins();
     system.systemActorOf(
         StoredLog.read(self, catalog, plugins, read::complete), "memdi-log", Props.empty());
     return read;

@@ -10,13 +10,10 @@ import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DataDirectory;
-import dev.memdi.durable.DurableLog;
-import dev.memdi.durable.JournalNote;
 import dev.memdi.durable.JournalQuarantine;
 import dev.memdi.durable.Note;
 import dev.memdi.durable.SnapshotNote;
 import dev.memdi.durable.disk.Disk;
-import dev.memdi.durable.disk.JournalDirectory;
 import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.routing.StoredData;
@@ -31,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,20 +45,18 @@ public final class StorageCheck {
   private final Settings settings;
   private final Findings findings;
   private final NodeSettings.Storage storage;
-  private final DurableLog.Plugins plugins;
+  private final NodeStorage places;
   private final String node;
   private final KeyspaceLayout layout;
-  private final Executor blocking;
 
   private StorageCheck(ActorSystem<?> system, Settings settings, Findings findings) {
     this.system = system;
     this.settings = settings;
     this.findings = findings;
     this.storage = settings.node().storage();
-    this.plugins = new DurableLog.Plugins(storage.journal(), storage.snapshotStore());
+    this.places = new NodeStorage(system, settings);
     this.node = settings.node().name();
     this.layout = settings.cluster().keyspaces().layout();
-    this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
   }
 
   /**
@@ -76,7 +70,7 @@ public final class StorageCheck {
     try {
       return settings.cluster().areOnDisk() ? check.onDisk() : check.inMemory();
     } catch (IOException e) {
-      throw refusal("memdi.node.data", String.valueOf(e.getMessage()));
+      throw DataClaim.refusal(String.valueOf(e.getMessage()));
     }
   }
 
@@ -96,12 +90,10 @@ public final class StorageCheck {
       return;
     }
     try (Disk disk = ReadOnlyDisk.open(Path.of(storage.data()))) {
-      Optional<String> parted =
-          PluginPlaces.of(storage, config).problem(Note.inFile(disk, PLACES).read());
-      if (parted.isPresent()) {
-        throw refusal("memdi.node.data", parted.get());
-      }
-      if (storage.journal().equals(NodeSettings.Storage.EMBEDDED_JOURNAL)) {
+      PluginPlaces.of(storage, config)
+          .problem(Note.inFile(disk, PLACES).read())
+          .ifPresent(DataClaim::refuse);
+      if (storage.hasEmbeddedJournal()) {
         new SnapshotOrigin(Note.inFile(disk, ORIGIN))
             .checkOwnPlugins()
             .ifPresent(StorageCheck::refuseJournal);
@@ -112,56 +104,42 @@ public final class StorageCheck {
                   ::formatted)
           .forEach(warnings);
     } catch (IOException e) {
-      throw refusal("memdi.node.data", String.valueOf(e.getMessage()));
+      throw DataClaim.refusal(String.valueOf(e.getMessage()));
     }
-  }
-
-  private boolean hasOwnJournal() {
-    return storage.journal().equals(NodeSettings.Storage.EMBEDDED_JOURNAL);
-  }
-
-  private boolean hasOwnSnapshots() {
-    return storage.snapshotStore().equals(NodeSettings.Storage.EMBEDDED_SNAPSHOT_STORE);
   }
 
   private boolean hasDirectory() {
     return !storage.data().isBlank() && DataDirectory.isClaimed(Path.of(storage.data()));
   }
 
-  private Disk disk() throws IOException {
-    return JournalDirectory.of(Adapter.toClassic(system), Path.of(storage.data())).disk();
-  }
-
   private StoredData.Source onDisk() throws IOException {
     if (storage.isEmbedded()) {
-      Optional<String> parted =
-          PluginPlaces.of(storage, system.settings().config()).check(Note.inFile(disk(), PLACES));
-      if (parted.isPresent()) {
-        throw refusal("memdi.node.data", parted.get());
-      }
+      PluginPlaces.of(storage, system.settings().config())
+          .check(Note.inFile(places.disk(), PLACES))
+          .ifPresent(DataClaim::refuse);
     } else if (hasDirectory()) {
       warn(storage.data(), "memdi.node.journal is " + storage.journal());
     }
-    if (!hasOwnJournal()) {
+    if (!storage.hasEmbeddedJournal()) {
       return await(storage.journal(), this::openJournal);
     }
-    if (hasOwnSnapshots()) {
+    if (storage.hasEmbeddedSnapshots()) {
       origin().checkOwnPlugins().ifPresent(StorageCheck::refuseJournal);
     } else {
-      Note inDirectory = Note.inFile(disk(), ORIGIN);
+      Note inDirectory = Note.inFile(places.disk(), ORIGIN);
       await(
               storage.snapshotStore(),
               () -> origin().checkOwnJournal(inDirectory, this::hasSnapshotsWithoutJournal))
           .ifPresent(StorageCheck::refuseJournal);
     }
-    return serve(unused(Note.inFile(disk(), LEADERLESS)));
+    return serve(unused(Note.inFile(places.disk(), LEADERLESS)));
   }
 
   private StoredData.Source openJournal() throws IOException {
-    JournalQuarantine.load(system, plugins, node);
+    JournalQuarantine.load(system, places.plugins(), node);
     checkLayout();
     origin().checkOtherJournal().ifPresent(StorageCheck::refuseJournal);
-    return serve(unused(inJournal("leaderless")));
+    return serve(unused(places.inJournal("leaderless")));
   }
 
   private interface Attempt<T> {
@@ -186,8 +164,8 @@ public final class StorageCheck {
 
   private SnapshotOrigin origin() throws IOException {
     return new SnapshotOrigin(
-        hasOwnSnapshots()
-            ? Note.inFile(disk(), ORIGIN)
+        storage.hasEmbeddedSnapshots()
+            ? Note.inFile(places.disk(), ORIGIN)
             : inSnapshots("memdi/%s/.journal".formatted(node)));
   }
 
@@ -206,8 +184,8 @@ public final class StorageCheck {
         logs.add(ReplicaEnvironment.logName(new NodeId(node, 0), keyspace, keyspace.first() + i));
       }
     }
-    PartitionLogs partitions = new PartitionLogs(system, plugins, node);
-    settings.cluster().leaderless().forEach(each -> logs.addAll(partitions.names(each.name())));
+
+    settings.cluster().leaderless().forEach(each -> logs.addAll(places.partitionLogs(each.name())));
     for (String log : logs) {
       if (inSnapshots(log).exists()) {
         return true;
@@ -217,22 +195,15 @@ public final class StorageCheck {
   }
 
   private static void refuseJournal(String why) {
-    throw refusal("memdi.node.journal", why);
-  }
-
-  private Note inJournal(String subject) {
-    return JournalNote.of(system, plugins, node, subject);
+    throw new InvalidConfigException(List.of("memdi.node.journal: " + why));
   }
 
   /** Does for another journal what {@link DataDirectory} does for a directory. */
   private void checkLayout() throws IOException {
-    Note note = inJournal("layout");
+    Note note = places.inJournal("layout");
     String noted = note.read();
-    Optional<String> conflict = layoutConflict(noted);
-    if (conflict.isPresent()) {
-      throw refusal("memdi.node.journal", conflict.get());
-    }
-    String now = layout + "\n" + hasOwnSnapshots();
+    layoutConflict(noted).ifPresent(StorageCheck::refuseJournal);
+    String now = layout + "\n" + storage.hasEmbeddedSnapshots();
     if (!noted.equals(now)) { // only in the cluster: a list that the others lack must not stay
       DataClaim.whenInCluster(system, () -> writeLayout(note, now));
     }
@@ -251,7 +222,7 @@ public final class StorageCheck {
     if (lines.size() < 2) {
       return Optional.empty();
     }
-    if (Boolean.parseBoolean(lines.get(1)) != hasOwnSnapshots()) {
+    if (Boolean.parseBoolean(lines.get(1)) != storage.hasEmbeddedSnapshots()) {
       return Optional.of(
           "the snapshots of the logs in %s are not in %s: correct memdi.node.snapshot-store"
               .formatted(storage.journal(), storage.snapshotStore()));
@@ -262,18 +233,20 @@ public final class StorageCheck {
 
   /** The node needs no storage, so it starts whatever it finds there. */
   private StoredData.Source inMemory() {
-    String place = hasOwnJournal() ? storage.data() : storage.journal();
+    String place = storage.hasEmbeddedJournal() ? storage.data() : storage.journal();
     try {
-      if (!hasOwnJournal()) {
-        JournalQuarantine.load(system, plugins, node);
+      if (!storage.hasEmbeddedJournal()) {
+        JournalQuarantine.load(system, places.plugins(), node);
         return beside(
-            unused(inJournal("leaderless")), place, layoutConflict(inJournal("layout").read()));
+            unused(places.inJournal("leaderless")),
+            place,
+            layoutConflict(places.inJournal("layout").read()));
       }
       if (hasDirectory()) {
         return beside(
-            unused(Note.inFile(disk(), LEADERLESS)),
+            unused(Note.inFile(places.disk(), LEADERLESS)),
             place,
-            new DataDirectory(disk()).claim(node, layout));
+            new DataDirectory(places.disk()).claim(node, layout));
       }
     } catch (IOException e) {
       LOG.warn("can't look for unused data in {}: {}", place, e.getMessage());
@@ -299,17 +272,13 @@ public final class StorageCheck {
   }
 
   private UnusedData unused(Note note) throws IOException {
-    return new UnusedData(
-        note, new PartitionLogs(system, plugins, node), settings.cluster().leaderless(), blocking);
+    Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    return new UnusedData(note, places, settings.cluster().leaderless(), blocking);
   }
 
   private StoredData.Source serve(UnusedData unused) {
     findings.watch(unused::findings);
     unused.resumeDrops();
     return unused;
-  }
-
-  private static InvalidConfigException refusal(String key, String why) {
-    return new InvalidConfigException(List.of(key + ": " + why));
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.node.readiness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Finding;
+import dev.memdi.node.readiness.ReadinessMonitor.FindingLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
