@@ -17,7 +17,6 @@ import java.util.function.Supplier;
  * </pre>
  */
 public final class PlacementMeters {
-  private static final String MOVES = "memdi.placement.moves";
 
   private PlacementMeters() {}
 
@@ -27,7 +26,7 @@ public final class PlacementMeters {
    */
   public static void register(
       Supplier<Status.Node> node, Supplier<Map<Integer, Seats>> seats, MeterRegistry registry) {
-    Gauge.builder(MOVES, () -> moves(node.get(), seats.get())).register(registry);
+    Gauge.builder("memdi.placement.moves", () -> moves(node.get(), seats.get())).register(registry);
   }
 
   private static long moves(Status.Node node, Map<Integer, Seats> seats) {

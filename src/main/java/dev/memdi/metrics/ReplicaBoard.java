@@ -2,6 +2,7 @@ package dev.memdi.metrics;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.Status;
@@ -34,7 +35,34 @@ final class ReplicaBoard implements StoreListener {
    * A core with figures from its log. They were read on the owner's thread, since only that may
    * access the arrays that logs share.
    */
-  private record Seen(RaftCore core, long lastIndex, long logBytes, SkippedIndices skips) {}
+  private record Seen(RaftCore core, long lastIndex, long logBytes, SkippedIndices skips) {
+    Status.Role role() {
+      Configuration configuration = core.configuration();
+      return switch (core.role()) {
+        case Role.Leader _ -> Status.Role.LEADER;
+        case Role.Candidate _ -> Status.Role.CANDIDATE;
+        case Role.Follower _ when !configuration.isMember(core.self()) -> Status.Role.UNBORN;
+        case Role.Follower _ ->
+            configuration.isVoter(core.self()) ? Status.Role.FOLLOWER : Status.Role.LEARNER;
+      };
+    }
+
+    List<Status.Peer> peers() {
+      return core.configuration().members().stream()
+          .map(member -> new Status.Peer(member.id(), member.voter(), lag(member.id())))
+          .toList();
+    }
+
+    private Optional<Long> lag(NodeId member) {
+      if (!(core.role() instanceof Role.Leader leader)) {
+        return Optional.empty();
+      }
+      return member.equals(core.self())
+          ? Optional.of(0L)
+          : Optional.ofNullable(leader.peers().get(member))
+              .map(progress -> skips.lag(progress.match(), lastIndex));
+    }
+  }
 
   private static final long LONG_LOG_BYTES = 1 << 20; // less is applied within milliseconds
 
@@ -258,7 +286,7 @@ final class ReplicaBoard implements StoreListener {
 
   Status.Role role() {
     Seen last = seen;
-    return last == null ? Status.Role.UNBORN : RaftStatus.role(last.core);
+    return last == null ? Status.Role.UNBORN : last.role();
   }
 
   Optional<Status.Replica> replica() {
@@ -282,7 +310,7 @@ final class ReplicaBoard implements StoreListener {
                 List.of())
             : new Status.Replica(
                 shard,
-                RaftStatus.role(last.core),
+                last.role(),
                 faults.recall(isForgetful()),
                 last.core.term(),
                 last.core.vote(),
@@ -291,6 +319,6 @@ final class ReplicaBoard implements StoreListener {
                 appliedIndex,
                 last.lastIndex,
                 keys,
-                RaftStatus.peers(last.core, last.lastIndex, last.skips)));
+                last.peers()));
   }
 }

@@ -13,6 +13,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -48,6 +49,9 @@ import java.util.function.ToDoubleFunction;
  * </pre>
  */
 final class ShardMeters {
+  private final MeterRegistry registry;
+  private final Tags tags;
+  private final ReplicaBoard replica;
   private final Counter elections;
   private final Counter leadershipChanges;
   private final Counter lossyElections;
@@ -57,47 +61,34 @@ final class ShardMeters {
   private final Counter readsByIndex;
 
   ShardMeters(int shard, Keyspace keyspace, ReplicaBoard replica, MeterRegistry registry) {
-    Tags tags = Tags.of("shard", Integer.toString(shard), "keyspace", keyspace.name());
-    gauge(registry, tags, "memdi.raft.role", replica, r -> number(r.role()));
-    gauge(
-        registry,
-        tags,
-        "memdi.raft.failed",
-        replica,
-        r -> r.faults().failure().isPresent() ? 1 : 0);
-    gauge(registry, tags, "memdi.raft.forgetful", replica, r -> r.isForgetful() ? 1 : 0);
-    gauge(registry, tags, "memdi.raft.set.aside", replica, r -> r.faults().hasSetAside() ? 1 : 0);
-    gauge(
-        registry,
-        tags,
-        "memdi.raft.majority.lost",
-        replica,
-        r -> r.faults().hasLostMajority() ? 1 : 0);
-    gauge(
-        registry,
-        tags,
-        "memdi.raft.leader.missing",
-        replica,
-        r -> r.faults().leaderMissing().isPresent() ? 1 : 0);
-    gauge(registry, tags, "memdi.raft.term", replica, ReplicaBoard::term);
-    gauge(registry, tags, "memdi.raft.commit.index", replica, ReplicaBoard::commitIndex);
-    gauge(registry, tags, "memdi.raft.applied.index", replica, ReplicaBoard::appliedIndex);
+    this.registry = registry;
+    this.replica = replica;
+    this.tags = Tags.of("shard", Integer.toString(shard), "keyspace", keyspace.name());
+    gauge("memdi.raft.role", r -> number(r.role()));
+    flag("memdi.raft.failed", r -> r.faults().failure().isPresent());
+    flag("memdi.raft.forgetful", r -> r.isForgetful());
+    flag("memdi.raft.set.aside", r -> r.faults().hasSetAside());
+    flag("memdi.raft.majority.lost", r -> r.faults().hasLostMajority());
+    flag("memdi.raft.leader.missing", r -> r.faults().leaderMissing().isPresent());
+    gauge("memdi.raft.term", ReplicaBoard::term);
+    gauge("memdi.raft.commit.index", ReplicaBoard::commitIndex);
+    gauge("memdi.raft.applied.index", ReplicaBoard::appliedIndex);
     if (keyspace.isOnDisk()) {
-      gauge(registry, tags, "memdi.raft.persisted.index", replica, ReplicaBoard::persistedIndex);
+      gauge("memdi.raft.persisted.index", ReplicaBoard::persistedIndex);
     }
-    gauge(registry, tags, "memdi.raft.log.bytes", replica, ReplicaBoard::logBytes);
-    gauge(registry, tags, "memdi.store.keys", replica, ReplicaBoard::keys);
-    gauge(registry, tags, "memdi.store.bytes", replica, ReplicaBoard::bytes);
+    gauge("memdi.raft.log.bytes", ReplicaBoard::logBytes);
+    gauge("memdi.store.keys", ReplicaBoard::keys);
+    gauge("memdi.store.bytes", ReplicaBoard::bytes);
     FunctionCounter.builder("memdi.raft.lost.writes", replica, r -> r.losses().lost())
         .tags(tags)
         .register(registry);
-    elections = counter("memdi.raft.elections", tags).register(registry);
-    leadershipChanges = counter("memdi.raft.leadership.changes", tags).register(registry);
-    lossyElections = counter("memdi.raft.lossy.elections", tags).register(registry);
-    proposals = counter("memdi.raft.proposals", tags).register(registry);
-    snapshotsInstalled = counter("memdi.raft.snapshots.installed", tags).register(registry);
-    readsByLease = counter("memdi.raft.reads", tags).tag("by", "lease").register(registry);
-    readsByIndex = counter("memdi.raft.reads", tags).tag("by", "index").register(registry);
+    elections = registry.counter("memdi.raft.elections", tags);
+    leadershipChanges = registry.counter("memdi.raft.leadership.changes", tags);
+    lossyElections = registry.counter("memdi.raft.lossy.elections", tags);
+    proposals = registry.counter("memdi.raft.proposals", tags);
+    snapshotsInstalled = registry.counter("memdi.raft.snapshots.installed", tags);
+    readsByLease = registry.counter("memdi.raft.reads", tags.and("by", "lease"));
+    readsByIndex = registry.counter("memdi.raft.reads", tags.and("by", "index"));
   }
 
   /** Removes all metrics of a shard that was dropped. */
@@ -148,16 +139,11 @@ final class ShardMeters {
     };
   }
 
-  private static void gauge(
-      MeterRegistry registry,
-      Tags tags,
-      String name,
-      ReplicaBoard replica,
-      ToDoubleFunction<ReplicaBoard> value) {
-    Gauge.builder(name, replica, value).tags(tags).strongReference(true).register(registry);
+  private void flag(String name, Predicate<ReplicaBoard> isSet) {
+    gauge(name, board -> isSet.test(board) ? 1 : 0);
   }
 
-  private static Counter.Builder counter(String name, Tags tags) {
-    return Counter.builder(name).tags(tags);
+  private void gauge(String name, ToDoubleFunction<ReplicaBoard> value) {
+    Gauge.builder(name, replica, value).tags(tags).strongReference(true).register(registry);
   }
 }

@@ -6,7 +6,6 @@ import dev.memdi.api.ReplicaCopy;
 import dev.memdi.raft.core.Progress.Mode.Installing;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
-import dev.memdi.raft.core.log.Member;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -98,18 +97,13 @@ final class SnapshotCopies {
       leader
           .peers()
           .forEach((id, progress) -> {
-            if (progress.mode() instanceof Installing installing && isLearner(core, id)) {
+            if (progress.mode() instanceof Installing installing
+                && core.configuration().isMember(id)
+                && !core.configuration().isVoter(id)) {
               learners.put(id, installing);
             }
           });
     }
     return learners;
-  }
-
-  private static boolean isLearner(RaftCore core, NodeId id) {
-    return core.configuration().members().stream()
-        .filter(member -> !member.voter())
-        .map(Member::id)
-        .anyMatch(id::equals);
   }
 }

@@ -30,6 +30,7 @@ import dev.memdi.routing.Latencies;
 import dev.memdi.store.DataMemory;
 import dev.memdi.store.KeyspaceUse;
 import dev.memdi.store.StoreListener;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,9 +95,14 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     this.registry = registry;
     settings.keyspaces().inOrder().forEach(this::created);
     catalog = shard(Keyspaces.SYSTEM_SHARD, settings.keyspaces().system());
-    MemoryMeters.register(registry, memory);
+    Gauge.builder("memdi.memory.used.bytes", memory::used).register(registry);
+    Gauge.builder("memdi.memory.limit.bytes", memory::limit).register(registry);
     findings.watch(this::ofReplicas);
-    FindingMeters.register(registry, findings);
+    for (Finding.Kind kind : Finding.Kind.values()) {
+      Gauge.builder(kind.isProblem() ? "memdi.problems" : "memdi.warnings", () -> count(kind))
+          .tag("kind", kind.label())
+          .register(registry);
+    }
     load = new LoadMeter(clock, registry, LoadMeter::ofProcess);
   }
 
@@ -108,6 +114,10 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   @Override
   public Findings findings() {
     return findings;
+  }
+
+  private long count(Finding.Kind kind) {
+    return findings.current().stream().filter(finding -> finding.kind() == kind).count();
   }
 
   private List<Finding> ofReplicas() {
@@ -265,11 +275,6 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   /** Empty if the replica has failed. */
   public Optional<Status.Replica> replica(int shard) {
     return board(shard).replica();
-  }
-
-  /** Why the replica of that shard has stopped for good, if it has. */
-  public Optional<Throwable> failure(int shard) {
-    return board(shard).faults().failure();
   }
 
   /** The writes that this node's replicas had to remove from their logs since its start. */

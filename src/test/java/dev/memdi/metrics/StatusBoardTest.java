@@ -328,7 +328,8 @@ class StatusBoardTest {
     board.failed(1, new IllegalStateException("broken"));
 
     assertThat(board.replica(1)).isEmpty();
-    assertThat(board.failure(1)).isPresent();
+    assertThat(board.findings().current())
+        .anyMatch(finding -> finding.kind() == Finding.Kind.REPLICA_FAILED);
     assertThat(board.node().replicas()).hasSize(1);
     assertThat(board.node().readiness())
         .isEqualTo("the replica of shard 1 has failed: restart the node");
