@@ -38,7 +38,7 @@ public final class ChangeSettingCommand extends ClusterCommand {
   private Optional<String> value = Optional.empty();
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     if (!key.startsWith("memdi.") && !key.startsWith("pekko.")) {
       throw wrong(
           "'%s' is no setting, such as memdi.requests.timeout; %s".formatted(key, FOR_KEYS));

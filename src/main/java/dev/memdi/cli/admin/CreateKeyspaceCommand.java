@@ -86,7 +86,7 @@ public final class CreateKeyspaceCommand extends ClusterCommand {
   @Mixin private QuotaOptions quota = new QuotaOptions();
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     Map<String, String> settings = new TreeMap<>(quota.parameters());
     mode.ifPresent(value -> settings.put("mode", value));
     copies.ifPresent(value -> settings.put("copies", value));
@@ -98,13 +98,5 @@ public final class CreateKeyspaceCommand extends ClusterCommand {
     read.ifPresent(value -> settings.put("read", value));
     onMajorityLoss.ifPresent(value -> settings.put("on-majority-loss", value));
     order(node, "PUT", "/cluster/keyspaces/" + escape(name) + query(settings));
-  }
-
-  /** Parameters of a route, with the timeout that an order of this kind may need. */
-  public static String query(Map<String, String> parameters) {
-    StringBuilder query = new StringBuilder("?timeout=15s");
-    parameters.forEach(
-        (name, value) -> query.append('&').append(name).append('=').append(escape(value)));
-    return query.toString();
   }
 }

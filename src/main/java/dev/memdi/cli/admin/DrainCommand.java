@@ -43,7 +43,7 @@ public final class DrainCommand extends ClusterCommand {
   private boolean wasDraining;
 
   @Override
-  public void run(NodeClient node) throws IOException, InterruptedException {
+  protected void run(NodeClient node) throws IOException, InterruptedException {
     if (undo && wait) {
       throw wrong("--undo is done at once: leave out --wait");
     }

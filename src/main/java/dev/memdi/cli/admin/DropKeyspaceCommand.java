@@ -3,12 +3,10 @@ package dev.memdi.cli.admin;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.Confirmation;
-import java.io.Console;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code memdi keyspace drop}: drops a keyspace with all its data. */
@@ -25,30 +23,12 @@ public final class DropKeyspaceCommand extends ClusterCommand {
   @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
   private String name = "";
 
-  @Option(
-      names = "--yes",
-      description = "Do not ask. Without a terminal, the command needs this option.")
-  private boolean yes;
+  @Mixin private Confirmation.Typed confirmation;
 
   @Override
-  public void run(NodeClient node) throws IOException {
-    if (!yes) {
-      confirm(
-          Optional.ofNullable(System.console())
-              .filter(Console::isTerminal)
-              .orElseThrow(() -> wrong("nobody can confirm this here: add --yes")));
-    }
-    order(
-        node,
-        "DELETE",
-        "/cluster/keyspaces/" + escape(name) + CreateKeyspaceCommand.query(Map.of()));
-  }
-
-  private void confirm(Console terminal) throws IOException {
-    err().printf("This deletes all data of keyspace %s. Type its name to go on: ", name);
-    err().flush();
-    if (!name.equals(terminal.readLine())) {
-      throw new Confirmation.DeclinedException("the keyspace stays as it is");
-    }
+  protected void run(NodeClient node) throws IOException {
+    String prompt = "This deletes all data of keyspace " + name + ". Type its name to go on: ";
+    confirmation.ask(prompt, name, "the keyspace stays as it is", err());
+    order(node, "DELETE", "/cluster/keyspaces/" + escape(name) + query(Map.of()));
   }
 }

@@ -25,7 +25,7 @@ public final class LeadCommand extends ClusterCommand {
   private String node = "";
 
   @Override
-  public void run(NodeClient cluster) throws IOException {
+  protected void run(NodeClient cluster) throws IOException {
     order(cluster, "POST", "/cluster/shards/" + shard + "/leader?node=" + escape(node));
   }
 }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
     })
 public final class ListKeyspacesCommand extends ClusterCommand {
   @Override
-  public void run(NodeClient node) throws IOException, InterruptedException {
+  protected void run(NodeClient node) throws IOException, InterruptedException {
     String answer = node.send("GET", KeyspacesJson.ROUTE);
     if (printed(answer)) {
       return;

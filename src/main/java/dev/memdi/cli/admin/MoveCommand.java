@@ -44,7 +44,7 @@ public final class MoveCommand extends ClusterCommand {
   private String to = "";
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     if (undo && !from.isEmpty()) {
       throw wrong("--undo takes a shard and no nodes: the replica stays where it is");
     }

@@ -23,7 +23,7 @@ public final class MovesCommand extends ClusterCommand {
   private boolean wait;
 
   @Override
-  public void run(NodeClient node) throws IOException, InterruptedException {
+  protected void run(NodeClient node) throws IOException, InterruptedException {
     String answer =
         wait
             ? new ProgressWait(err()).until(node, ROUTE, MovesJson.class, MovesCommand::progress)

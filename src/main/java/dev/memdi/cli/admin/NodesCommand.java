@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
     })
 public final class NodesCommand extends ClusterCommand {
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     String answer = node.send("GET", PlacementJson.ROUTE);
     if (printed(answer)) {
       return;

@@ -24,7 +24,7 @@ public final class OperationsCommand extends ClusterCommand {
   private long from;
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     String answer = node.send("GET", "/cluster/operations?from=" + from);
     if (printed(answer)) {
       return;

@@ -33,18 +33,18 @@ public final class QuotaCommand extends ClusterCommand {
   private boolean none;
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     Map<String, String> limits = quota.parameters();
     if (none && !limits.isEmpty()) {
       throw wrong("--none takes all limits away: leave out the others");
     }
     String target = "/cluster/keyspaces/" + escape(name) + "/quota";
     if (none) {
-      order(node, "DELETE", target + CreateKeyspaceCommand.query(limits));
+      order(node, "DELETE", target + query(limits));
     } else if (limits.isEmpty()) {
       show(node);
     } else {
-      order(node, "PUT", target + CreateKeyspaceCommand.query(limits));
+      order(node, "PUT", target + query(limits));
     }
   }
 

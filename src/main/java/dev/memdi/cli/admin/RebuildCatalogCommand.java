@@ -5,11 +5,9 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.json.CatalogJson;
-import java.io.Console;
 import java.io.IOException;
-import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 
 /** {@code memdi catalog rebuild}: founds a lost catalog again from the newest copy. */
 @Command(
@@ -23,19 +21,12 @@ import picocli.CommandLine.Option;
       ""
     })
 public final class RebuildCatalogCommand extends ClusterCommand {
-  private static final String ANSWER = "rebuild";
 
-  @Option(
-      names = "--yes",
-      description = "Do not ask. Without a terminal, the command needs this option.")
-  private boolean yes;
+  @Mixin private Confirmation.Typed confirmation;
 
   @Override
-  public void run(NodeClient node) throws IOException {
-    Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
-    if (!yes && terminal.isEmpty()) {
-      throw wrong("nobody can confirm this here: add --yes");
-    }
+  protected void run(NodeClient node) throws IOException {
+    confirmation.requirePossible();
     CatalogJson catalog = node.get("/cluster/catalog?timeout=15s", CatalogJson.class);
     if (catalog.answers()) {
       throw new IOException("the catalog has a leader, so there is nothing to rebuild");
@@ -44,14 +35,7 @@ public final class RebuildCatalogCommand extends ClusterCommand {
       throw new IOException("the node has not joined the cluster yet: try again");
     }
     err().println(loss(catalog));
-    if (!yes) {
-      err().printf("Type %s to go on: ", ANSWER);
-      err().flush();
-      if (!ANSWER.equals(terminal.orElseThrow().readLine())) {
-        throw new Confirmation.DeclinedException("the catalog stays as it is");
-      }
-    }
-    err().flush();
+    confirmation.ask("Type rebuild to go on: ", "rebuild", "the catalog stays as it is", err());
     order(node, "POST", "/cluster/catalog/rebuild?timeout=50s");
   }
 

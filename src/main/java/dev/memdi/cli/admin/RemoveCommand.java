@@ -33,7 +33,7 @@ public final class RemoveCommand extends ClusterCommand {
   private String name = "";
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     confirmation.ask("Remove " + name + " from the cluster for good?", err());
     order(
         node,
@@ -42,7 +42,7 @@ public final class RemoveCommand extends ClusterCommand {
   }
 
   @Override
-  public String inWordsOfTheCommand(String message) {
+  protected String inWordsOfTheCommand(String message) {
     return message
         .replace("the request with gone=true", "the command with --gone")
         .replace("gone=true", "--gone");

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
     })
 public final class SettingsCommand extends ClusterCommand {
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     String answer = node.send("GET", "/cluster/settings");
     if (printed(answer)) {
       return;

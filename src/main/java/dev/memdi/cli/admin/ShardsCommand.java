@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
     })
 public final class ShardsCommand extends ClusterCommand {
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     String answer = node.send("GET", PlacementJson.ROUTE);
     if (!printed(answer)) {
       PlacementJson placement = parse(answer, PlacementJson.class);

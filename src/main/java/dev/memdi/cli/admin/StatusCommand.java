@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
     })
 public final class StatusCommand extends ClusterCommand {
   @Override
-  public void run(NodeClient node) throws IOException, InterruptedException {
+  protected void run(NodeClient node) throws IOException, InterruptedException {
     String answer = settled(node, "/cluster/health", HealthJson.class, HealthJson::well);
     HealthJson health = parse(answer, HealthJson.class);
     if (!printed(answer)) {

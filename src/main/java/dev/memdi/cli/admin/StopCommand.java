@@ -26,7 +26,7 @@ public final class StopCommand extends ClusterCommand {
   private String name = "";
 
   @Override
-  public void run(NodeClient cluster) throws IOException {
+  protected void run(NodeClient cluster) throws IOException {
     confirmation.ask("Stop " + name + "?", err());
     order(cluster, "POST", "/cluster/nodes/" + escape(name) + "/stop");
   }

@@ -5,11 +5,11 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.cli.terminal.TextTable;
 import dev.memdi.json.HealthJson;
 import dev.memdi.json.LoadJson;
 import dev.memdi.json.PlacementJson;
-import java.io.Console;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,10 +37,8 @@ public final class TopCommand extends ClusterCommand {
   private static final String CLEAR = "\u001b[H\u001b[J";
 
   @Override
-  public void run(NodeClient node) throws IOException, InterruptedException {
-    boolean repeats =
-        !wantsJson()
-            && Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+  protected void run(NodeClient node) throws IOException, InterruptedException {
+    boolean repeats = !wantsJson() && StandardStreams.terminal().isPresent();
     node.send("GET", LOAD); // nodes tell what they did since the last question
     do {
       Thread.sleep(PAUSE);

@@ -1,7 +1,6 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Result;
 import dev.memdi.compression.Zstandard;
 import dev.memdi.config.DurableFile;
 import java.io.Closeable;
@@ -13,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 
 /**
  * Writes a backup under a temporary name, and renames it when it is complete. An unfinished file is
@@ -91,10 +89,6 @@ public final class BackupWriter implements Closeable {
     shardKeys = 0;
     shardHasCollections = false;
     write(shard);
-  }
-
-  public void page(List<Result.Entry> entries) throws IOException {
-    page(new Part.Page(entries));
   }
 
   public void page(Part.Page page) throws IOException {

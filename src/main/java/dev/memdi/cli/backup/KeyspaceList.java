@@ -3,7 +3,6 @@ package dev.memdi.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
-import dev.memdi.cli.admin.CreateKeyspaceCommand;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Retry;
@@ -89,12 +88,8 @@ public final class KeyspaceList {
         return;
       }
       if (!ordered[0]) {
-        node.send(
-            "PUT",
-            "/cluster/keyspaces/%s%s"
-                .formatted(
-                    ClusterCommand.escape(keyspace.name()),
-                    CreateKeyspaceCommand.query(keyspace.settings())));
+        String name = ClusterCommand.escape(keyspace.name());
+        node.send("PUT", "/cluster/keyspaces/" + name + ClusterCommand.query(keyspace.settings()));
         ordered[0] = true;
       }
       throw new IOException(

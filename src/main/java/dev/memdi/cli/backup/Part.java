@@ -74,11 +74,6 @@ public sealed interface Part {
       entries = List.copyOf(entries);
     }
 
-    /** A page of values. */
-    public Page(List<Result.Entry> entries) {
-      this(entries, false);
-    }
-
     /** The number of keys that begin in this page. */
     public long keys() {
       return new CopyStream.Page(entries, collections).keys();

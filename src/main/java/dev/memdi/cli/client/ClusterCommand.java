@@ -14,6 +14,7 @@ import java.net.ConnectException;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -66,20 +67,20 @@ public abstract class ClusterCommand implements Callable<Integer> {
     }
   }
 
-  public final CommandEnvironment environment() {
+  protected final CommandEnvironment environment() {
     return CommandEnvironment.of(spec);
   }
 
   /** How the command ends after an error. */
-  public int exitCode(IOException error) {
+  protected int exitCode(IOException error) {
     return ExitCode.SOFTWARE;
   }
 
   /** Asks the node, and prints what it answers. */
-  public abstract void run(NodeClient node) throws IOException, InterruptedException;
+  protected abstract void run(NodeClient node) throws IOException, InterruptedException;
 
   /** The command ends with the exit code of a failure, although the node has answered. */
-  public final void fail() {
+  protected final void fail() {
     exitCode = ExitCode.SOFTWARE;
   }
 
@@ -95,7 +96,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
   }
 
   /** Changes a message in which a node names parameters of its route. */
-  public String inWordsOfTheCommand(String message) {
+  protected String inWordsOfTheCommand(String message) {
     return message;
   }
 
@@ -104,17 +105,17 @@ public abstract class ClusterCommand implements Callable<Integer> {
    *
    * @param target as in {@link NodeClient#send}
    */
-  public final String order(NodeClient node, String method, String target) throws IOException {
+  protected final String order(NodeClient node, String method, String target) throws IOException {
     return order(() -> node.send(method, target));
   }
 
   /** Asks a node for something. */
-  public interface Sending {
+  protected interface Sending {
     String answer() throws IOException;
   }
 
   /** Gives an order, prints the answer, and returns it. */
-  public final String order(Sending order) throws IOException {
+  protected final String order(Sending order) throws IOException {
     String answer;
     try {
       answer = order.answer();
@@ -139,7 +140,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
    *
    * @return the first settled answer, or else the last one
    */
-  public static <T> String settled(
+  protected static <T> String settled(
       NodeClient node, String route, Class<T> type, Predicate<T> isSettled)
       throws IOException, InterruptedException {
     long begun = System.nanoTime();
@@ -152,16 +153,21 @@ public abstract class ClusterCommand implements Callable<Integer> {
     return answer;
   }
 
-  public final boolean wantsJson() {
+  protected final boolean wantsJson() {
     return json;
   }
 
   /** Prints an answer as it is, if that is wanted. */
-  public final boolean printed(String answer) {
+  protected final boolean printed(String answer) {
     if (json) {
       out().println(answer.strip());
     }
     return json;
+  }
+
+  /** Prints {@code answer} with {@code --json}, and otherwise {@code text}. */
+  protected final void print(String answer, Object text) {
+    out().println(json ? answer.strip() : text);
   }
 
   /** Reads an answer. */
@@ -178,6 +184,14 @@ public abstract class ClusterCommand implements Callable<Integer> {
     return RecordJson.read(parse(answer), type);
   }
 
+  /** Returns the query of a route, with the timeout that a change of the catalog may need. */
+  public static String query(Map<String, String> parameters) {
+    StringBuilder query = new StringBuilder("?timeout=15s");
+    parameters.forEach(
+        (name, value) -> query.append('&').append(name).append('=').append(escape(value)));
+    return query.toString();
+  }
+
   /** A name as a part of a path or as the value of a parameter. */
   public static String escape(String name) {
     String bytes = new String(TerminalText.encode(name), ISO_8859_1); // one letter for each byte
@@ -185,19 +199,19 @@ public abstract class ClusterCommand implements Callable<Integer> {
   }
 
   /** What a node answers is not trusted, so nothing that is printed here controls a terminal. */
-  public final PrintWriter out() {
+  protected final PrintWriter out() {
     return TerminalText.guarded(unguardedOut());
   }
 
-  public final PrintWriter unguardedOut() {
+  protected final PrintWriter unguardedOut() {
     return spec.commandLine().getOut();
   }
 
-  public final PrintWriter err() {
+  protected final PrintWriter err() {
     return TerminalText.guarded(spec.commandLine().getErr());
   }
 
-  public final ParameterException wrong(String message) {
+  protected final ParameterException wrong(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 }

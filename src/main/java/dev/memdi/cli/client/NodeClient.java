@@ -125,9 +125,8 @@ public final class NodeClient {
   }
 
   /** The bytes of a value, or the JSON with several values of a key. */
-  @SuppressWarnings("ArrayRecordComponent")
-  public // it is never compared
-  record Read(byte[] body, boolean isSeveral, Optional<String> context) {}
+  @SuppressWarnings("ArrayRecordComponent") // it is never compared
+  public record Read(byte[] body, boolean isSeveral, Optional<String> context) {}
 
   /** Reads a route whose answer is a value. */
   public Read read(String target) throws IOException {

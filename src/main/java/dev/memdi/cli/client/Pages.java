@@ -10,24 +10,20 @@ public final class Pages {
 
   private final NodeClient node;
   private final String target;
-  private String show = "";
+  private String show;
   private long left;
   private String after = "";
   private boolean isFirst = true;
 
   /**
+   * @param show the value of the parameter {@code show}; empty for none
    * @param limit of the elements of all pages
    */
-  public Pages(NodeClient node, String target, long limit) {
+  public Pages(NodeClient node, String target, String show, long limit) {
     this.node = node;
     this.target = target + (target.contains("?") ? "" : "?");
+    this.show = show.isEmpty() ? "" : "&show=" + show;
     this.left = limit;
-  }
-
-  /** Asks for keys of all types, as in {@code ?show=names}. */
-  public Pages showing(String what) {
-    show = "&show=" + what;
-    return this;
   }
 
   public boolean hasNext() {

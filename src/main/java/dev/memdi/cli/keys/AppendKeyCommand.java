@@ -13,7 +13,7 @@ final class AppendKeyCommand extends KeyWriteCommand.OfOneKey {
   private String text = "";
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     printValue(node.send("POST", route("/append", Map.of()), text));
   }
 }

@@ -32,7 +32,7 @@ final class BatchKeysCommand extends KeyCommand {
   }
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     String json;
     try {
       json = TextFile.decode(content(file));

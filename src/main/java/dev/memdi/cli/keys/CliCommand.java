@@ -18,14 +18,12 @@ import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.cli.terminal.TerminalText;
-import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -177,7 +175,7 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
     at.given().ifPresent(urls -> environment.put(NodesOption.VARIABLE, urls));
     PrintWriter out = spec.commandLine().getOut();
     Repl repl = new Repl(environment, streams, out, spec.commandLine().getErr());
-    if (Optional.ofNullable(System.console()).filter(Console::isTerminal).isEmpty()) {
+    if (StandardStreams.terminal().isEmpty()) {
       return repl.run(streams.in().get());
     }
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {

@@ -23,11 +23,8 @@ final class CollectionCommands {
   private CollectionCommands() {}
 
   /** Prints the elements of a key, each page as it arrives. */
-  abstract static class Listing extends KeyCommand {
+  abstract static class Listing extends KeyCommand.ReadingOneKey {
     private final String elements;
-
-    @Parameters(paramLabel = "KEY", description = "The key.")
-    private String key = "";
 
     @Option(names = "--limit", paramLabel = "N", description = "How many to list (default: all).")
     private long limit = Long.MAX_VALUE;
@@ -36,15 +33,15 @@ final class CollectionCommands {
       this.elements = elements;
     }
 
-    abstract void print(JsonNode page);
+    abstract void printPage(JsonNode page);
 
     @Override
-    public final void run(NodeClient node) throws IOException {
-      Pages pages = new Pages(node, target(path(key) + elements, Map.of()), limit);
+    protected final void run(NodeClient node) throws IOException {
+      Pages pages = new Pages(node, target(path(key) + elements, Map.of()), "", limit);
       while (pages.hasNext() && isRead()) {
         JsonNode page = pages.next();
         if (!printed(page.toString())) {
-          print(page);
+          printPage(page);
         }
       }
       if (pages.isCut()) {
@@ -58,10 +55,8 @@ final class CollectionCommands {
     /** Prints how many elements were added or removed. */
     final void send(NodeClient node, String elements, ObjectNode body) throws IOException {
       String answer = node.send("POST", route(elements, Map.of()), body.toString());
-      if (!printed(answer)) {
-        JsonNode counts = parse(answer);
-        out().println(counts.path("added").asLong() + counts.path("removed").asLong());
-      }
+      JsonNode counts = parse(answer);
+      print(answer, counts.path("added").asLong() + counts.path("removed").asLong());
     }
 
     static ObjectNode names(String field, List<String> names) {
@@ -73,9 +68,7 @@ final class CollectionCommands {
   }
 
   @Command(name = "hget", description = "Prints the value of a field of a hash.")
-  static final class GetField extends KeyCommand {
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
-    private String key = "";
+  static final class GetField extends KeyCommand.ReadingOneKey {
 
     @Parameters(index = "1", paramLabel = "FIELD", description = "The field.")
     private String field = "";
@@ -84,7 +77,7 @@ final class CollectionCommands {
     private boolean raw;
 
     @Override
-    public void run(NodeClient node) throws IOException {
+    protected void run(NodeClient node) throws IOException {
       String target = target(path(key) + FIELDS + "/" + escape(field), Map.of());
       String value = TerminalText.decode(node.read(target).body());
       if (!printed(KeyText.put(JsonNodeFactory.instance.objectNode(), "value", value).toString())) {
@@ -100,14 +93,14 @@ final class CollectionCommands {
     }
 
     @Override
-    void print(JsonNode page) {
-      page.path("fields").forEachEntry((name, value) -> print(name, value.asText()));
+    void printPage(JsonNode page) {
+      page.path("fields").forEachEntry((name, value) -> printField(name, value.asText()));
       page.path("fields" + KeyText.BASE64)
-          .forEachEntry(
-              (name, value) -> print(KeyText.fromBase64(name), KeyText.fromBase64(value.asText())));
+          .forEachEntry((name, value) ->
+              printField(KeyText.fromBase64(name), KeyText.fromBase64(value.asText())));
     }
 
-    private void print(String name, String value) {
+    private void printField(String name, String value) {
       out().println(TerminalText.word(name) + " " + TerminalText.line(value));
     }
   }
@@ -122,7 +115,7 @@ final class CollectionCommands {
     private List<String> pairs = new ArrayList<>();
 
     @Override
-    public void run(NodeClient node) throws IOException {
+    protected void run(NodeClient node) throws IOException {
       if (pairs.size() % 2 != 0) {
         throw wrong("the field %s has no value".formatted(TerminalText.word(pairs.getLast())));
       }
@@ -141,7 +134,7 @@ final class CollectionCommands {
     private List<String> fields = new ArrayList<>();
 
     @Override
-    public void run(NodeClient node) throws IOException {
+    protected void run(NodeClient node) throws IOException {
       send(node, FIELDS, names("remove", fields));
     }
   }
@@ -153,7 +146,7 @@ final class CollectionCommands {
     }
 
     @Override
-    void print(JsonNode page) {
+    void printPage(JsonNode page) {
       page.path("members").forEach(member -> out().println(TerminalText.line(member.asText())));
       page.path("members" + KeyText.BASE64)
           .forEach(member -> out().println(TerminalText.line(KeyText.fromBase64(member.asText()))));
@@ -166,7 +159,7 @@ final class CollectionCommands {
     private List<String> members = new ArrayList<>();
 
     @Override
-    public void run(NodeClient node) throws IOException {
+    protected void run(NodeClient node) throws IOException {
       send(node, MEMBERS, names("add", members));
     }
   }
@@ -177,7 +170,7 @@ final class CollectionCommands {
     private List<String> members = new ArrayList<>();
 
     @Override
-    public void run(NodeClient node) throws IOException {
+    protected void run(NodeClient node) throws IOException {
       send(node, MEMBERS, names("remove", members));
     }
   }

@@ -13,11 +13,9 @@ final class CountKeysCommand extends KeyCommand {
   private String prefix = "";
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     String answer = node.send("GET", target("/kv", Map.of("prefix", prefix, "count", "true")));
-    if (!printed(answer)) {
-      out().println(parse(answer).path("count").asText());
-    }
+    print(answer, parse(answer).path("count").asText());
     explainPrefix(prefix, parse(answer).path("count").asLong());
   }
 }

@@ -8,7 +8,6 @@ import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -35,35 +34,22 @@ final class DeleteKeyCommand extends KeyWriteCommand {
       description = "Delete all keys that begin with this text.")
   private String prefix = "";
 
-  @Option(
-      names = "--if-revision",
-      paramLabel = "N",
-      converter = NotEmpty.class,
-      description = "Only if the key is at this revision.")
-  private String ifRevision = "";
-
-  @Option(
-      names = "--context",
-      paramLabel = "CONTEXT",
-      converter = NotEmpty.class,
-      description = KeyWriteCommand.CONTEXT)
-  private String context = "";
-
+  @Mixin private Conditions conditions = new Conditions();
   @Mixin private Confirmation confirmation = new Confirmation();
 
   private long deleted;
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     if (keys.isEmpty() == prefix.isEmpty()) {
       throw wrong("name either keys or a --prefix");
     }
     if (keys.size() == 1) {
       var _ = delete(node, keys.getFirst());
-      printOk("{\"deleted\":true}");
+      print("{\"deleted\":true}", "ok");
       return;
     }
-    if (!ifRevision.isEmpty() || !context.isEmpty()) {
+    if (!conditions.headers().isEmpty()) {
       throw wrong("--if-revision and --context are for a single key");
     }
     for (String key : keys) {
@@ -72,9 +58,7 @@ final class DeleteKeyCommand extends KeyWriteCommand {
     if (keys.isEmpty()) {
       deleteAll(node);
     }
-    if (!printed("{\"count\":" + deleted + "}")) {
-      out().println(deleted);
-    }
+    print("{\"count\":" + deleted + "}", deleted);
   }
 
   private void deleteAll(NodeClient node) throws IOException {
@@ -82,8 +66,7 @@ final class DeleteKeyCommand extends KeyWriteCommand {
     confirmation.ask(
         "Delete all keys of %s that begin with %s?".formatted(keyspace, TerminalText.word(prefix)),
         err());
-    Pages pages =
-        new Pages(node, target("/kv", Map.of("prefix", prefix)), Long.MAX_VALUE).showing("names");
+    Pages pages = keyPages(node, prefix, "names", Long.MAX_VALUE);
     while (pages.hasNext()) {
       for (JsonNode entry : pages.next().path("entries")) {
         deleteIfThere(node, KeyText.key(entry));
@@ -97,19 +80,12 @@ final class DeleteKeyCommand extends KeyWriteCommand {
   }
 
   private String delete(NodeClient node, String key) throws IOException {
-    Map<String, String> headers = new HashMap<>();
-    if (!ifRevision.isEmpty()) {
-      headers.put("If-Match", KeyText.tag(ifRevision));
-    }
-    if (!context.isEmpty()) {
-      headers.put(NodeClient.CONTEXT, context);
-    }
-    return node.key("DELETE", route(key, "", Map.of()), headers, new byte[0]);
+    return node.key("DELETE", route(key, "", Map.of()), conditions.headers(), new byte[0]);
   }
 
   /** After some keys, the command is not "certainly not done". */
   @Override
-  public int exitCode(IOException error) {
+  protected int exitCode(IOException error) {
     if (deleted == 0) {
       return super.exitCode(error);
     }

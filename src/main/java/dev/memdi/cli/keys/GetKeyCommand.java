@@ -9,13 +9,10 @@ import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code memdi cli get}: prints the value of a key. */
 @Command(name = "get", description = "Prints the value of a key.")
-final class GetKeyCommand extends KeyCommand {
-  @Parameters(paramLabel = "KEY", description = "The key.")
-  private String key = "";
+final class GetKeyCommand extends KeyCommand.ReadingOneKey {
 
   @Option(
       names = "--read",
@@ -33,7 +30,7 @@ final class GetKeyCommand extends KeyCommand {
   private boolean all;
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     if (all) {
       printSiblings(node);
       return;

@@ -19,7 +19,7 @@ final class IncrementKeyCommand extends KeyWriteCommand.OfOneKey {
   private String by = "1";
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     printValue(node.send("POST", route("/incr", Map.of("by", by))));
   }
 }

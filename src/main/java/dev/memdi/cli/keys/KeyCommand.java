@@ -8,8 +8,8 @@ import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeSignIn;
+import dev.memdi.cli.client.Pages;
 import dev.memdi.cli.terminal.Confirmation;
-import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -23,9 +23,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** A command that reads or changes keys. */
 @Command(
@@ -68,7 +71,7 @@ abstract class KeyCommand extends ClusterCommand {
   }
 
   @Override
-  public int exitCode(IOException error) {
+  protected int exitCode(IOException error) {
     boolean unsent =
         error instanceof ConnectException
             || error instanceof UnknownHostException
@@ -79,7 +82,7 @@ abstract class KeyCommand extends ClusterCommand {
   }
 
   @Override
-  public final String inWordsOfTheCommand(String message) {
+  protected final String inWordsOfTheCommand(String message) {
     return WRONG_TYPE
         .matcher(message)
         .replaceFirst(found -> "; " + found.group(1).toLowerCase(Locale.ROOT) + " reads it")
@@ -142,11 +145,11 @@ abstract class KeyCommand extends ClusterCommand {
     String safe = TerminalText.lines(value);
     boolean isPlain = safe.equals(value) && !raw;
     boolean failed;
-    if (isPlain || streams().isTerminal().getAsBoolean()) {
+    if (isPlain || environment().streams().isTerminal().getAsBoolean()) {
       out().println(safe);
       failed = !isRead();
     } else {
-      PrintStream bytes = streams().out();
+      PrintStream bytes = environment().streams().out();
       bytes.writeBytes(TerminalText.encode(value));
       if (!raw && TerminalText.isText(value)) {
         bytes.println();
@@ -161,18 +164,15 @@ abstract class KeyCommand extends ClusterCommand {
 
   /** Whether standard output still takes text. It does not when the reader of a pipe has ended. */
   final boolean isRead() {
-    return !unguardedOut().checkError() && !streams().out().checkError();
-  }
-
-  private StandardStreams streams() {
-    return environment().streams();
+    return !unguardedOut().checkError() && !environment().streams().out().checkError();
   }
 
   /** Reads a file, or standard input for {@code -}. If that fails, nothing was sent. */
   final byte[] content(Path file) {
     try {
       return file.toString().equals("-")
-          ? streams()
+          ? environment()
+              .streams()
               .in()
               .orElseThrow(() -> wrong("standard input has the commands: name a file"))
               .readAllBytes()
@@ -185,6 +185,11 @@ abstract class KeyCommand extends ClusterCommand {
             default -> file + ": " + e.getMessage();
           });
     }
+  }
+
+  /** Lists the keys of all types that begin with {@code prefix}. */
+  final Pages keyPages(NodeClient node, String prefix, String show, long limit) {
+    return new Pages(node, target("/kv", Map.of("prefix", prefix)), show, limit);
   }
 
   /** Users of Redis give a pattern where a prefix is wanted, and find nothing. */
@@ -203,13 +208,14 @@ abstract class KeyCommand extends ClusterCommand {
     Map<String, String> all = new TreeMap<>(parameters);
     all.put("keyspace", keyspace());
     all.values().removeIf(String::isEmpty);
-    StringBuilder target = new StringBuilder(route);
-    all.forEach((name, value) ->
-        target
-            .append(target.indexOf("?") < 0 ? '?' : '&')
-            .append(name)
-            .append('=')
-            .append(escape(value)));
-    return target.toString();
+    Stream<String> pairs =
+        all.entrySet().stream().map(pair -> pair.getKey() + "=" + escape(pair.getValue()));
+    return all.isEmpty() ? route : pairs.collect(Collectors.joining("&", route + "?", ""));
+  }
+
+  /** A command that reads the key in its first argument. */
+  abstract static class ReadingOneKey extends KeyCommand {
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    String key = "";
   }
 }

@@ -23,38 +23,30 @@ final class KeyFactCommands {
     private List<String> keys = new ArrayList<>();
 
     @Override
-    public void run(NodeClient node) throws IOException {
+    protected void run(NodeClient node) throws IOException {
       int found = 0;
       for (String key : keys) {
         found += finds(() -> facts(this, node, key)) ? 1 : 0;
       }
-      if (!printed("{\"count\":" + found + "}")) {
-        out().println(found);
-      }
+      print("{\"count\":" + found + "}", found);
     }
   }
 
   @Command(name = "type", description = "Prints the type of a key: string, hash or set.")
-  static final class Type extends KeyCommand {
-    @Parameters(paramLabel = "KEY", description = "The key.")
-    private String key = "";
+  static final class Type extends KeyCommand.ReadingOneKey {
 
     @Override
-    public void run(NodeClient node) throws IOException {
+    protected void run(NodeClient node) throws IOException {
       String answer = facts(this, node, key);
-      if (!printed(answer)) {
-        out().println(parse(answer).path("type").asText());
-      }
+      print(answer, parse(answer).path("type").asText());
     }
   }
 
   @Command(name = "ttl", description = "Prints the time until a key expires.")
-  static final class Ttl extends KeyCommand {
-    @Parameters(paramLabel = "KEY", description = "The key.")
-    private String key = "";
+  static final class Ttl extends KeyCommand.ReadingOneKey {
 
     @Override
-    public void run(NodeClient node) throws IOException {
+    protected void run(NodeClient node) throws IOException {
       JsonNode found;
       try {
         found = find(node, key, ""); // --json has the value, and nodes of all releases answer
@@ -64,10 +56,8 @@ final class KeyFactCommands {
         }
         found = parse(facts(this, node, key));
       }
-      if (!printed(found.toString())) {
-        String left = KeyText.ttl(found);
-        out().println(left.isEmpty() ? "it does not expire" : left);
-      }
+      String left = KeyText.ttl(found);
+      print(found.toString(), left.isEmpty() ? "it does not expire" : left);
     }
   }
 
@@ -80,17 +70,17 @@ final class KeyFactCommands {
     private String time = "";
 
     @Override
-    public void run(NodeClient node) throws IOException {
+    protected void run(NodeClient node) throws IOException {
       String ttl = time.matches("\\d+") ? time + "s" : time;
-      printOk(node.send("POST", route("/expire", Map.of("ttl", ttl))));
+      print(node.send("POST", route("/expire", Map.of("ttl", ttl))), "ok");
     }
   }
 
   @Command(name = "persist", description = "Removes the TTL of a key.")
   static final class Persist extends KeyWriteCommand.OfOneKey {
     @Override
-    public void run(NodeClient node) throws IOException {
-      printOk(node.send("POST", route("/expire", Map.of("ttl", "never"))));
+    protected void run(NodeClient node) throws IOException {
+      print(node.send("POST", route("/expire", Map.of("ttl", "never"))), "ok");
     }
   }
 }

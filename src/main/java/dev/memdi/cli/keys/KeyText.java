@@ -69,9 +69,4 @@ final class KeyText {
     Duration left = Duration.ofSeconds(Math.ceilDiv(entry.path("ttlMillis").asLong(), 1000L));
     return left.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
   }
-
-  /** The ETag of a revision. */
-  static String tag(String revision) {
-    return '"' + revision + '"';
-  }
 }

@@ -1,16 +1,16 @@
 package dev.memdi.cli.keys;
 
+import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.terminal.NotEmpty;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** A command that changes keys. */
 abstract class KeyWriteCommand extends KeyCommand {
-  /** The help of {@code --context}. */
-  static final String CONTEXT =
-      "In a leaderless keyspace: only the siblings that get --all showed.";
-
   @Option(
       names = "--ack",
       paramLabel = "ACK",
@@ -33,9 +33,27 @@ abstract class KeyWriteCommand extends KeyCommand {
     return target(path(key) + operation, all);
   }
 
-  final void printOk(String answer) {
-    if (!printed(answer)) {
-      out().println("ok");
+  /** The options that make a write depend on what the client has read. */
+  static final class Conditions {
+    @Option(
+        names = "--if-revision",
+        paramLabel = "N",
+        converter = NotEmpty.class,
+        description = "Only if the key is at this revision.")
+    private Optional<String> revision = Optional.empty();
+
+    @Option(
+        names = "--context",
+        paramLabel = "CONTEXT",
+        converter = NotEmpty.class,
+        description = "In a leaderless keyspace: only the siblings that get --all showed.")
+    private Optional<String> context = Optional.empty();
+
+    Map<String, String> headers() {
+      Map<String, String> headers = new HashMap<>();
+      revision.ifPresent(given -> headers.put("If-Match", '"' + given + '"'));
+      context.ifPresent(given -> headers.put(NodeClient.CONTEXT, given));
+      return headers;
     }
   }
 

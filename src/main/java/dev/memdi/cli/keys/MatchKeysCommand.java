@@ -5,7 +5,6 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Pages;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -21,11 +20,10 @@ final class MatchKeysCommand extends KeyCommand {
   private String pattern = "*";
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     Pattern wanted = regex();
     String prefix = pattern.replaceFirst("(?s)[*?].*", "");
-    Pages pages =
-        new Pages(node, target("/kv", Map.of("prefix", prefix)), Long.MAX_VALUE).showing("names");
+    Pages pages = keyPages(node, prefix, "names", Long.MAX_VALUE);
     while (pages.hasNext() && isRead()) {
       for (JsonNode entry : pages.next().path("entries")) {
         String key = KeyText.key(entry);

@@ -9,11 +9,9 @@ import picocli.CommandLine.Command;
 @Command(name = "ping", description = "Checks that a node answers; status checks the cluster.")
 final class PingCommand extends ClusterCommand {
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     String answer = node.send("GET", "/health/live");
     var _ = parse(answer);
-    if (!printed(answer)) {
-      out().println("PONG");
-    }
+    print(answer, "PONG");
   }
 }

@@ -6,7 +6,6 @@ import dev.memdi.cli.client.Pages;
 import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.cli.terminal.TextTable;
 import java.io.IOException;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,9 +25,9 @@ final class ScanKeysCommand extends KeyCommand {
   private int limit = 100;
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     TextTable table = new TextTable("KEY", "VALUE", "REVISION", "TTL");
-    Pages pages = new Pages(node, target("/kv", Map.of("prefix", prefix)), limit).showing("all");
+    Pages pages = keyPages(node, prefix, "all", limit);
     long found = 0;
     while (pages.hasNext()) {
       JsonNode page = pages.next();

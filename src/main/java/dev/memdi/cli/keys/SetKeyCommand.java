@@ -1,18 +1,17 @@
 package dev.memdi.cli.keys;
 
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -51,22 +50,10 @@ final class SetKeyCommand extends KeyWriteCommand.OfOneKey {
   @Option(names = "--if-exists", description = "Only if the key exists.")
   private boolean ifExists;
 
-  @Option(
-      names = "--if-revision",
-      paramLabel = "N",
-      converter = NotEmpty.class,
-      description = "Only if the key is at this revision.")
-  private String ifRevision = "";
-
-  @Option(
-      names = "--context",
-      paramLabel = "CONTEXT",
-      converter = NotEmpty.class,
-      description = KeyWriteCommand.CONTEXT)
-  private String context = "";
+  @Mixin private Conditions conditions = new Conditions();
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     if (value.isPresent() == file.isPresent()) {
       throw wrong(
           value.isEmpty()
@@ -75,8 +62,8 @@ final class SetKeyCommand extends KeyWriteCommand.OfOneKey {
     }
     readRedisOptions();
     byte[] bytes = value.isPresent() ? TerminalText.encode(value.get()) : content(file.get());
-    String revision = node.key("PUT", route("", Map.of("ttl", ttl)), conditions(), bytes);
-    printOk("{\"revision\":%s}".formatted(revision));
+    String revision = node.key("PUT", route("", Map.of("ttl", ttl)), headers(), bytes);
+    print("{\"revision\":%s}".formatted(revision), "ok");
     if (key().matches("memdi(\\.[a-z0-9-]+){2,}")) {
       err()
           .printf(
@@ -117,16 +104,13 @@ final class SetKeyCommand extends KeyWriteCommand.OfOneKey {
     ttl = time;
   }
 
-  private Map<String, String> conditions() {
-    Map<String, String> headers = new HashMap<>();
+  private Map<String, String> headers() {
+    Map<String, String> headers = conditions.headers();
     if (ifAbsent) {
       headers.put("If-None-Match", "*");
     }
-    if (ifExists || !ifRevision.isEmpty()) {
-      headers.put("If-Match", ifRevision.isEmpty() ? "*" : KeyText.tag(ifRevision));
-    }
-    if (!context.isEmpty()) {
-      headers.put(NodeClient.CONTEXT, context);
+    if (ifExists) {
+      headers.putIfAbsent("If-Match", "*");
     }
     return headers;
   }

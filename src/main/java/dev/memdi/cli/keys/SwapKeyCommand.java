@@ -18,7 +18,7 @@ final class SwapKeyCommand extends KeyWriteCommand.OfOneKey {
   private String replacement = "";
 
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     ObjectNode values = JsonNodeFactory.instance.objectNode();
     KeyText.put(values, "expected", expected);
     KeyText.put(values, "new", replacement);

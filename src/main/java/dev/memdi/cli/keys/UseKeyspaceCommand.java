@@ -24,7 +24,7 @@ final class UseKeyspaceCommand extends ClusterCommand {
 
   /** Asks for the user's rights, since every user may read these, but not the cluster's state. */
   @Override
-  public void run(NodeClient node) throws IOException {
+  protected void run(NodeClient node) throws IOException {
     List<String> usable =
         node.get("/access/me", AccessJson.class).keyspaces().stream()
             .map(AccessJson.Keys::keyspace)

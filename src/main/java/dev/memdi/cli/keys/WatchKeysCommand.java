@@ -39,7 +39,7 @@ final class WatchKeysCommand extends KeyCommand {
   private String token = "";
 
   @Override
-  public void run(NodeClient node) throws IOException, InterruptedException {
+  protected void run(NodeClient node) throws IOException, InterruptedException {
     token = fromStart ? "start" : "";
     while (count > 0 && isRead()) {
       try {
@@ -71,7 +71,7 @@ final class WatchKeysCommand extends KeyCommand {
           fields.put(line.substring(0, colon), line.substring(colon + 2));
         } else if (line.isEmpty()) { // only now the event is whole, so its token skips nothing
           if (fields.containsKey("data")) {
-            print(fields.getOrDefault("event", ""), fields.get("data"));
+            printEvent(fields.getOrDefault("event", ""), fields.get("data"));
           }
           token = fields.getOrDefault("id", token);
           fields.clear();
@@ -80,7 +80,7 @@ final class WatchKeysCommand extends KeyCommand {
     }
   }
 
-  private void print(String event, String data) throws IOException {
+  private void printEvent(String event, String data) throws IOException {
     if (printed(data)) {
       count--;
     } else if (event.equals("change")) {

@@ -163,7 +163,7 @@ final class LocalCluster {
     String redisCli = security.map(LocalSecurity::redisCommand).orElse("redis-cli");
     String curl = security.map(LocalSecurity::curlCommand).orElse("curl");
     List<String> hints = new ArrayList<>();
-    security.ifPresent(files -> hints.addAll(files.description()));
+    security.ifPresent(files -> hints.add(files.description()));
     hints.add("try:");
     hints.add("  %s -X PUT %s/kv/hello -d world".formatted(curl, first.url()));
     hints.add("  %s %s/kv/hello".formatted(curl, other.url()));

@@ -1,9 +1,9 @@
 package dev.memdi.cli.local;
 
-import com.typesafe.config.ConfigException;
 import dev.memdi.api.Durability;
 import dev.memdi.cli.server.ConfigFile;
 import dev.memdi.cli.server.DurabilityWord;
+import dev.memdi.cli.server.NodeOptions;
 import dev.memdi.cli.server.SettingOption;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -156,11 +156,7 @@ public final class LocalCommand implements Callable<Integer> {
 
   /** Checks the file here, so that an error is not reported only in the log of each node. */
   private List<String> doubts(Path file) {
-    try {
-      return ConfigFile.doubts(file, ConfigFile.read(file));
-    } catch (ConfigException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-    }
+    return NodeOptions.asUsageError(spec, () -> ConfigFile.doubts(file, ConfigFile.read(file)));
   }
 
   private Path accessFiles() {

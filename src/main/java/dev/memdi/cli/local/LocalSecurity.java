@@ -97,10 +97,9 @@ record LocalSecurity(Path directory) {
   }
 
   /** What a person needs to know to connect in another way. */
-  List<String> description() {
-    return List.of(
-        "clients need TLS and a user: user %s, secret in %s, CA in %s"
-            .formatted(FirstAdmin.NAME, secret(), ca()));
+  String description() {
+    return "clients need TLS and a user: user %s, secret in %s, CA in %s"
+        .formatted(FirstAdmin.NAME, secret(), ca());
   }
 
   /** The options of {@code memdi node}. */

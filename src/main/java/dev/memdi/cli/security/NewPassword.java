@@ -2,6 +2,7 @@ package dev.memdi.cli.security;
 
 import dev.memdi.access.Secrets;
 import dev.memdi.api.Bytes;
+import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.config.TextFile;
 import java.io.Console;
 import java.io.IOException;
@@ -16,7 +17,7 @@ final class NewPassword {
 
   /** Reads it from the terminal, twice, or else the first line of standard input. */
   static String ask(PrintWriter err) throws IOException {
-    Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+    Optional<Console> terminal = StandardStreams.terminal();
     if (terminal.isEmpty()) {
       return checked(firstLine());
     }

@@ -1,7 +1,6 @@
 package dev.memdi.cli.server;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import dev.memdi.api.Durability;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -9,13 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code memdi node}: runs one node in this process. */
@@ -171,9 +168,10 @@ public final class NodeCommand implements Callable<Integer> {
     if (stopWithParent) {
       ParentWatch.begin();
     }
-    Optional<Config> file = asWritten(() -> config.map(ConfigFile::read));
-    Config whole = asWritten(() -> read(file));
-    System.setProperty(NAME, asWritten(() -> name(whole))); // the log prints it in every line
+    Optional<Config> file = NodeOptions.asUsageError(spec, () -> config.map(ConfigFile::read));
+    Config whole = NodeOptions.asUsageError(spec, () -> read(file));
+    System.setProperty(
+        NAME, NodeOptions.asUsageError(spec, () -> name(whole))); // the log prints it in every line
     List<String> doubts =
         file.map(read -> ConfigFile.doubts(config.orElseThrow(), read)).orElse(List.of());
     if (checkOnly) {
@@ -204,15 +202,6 @@ public final class NodeCommand implements Callable<Integer> {
         : given;
   }
 
-  /** Reports errors in the configuration as errors in the command line, without a stack trace. */
-  private <T> T asWritten(Supplier<T> reading) {
-    try {
-      return reading.get();
-    } catch (ConfigException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-    }
-  }
-
   /** Returns the whole configuration: the options, the file and all defaults. */
   private Config read(Optional<Config> file) {
     NodeOptions flags = new NodeOptions();
@@ -234,7 +223,7 @@ public final class NodeCommand implements Callable<Integer> {
     durability.ifPresent(
         chosen -> flags.with(DURABILITY, DurabilityWord.of(chosen), "--durability"));
     warmUp.ifPresent(time -> flags.with("memdi.node.warm-up", time, "--warm-up"));
-    settings.forEach(set -> flags.with(set.key() + " = " + set.value(), "--set " + set.key()));
+    settings.forEach(flags::set);
     Config whole = flags.read(file);
     return OwnAddress.of(whole, !checkOnly)
         .map(host -> flags.with(OwnAddress.HOST, host, "this machine's address").read(file))

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
@@ -23,6 +24,20 @@ public final class NodeOptions {
   public NodeOptions with(String key, Object value, String option) {
     flags = ConfigValueFactory.fromAnyRef(value, option).atPath(key).withFallback(flags);
     return this;
+  }
+
+  /** Adds the value of a {@code --set}. */
+  void set(SettingOption setting) {
+    with(setting.key() + " = " + setting.value(), "--set " + setting.key());
+  }
+
+  /** Reports errors in the configuration as errors in the command line, without a stack trace. */
+  public static <T> T asUsageError(CommandSpec spec, Supplier<T> reading) {
+    try {
+      return reading.get();
+    } catch (ConfigException e) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** Sets host and port of {@code section}. */

@@ -1,7 +1,6 @@
 package dev.memdi.cli.server;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +8,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code memdi registry}: runs a registry without a node. */
@@ -69,17 +67,15 @@ public final class RegistryCommand implements Callable<Integer> {
       ParentWatch.begin();
     }
     System.setProperty(NAME, "registry"); // the log prints it in every line
-    Config whole;
-    try {
-      NodeOptions flags = new NodeOptions();
-      http.map(text -> text.startsWith(":") ? "0.0.0.0" + text : text)
-          .ifPresent(text -> flags.address("memdi.node.http", text, "--http", spec));
-      settings.forEach(set -> flags.with(set.key() + " = " + set.value(), "--set " + set.key()));
-      whole = flags.read(config.map(ConfigFile::read));
-    } catch (ConfigException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-    }
-    start.start(whole);
+    start.start(NodeOptions.asUsageError(spec, this::read));
     return 0;
+  }
+
+  private Config read() {
+    NodeOptions flags = new NodeOptions();
+    http.map(text -> text.startsWith(":") ? "0.0.0.0" + text : text)
+        .ifPresent(text -> flags.address("memdi.node.http", text, "--http", spec));
+    settings.forEach(flags::set);
+    return flags.read(config.map(ConfigFile::read));
   }
 }

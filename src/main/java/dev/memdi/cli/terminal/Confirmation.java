@@ -7,7 +7,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** Asks a person whether an order is meant. Without a terminal there is nobody to ask. */
 public final class Confirmation {
@@ -22,12 +25,43 @@ public final class Confirmation {
     }
   }
 
+  /** Confirms a command that destroys data: the user must type a word, or give {@code --yes}. */
+  public static final class Typed {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+        names = "--yes",
+        description = "Do not ask. Without a terminal, the command needs this option.")
+    private boolean yes;
+
+    /** Throws a {@link ParameterException} if there is no way to confirm. */
+    public void requirePossible() {
+      if (!yes && StandardStreams.terminal().isEmpty()) {
+        throw new ParameterException(spec.commandLine(), "nobody can confirm this here: add --yes");
+      }
+    }
+
+    /** Fails with the message {@code declined} unless the user types {@code word}. */
+    public void ask(String prompt, String word, String declined, PrintWriter err)
+        throws IOException {
+      requirePossible();
+      if (!yes) {
+        err.print(prompt);
+        err.flush();
+        if (!word.equals(StandardStreams.terminal().orElseThrow().readLine())) {
+          throw new DeclinedException(declined);
+        }
+      }
+    }
+  }
+
   @Option(names = "--yes", description = "Do not ask on a terminal.")
   private boolean yes;
 
   /** Fails if the person on the terminal does not agree. */
   public void ask(String question, PrintWriter err) throws IOException {
-    Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+    Optional<Console> terminal = StandardStreams.terminal();
     if (yes || terminal.isEmpty()) {
       return;
     }

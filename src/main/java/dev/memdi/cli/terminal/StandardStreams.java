@@ -21,6 +21,11 @@ public record StandardStreams(
     return new StandardStreams(Optional.of(System.in), System.out, StandardStreams::askSystem);
   }
 
+  /** The console, if both standard input and standard output are a terminal. */
+  public static Optional<Console> terminal() {
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal);
+  }
+
   public StandardStreams withoutInput() {
     return new StandardStreams(Optional.empty(), out, isTerminal);
   }
@@ -30,7 +35,7 @@ public record StandardStreams(
     try {
       return TerminalProvider.load("ffm").isSystemStream(SystemStream.Output);
     } catch (IOException | LinkageError e) {
-      return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+      return terminal().isPresent();
     }
   }
 }

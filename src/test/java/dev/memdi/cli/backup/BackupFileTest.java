@@ -52,8 +52,9 @@ class BackupFileTest {
    */
   private static void writeSample(BackupWriter writer) throws IOException {
     writer.beginShard(new Part.Shard(0, 9, 1_700_000_000_001L));
-    writer.page(List.of(entry("a", "1"), mortal("b", Duration.ofMillis(1500))));
-    writer.page(List.of(entry("c", "c".repeat(1000))));
+    writer.page(
+        new Part.Page(List.of(entry("a", "1"), mortal("b", Duration.ofMillis(1500))), false));
+    writer.page(new Part.Page(List.of(entry("c", "c".repeat(1000))), false));
     writer.endShard();
     writer.beginShard(new Part.Shard(1, 0, 1_700_000_000_002L));
     writer.endShard();
@@ -166,7 +167,7 @@ class BackupFileTest {
     try (BackupWriter writer = BackupWriter.create(file, HEADER)) {
       writer.beginShard(new Part.Shard(0, 5, 1));
       for (int i = 0; i < 50; i++) { // more than is held back before it is written
-        writer.page(List.of(random(i)));
+        writer.page(new Part.Page(List.of(random(i)), false));
       }
       writer.abandonShard();
       writeSample(writer);
