@@ -5,20 +5,12 @@ import dev.memdi.cli.HelpCommand;
 import dev.memdi.cli.UnknownCommand;
 import dev.memdi.cli.VersionCommand;
 import dev.memdi.cli.admin.CatalogCommand;
-import dev.memdi.cli.admin.ChangeSettingCommand;
 import dev.memdi.cli.admin.DrainCommand;
 import dev.memdi.cli.admin.KeyspaceCommand;
-import dev.memdi.cli.admin.LeadCommand;
-import dev.memdi.cli.admin.MoveCommand;
-import dev.memdi.cli.admin.MovesCommand;
-import dev.memdi.cli.admin.NodesCommand;
-import dev.memdi.cli.admin.OperationsCommand;
-import dev.memdi.cli.admin.RemoveCommand;
-import dev.memdi.cli.admin.SettingsCommand;
-import dev.memdi.cli.admin.ShardsCommand;
-import dev.memdi.cli.admin.StatusCommand;
-import dev.memdi.cli.admin.StopCommand;
-import dev.memdi.cli.admin.TopCommand;
+import dev.memdi.cli.admin.MembershipCommands;
+import dev.memdi.cli.admin.MonitoringCommands;
+import dev.memdi.cli.admin.SettingCommands;
+import dev.memdi.cli.admin.ShardCommands;
 import dev.memdi.cli.backup.BackupCommand;
 import dev.memdi.cli.backup.RestoreCommand;
 import dev.memdi.cli.client.NodesOption;
@@ -162,19 +154,19 @@ public final class Main implements Runnable {
             .addSubcommand(new RegistryCommand(RegistryServer::start))
             .addSubcommand(new LocalCommand(Main.class))
             .addSubcommand(CliCommand.create(System.getenv(), word))
-            .addSubcommand(new StatusCommand())
-            .addSubcommand(new TopCommand())
-            .addSubcommand(new NodesCommand())
-            .addSubcommand(new ShardsCommand())
-            .addSubcommand(new LeadCommand())
-            .addSubcommand(new StopCommand())
-            .addSubcommand(new MovesCommand())
-            .addSubcommand(new MoveCommand())
+            .addSubcommand(new MonitoringCommands.Health())
+            .addSubcommand(new MonitoringCommands.Top())
+            .addSubcommand(new MembershipCommands.Nodes())
+            .addSubcommand(new ShardCommands.Shards())
+            .addSubcommand(new ShardCommands.Lead())
+            .addSubcommand(new MembershipCommands.Stop())
+            .addSubcommand(new ShardCommands.Moves())
+            .addSubcommand(new ShardCommands.Move())
             .addSubcommand(new DrainCommand())
-            .addSubcommand(new RemoveCommand())
-            .addSubcommand(new OperationsCommand())
-            .addSubcommand(new ChangeSettingCommand())
-            .addSubcommand(new SettingsCommand())
+            .addSubcommand(new MembershipCommands.Remove())
+            .addSubcommand(new MonitoringCommands.Operations())
+            .addSubcommand(new SettingCommands.Change())
+            .addSubcommand(new SettingCommands.Show())
             .addSubcommand(new KeyspaceCommand())
             .addSubcommand(new CatalogCommand())
             .addSubcommand(new BackupCommand())

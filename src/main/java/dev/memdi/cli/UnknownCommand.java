@@ -1,6 +1,6 @@
 package dev.memdi.cli;
 
-import dev.memdi.cli.admin.ChangeSettingCommand;
+import dev.memdi.cli.admin.SettingCommands;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -16,8 +16,8 @@ public final class UnknownCommand {
   public static String message(ParameterException e) {
     CommandLine command = e.getCommandLine();
     if (e instanceof UnmatchedArgumentException unmatched) {
-      if (command.getCommand() instanceof ChangeSettingCommand) {
-        return e.getMessage() + "; " + ChangeSettingCommand.FOR_KEYS;
+      if (command.getCommand() instanceof SettingCommands.Change) {
+        return e.getMessage() + "; " + SettingCommands.Change.FOR_KEYS;
       }
       if (!command.getSubcommands().isEmpty() && !unmatched.isUnknownOption()) {
         return explain(command, unmatched.getUnmatched().getFirst());

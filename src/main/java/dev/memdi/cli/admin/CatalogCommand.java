@@ -1,6 +1,12 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.api.CatalogState;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.terminal.Confirmation;
+import dev.memdi.json.CatalogJson;
+import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -13,7 +19,7 @@ import picocli.CommandLine.Spec;
         "Rebuilds the catalog: the settings, moves, created keyspaces and operations of the"
             + " cluster.",
     mixinStandardHelpOptions = true,
-    subcommands = RebuildCatalogCommand.class)
+    subcommands = CatalogCommand.Rebuild.class)
 public final class CatalogCommand implements Runnable {
   @Spec private CommandSpec spec;
 
@@ -24,5 +30,49 @@ public final class CatalogCommand implements Runnable {
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
+  }
+
+  @Command(
+      name = "rebuild",
+      description = {
+        "Rebuilds the cluster's catalog from the newest copy that a node has.",
+        "",
+        "Use it if a majority of the disks with the catalog is lost for good, or of the memories in a"
+            + " cluster without disks. Start all other nodes first: one of them may have a newer copy."
+            + " A catalog that has a leader is left as it is.",
+        ""
+      })
+  public static final class Rebuild extends ClusterCommand {
+
+    @Mixin private Confirmation.Typed confirmation;
+
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      confirmation.requirePossible();
+      CatalogJson catalog = node.get("/cluster/catalog?timeout=15s", CatalogJson.class);
+      if (catalog.answers()) {
+        throw new IOException("the catalog has a leader, so there is nothing to rebuild");
+      }
+      if (catalog.copies().isEmpty()) {
+        throw new IOException("the node has not joined the cluster yet: try again");
+      }
+      err().println(loss(catalog));
+      confirmation.ask("Type rebuild to go on: ", "rebuild", "the catalog stays as it is", err());
+      order(node, "POST", "/cluster/catalog/rebuild?timeout=50s");
+    }
+
+    /** What the rebuilt catalog will have, and what it may lack. */
+    private static String loss(CatalogJson catalog) {
+      CatalogState.Copy newest = catalog.copies().getFirst();
+      String copy =
+          newest.revision() == 0
+              ? "No node has a copy, so the new catalog will be empty."
+              : "The newest copy is that of %s, at revision %d. Changes after it are lost."
+                  .formatted(newest.node(), newest.revision());
+      String silent = String.join(", ", catalog.silent());
+      return silent.isEmpty()
+          ? copy + " All nodes have answered."
+          : copy + " These nodes did not answer, and may have a newer one: " + silent;
+    }
   }
 }

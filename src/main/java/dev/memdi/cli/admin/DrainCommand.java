@@ -74,7 +74,7 @@ public final class DrainCommand extends ClusterCommand {
         return;
       }
       if (placement.balancer().filter(balancer -> ANSWERS.contains(balancer.cause())).isPresent()) {
-        PlacementAnswer.printBalancer(placement, out());
+        PlacementText.printBalancer(placement, out());
         return;
       }
       Thread.sleep(PAUSE_MILLIS);

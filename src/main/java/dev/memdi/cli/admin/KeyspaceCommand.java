@@ -1,9 +1,27 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.terminal.Confirmation;
+import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.json.KeyspacesJson;
+import dev.memdi.json.PlacementJson;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code memdi keyspace}: creates, lists, limits and drops keyspaces. */
@@ -12,10 +30,10 @@ import picocli.CommandLine.Spec;
     description = "Creates, lists, limits and drops keyspaces while the cluster runs.",
     mixinStandardHelpOptions = true,
     subcommands = {
-      CreateKeyspaceCommand.class,
-      ListKeyspacesCommand.class,
-      QuotaCommand.class,
-      DropKeyspaceCommand.class
+      KeyspaceCommand.Create.class,
+      KeyspaceCommand.ListAll.class,
+      KeyspaceCommand.Limit.class,
+      KeyspaceCommand.Drop.class
     })
 public final class KeyspaceCommand implements Runnable {
   @Spec private CommandSpec spec;
@@ -27,5 +45,284 @@ public final class KeyspaceCommand implements Runnable {
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
+  }
+
+  @Command(
+      name = "create",
+      description = {
+        "Creates a keyspace. No node has to restart. Settings that are not given are those of the"
+            + " keyspace default. A leaderless keyspace has defaults of its own.",
+        "",
+        "  memdi keyspace create orders --shards 4 --durability sync",
+        "  memdi keyspace create carts --mode leaderless --merge siblings",
+        ""
+      })
+  public static final class Create extends ClusterCommand {
+    @Parameters(
+        paramLabel = "NAME",
+        description = "Its name: up to 64 letters, digits, underscores and hyphens.")
+    private String name = "";
+
+    @Option(
+        names = "--mode",
+        paramLabel = "MODE",
+        description =
+            "Whether its shards have leaders, or all nodes take writes: leader or leaderless.")
+    private Optional<String> mode = Optional.empty();
+
+    @Option(
+        names = "--copies",
+        paramLabel = "N",
+        description = "Leaderless: how many nodes have each key. Without it, all have.")
+    private Optional<String> copies = Optional.empty();
+
+    @Option(
+        names = "--merge",
+        paramLabel = "HOW",
+        description = "Leaderless: what becomes of values written at once: last or siblings.")
+    private Optional<String> merge = Optional.empty();
+
+    @Option(
+        names = "--blind",
+        paramLabel = "HOW",
+        description =
+            "With siblings: what a write without a context does: beside, replace or refuse.")
+    private Optional<String> blind = Optional.empty();
+
+    @Option(names = "--shards", paramLabel = "N", description = "The number of shards, 1 to 1024.")
+    private Optional<String> shards = Optional.empty();
+
+    @Option(
+        names = "--durability",
+        paramLabel = "KIND",
+        description = "Where the data is: memory, async or sync.")
+    private Optional<String> durability = Optional.empty();
+
+    @Option(
+        names = "--ack",
+        paramLabel = "ACK",
+        description =
+            "What writes wait for by default: leader, quorum or disk; leaderless: one, quorum, all or disk.")
+    private Optional<String> ack = Optional.empty();
+
+    @Option(
+        names = "--read",
+        paramLabel = "READ",
+        description =
+            "What reads may return by default: linearizable or local; leaderless: one, quorum or all.")
+    private Optional<String> read = Optional.empty();
+
+    @Option(
+        names = "--on-majority-loss",
+        paramLabel = "POLICY",
+        description = "What a shard does if a majority may have lost writes: wait or continue.")
+    private Optional<String> onMajorityLoss = Optional.empty();
+
+    @Mixin private QuotaOptions quota = new QuotaOptions();
+
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      Map<String, String> settings = new TreeMap<>(quota.parameters());
+      mode.ifPresent(value -> settings.put("mode", value));
+      copies.ifPresent(value -> settings.put("copies", value));
+      merge.ifPresent(value -> settings.put("merge", value));
+      blind.ifPresent(value -> settings.put("blind", value));
+      shards.ifPresent(value -> settings.put("shards", value));
+      durability.ifPresent(value -> settings.put("durability", value));
+      ack.ifPresent(value -> settings.put("ack", value));
+      read.ifPresent(value -> settings.put("read", value));
+      onMajorityLoss.ifPresent(value -> settings.put("on-majority-loss", value));
+      order(node, "PUT", "/cluster/keyspaces/" + escape(name) + query(settings));
+    }
+  }
+
+  @Command(
+      name = "list",
+      description = {
+        "Lists the keyspaces with their settings, quotas and sizes.",
+        "",
+        "Leaderless keyspaces have no shards. Their size is that on the node that answers.",
+        ""
+      })
+  public static final class ListAll extends ClusterCommand {
+    @Override
+    protected void run(NodeClient node) throws IOException, InterruptedException {
+      String answer = node.send("GET", KeyspacesJson.ROUTE);
+      if (printed(answer)) {
+        return;
+      }
+      KeyspacesJson list = parse(answer, KeyspacesJson.class);
+      List<PlacementJson.Shard> shards = shards(node);
+      TextTable table =
+          new TextTable(
+              "KEYSPACE",
+              "MODE",
+              "SHARDS",
+              "COPIES",
+              "DURABILITY",
+              "ACK",
+              "READ",
+              "MERGE",
+              "QUOTA",
+              "KEYS",
+              "SIZE");
+      for (KeyspacesJson.Entry keyspace : list.keyspaces()) {
+        List<PlacementJson.Shard> own =
+            shards.stream().filter(shard -> shard.keyspace().equals(keyspace.keyspace())).toList();
+        table.add(
+            keyspace.keyspace(),
+            keyspace.mode().isEmpty() ? "leader" : keyspace.mode(),
+            keyspace.isLeaderless() ? "" : keyspace.shards(),
+            keyspace.copies(),
+            keyspace.durability(),
+            keyspace.ack(),
+            keyspace.read(),
+            keyspace.merge(),
+            keyspace.quota().map(ListAll::limits),
+            keyspace.keys().or(() -> sum(own, PlacementJson.Shard::keys)),
+            PlacementText.bytes(keyspace.bytes().or(() -> sum(own, PlacementJson.Shard::bytes))));
+      }
+      table.print(out());
+      ShardCommands.Shards.explainReferee(shards, out());
+      for (KeyspacesJson.Unused unused : list.unused()) {
+        out()
+            .printf(
+                "Warning: keyspace %1$s has unused data on the disks of %2$s. Correct the"
+                    + " configuration to use it again, or delete it: memdi keyspace drop %1$s%n",
+                unused.keyspace(), String.join(", ", unused.nodes()));
+      }
+    }
+
+    /** Only a leader reports the size of its shard, so this waits briefly for all leaders. */
+    private static List<PlacementJson.Shard> shards(NodeClient node) throws InterruptedException {
+      Predicate<PlacementJson> hasAllSizes =
+          placement -> placement.shards().stream().allMatch(shard -> shard.keys().isPresent());
+      try {
+        String answer = settled(node, PlacementJson.ROUTE, PlacementJson.class, hasAllSizes);
+        return parse(answer, PlacementJson.class).shards();
+      } catch (IOException e) {
+        return List.of(); // for example, the cluster has no majority
+      }
+    }
+
+    /** Returns empty if the size of any shard is unknown. */
+    private static Optional<Long> sum(
+        List<PlacementJson.Shard> shards, Function<PlacementJson.Shard, Optional<Long>> size) {
+      return shards.stream()
+          .map(size)
+          .reduce((sum, next) -> sum.flatMap(a -> next.map(b -> a + b)))
+          .orElse(Optional.empty());
+    }
+
+    static String limits(KeyspacesJson.Limits quota) {
+      return Stream.of(
+              quota.bytes().map(ProgressPrinter::bytes),
+              quota.keys().map(ProgressPrinter::keys),
+              quota.writesPerSecond().map(rate -> rate + " writes/s"))
+          .flatMap(Optional::stream)
+          .collect(Collectors.joining(", "));
+    }
+  }
+
+  @Command(
+      name = "quota",
+      description = {
+        "Shows the quota of a keyspace, or changes it. Limits that are not given are taken away then.",
+        "",
+        "  memdi keyspace quota carts",
+        "  memdi keyspace quota carts --bytes 1GiB",
+        "  memdi keyspace quota carts --none",
+        ""
+      })
+  public static final class Limit extends ClusterCommand {
+    @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
+    private String name = "";
+
+    @Mixin private QuotaOptions quota = new QuotaOptions();
+
+    @Option(names = "--none", description = "Take all limits away.")
+    private boolean none;
+
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      Map<String, String> limits = quota.parameters();
+      if (none && !limits.isEmpty()) {
+        throw wrong("--none takes all limits away: leave out the others");
+      }
+      String target = "/cluster/keyspaces/" + escape(name) + "/quota";
+      if (none) {
+        order(node, "DELETE", target + query(limits));
+      } else if (limits.isEmpty()) {
+        show(node);
+      } else {
+        order(node, "PUT", target + query(limits));
+      }
+    }
+
+    private void show(NodeClient node) throws IOException {
+      String answer = node.send("GET", KeyspacesJson.ROUTE);
+      List<KeyspacesJson.Entry> all = parse(answer, KeyspacesJson.class).keyspaces();
+      int index = all.stream().map(KeyspacesJson.Entry::keyspace).toList().indexOf(name);
+      if (index < 0) {
+        throw new NodeClient.RefusedException(404, false, "there is no keyspace " + name);
+      }
+      // --json prints the node's own object, with the fields of later releases
+      if (!printed(parse(answer).at("/keyspaces/" + index).toString())) {
+        Optional<String> limits = all.get(index).quota().map(ListAll::limits);
+        out()
+            .printf(
+                "keyspace %s has %s%n", name, limits.map("a quota of "::concat).orElse("no quota"));
+      }
+    }
+  }
+
+  @Command(
+      name = "drop",
+      description = {
+        "Drops a keyspace that was created while the cluster ran, with all its data.",
+        "",
+        "Also deletes what the nodes still have on disk of a leaderless keyspace that is not in their"
+            + " configuration any more, or is in memory now. All nodes must be running for that.",
+        ""
+      })
+  public static final class Drop extends ClusterCommand {
+    @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
+    private String name = "";
+
+    @Mixin private Confirmation.Typed confirmation;
+
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      String prompt = "This deletes all data of keyspace " + name + ". Type its name to go on: ";
+      confirmation.ask(prompt, name, "the keyspace stays as it is", err());
+      order(node, "DELETE", "/cluster/keyspaces/" + escape(name) + query(Map.of()));
+    }
+  }
+
+  /** The options that limit a keyspace. */
+  static final class QuotaOptions {
+    @Option(
+        names = "--bytes",
+        paramLabel = "SIZE",
+        description = "The largest size of all keys and values together, as in 1GiB.")
+    private Optional<String> bytes = Optional.empty();
+
+    @Option(names = "--keys", paramLabel = "N", description = "The largest number of keys.")
+    private Optional<String> keys = Optional.empty();
+
+    @Option(
+        names = "--writes-per-second",
+        paramLabel = "N",
+        description = "The largest number of writes in a second.")
+    private Optional<String> writes = Optional.empty();
+
+    /** Those that are given, as parameters of a route, which refuses empty values. */
+    Map<String, String> parameters() {
+      Map<String, String> given = new TreeMap<>();
+      bytes.ifPresent(value -> given.put("bytes", value));
+      keys.ifPresent(value -> given.put("keys", value));
+      writes.ifPresent(value -> given.put("writes-per-second", value));
+      return given;
+    }
   }
 }

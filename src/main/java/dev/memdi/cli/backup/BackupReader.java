@@ -49,8 +49,8 @@ public final class BackupReader {
   /**
    * Checks the whole file, and passes its keys to {@code visitor}.
    *
-   * @throws DamagedBackupException if the file is not a backup, is damaged or truncated, or was
-   *     written by a newer memdi; the keys that the visitor received before are correct
+   * @throws DamagedException if the file is not a backup, is damaged or truncated, or was written
+   *     by a newer memdi; the keys that the visitor received before are correct
    */
   public static Summary read(Path file, Visitor visitor) throws IOException {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER)) {
@@ -65,15 +65,15 @@ public final class BackupReader {
   private static void checkVersion(Path file, InputStream in) throws IOException {
     byte[] magic = in.readNBytes(PartCodec.MAGIC.length);
     if (!Arrays.equals(magic, PartCodec.MAGIC)) {
-      throw new DamagedBackupException(file, "not a memdi backup");
+      throw new DamagedException(file, "not a memdi backup");
     }
     byte[] version = in.readNBytes(Short.BYTES);
     if (version.length < Short.BYTES) {
-      throw new DamagedBackupException(file, "cut short before its first record");
+      throw new DamagedException(file, "cut short before its first record");
     }
     int number = ((version[0] & 0xFF) << 8) | (version[1] & 0xFF);
     if (number < PartCodec.OLDEST || number > PartCodec.WITH_SETTINGS) {
-      throw new DamagedBackupException(
+      throw new DamagedException(
           file,
           "a backup of format version %d; this memdi reads versions %d to %d: use a newer one"
               .formatted(number, PartCodec.OLDEST, PartCodec.WITH_SETTINGS));
@@ -135,13 +135,22 @@ public final class BackupReader {
     }
   }
 
-  private void expect(String what, long told, long found) throws DamagedBackupException {
+  private void expect(String what, long told, long found) throws DamagedException {
     if (told != found) {
       throw damaged("%s should have %d keys and has %d".formatted(what, told, found));
     }
   }
 
-  private DamagedBackupException damaged(String what) {
-    return new DamagedBackupException(file, what);
+  private DamagedException damaged(String what) {
+    return new DamagedException(file, what);
+  }
+
+  /** The file is not a backup, or it is damaged or incomplete. */
+  public static final class DamagedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    DamagedException(Path file, String what) {
+      super(file + ": " + what);
+    }
   }
 }

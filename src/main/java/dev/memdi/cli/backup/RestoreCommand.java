@@ -1,6 +1,8 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.NodeClient;
@@ -184,7 +186,7 @@ public final class RestoreCommand implements Callable<Integer> {
       for (Part.Keyspace keyspace : missing) {
         KeyspaceList.create(node, keyspace, new Retry(PATIENCE));
       }
-      RestoredRevisions.raise(node, summary, new Retry(PATIENCE), err);
+      raiseRevisions(node, summary, new Retry(PATIENCE), err);
       run.all();
     } catch (IOException e) {
       err.printf(
@@ -269,5 +271,46 @@ public final class RestoreCommand implements Callable<Integer> {
         throw new InterruptedIOException("interrupted");
       }
     }
+  }
+
+  /**
+   * Raises the cluster's revisions above those of the backup, so that fences keep growing. Only
+   * warns if the cluster refuses: earlier releases can't do it, and still take the keys.
+   */
+  private static void raiseRevisions(
+      NodeClient node, BackupReader.Summary backup, Retry retry, PrintWriter err)
+      throws IOException, InterruptedException {
+    for (Part.Keyspace keyspace :
+        KeyspaceList.read(node).headMap(Keyspaces.FIRST_LEADERLESS).values()) {
+      String name = keyspace.name();
+      if (!backup.header().names().contains(name)) {
+        continue;
+      }
+      String target = "/revisions?timeout=15s&keyspace=" + name + "&above=" + floor(backup, name);
+      try {
+        retry.run(() -> node.send("POST", target, ""));
+      } catch (NodeClient.RefusedException e) {
+        if (e.isPassing()) {
+          throw e;
+        }
+        err.printf(
+            "memdi: warning: revisions and fences of keyspace %s may be lower than before the backup: %s%n",
+            name, e.getMessage());
+      }
+    }
+  }
+
+  /**
+   * The highest revision of all shards, since keys may belong to other shards now. The time of the
+   * backup also covers the writes that followed it under the same leaders.
+   */
+  private static long floor(BackupReader.Summary backup, String keyspace) {
+    return backup.shards().stream()
+        .map(BackupReader.ShardSummary::shard)
+        .filter(shard -> backup.header().keyspaceOf(shard.number()).equals(keyspace))
+        .mapToLong(
+            shard -> Math.max(shard.revision(), Revision.floorAt(shard.madeAtMillis()).index()))
+        .max()
+        .orElse(0);
   }
 }

@@ -18,7 +18,7 @@
  * of the route that creates them. Version 3 has collections, and so may version 4. Version 1 has a
  * single keyspace. In place of record 6, it has record 1: name text | shards | made at. Numbers are
  * varints. The keys of a page have the format of {@code api.codec.ResultCodec}. A {@link
- * dev.memdi.cli.backup.DamagedBackupException} reports what is wrong with a file, and where.
+ * dev.memdi.cli.backup.BackupReader.DamagedException} reports what is wrong with a file, and where.
  */
 @NullMarked
 package dev.memdi.cli.backup;

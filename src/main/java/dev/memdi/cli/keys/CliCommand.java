@@ -2,18 +2,13 @@ package dev.memdi.cli.keys;
 
 import dev.memdi.cli.admin.DrainCommand;
 import dev.memdi.cli.admin.KeyspaceCommand;
-import dev.memdi.cli.admin.LeadCommand;
-import dev.memdi.cli.admin.MoveCommand;
-import dev.memdi.cli.admin.MovesCommand;
-import dev.memdi.cli.admin.NodesCommand;
-import dev.memdi.cli.admin.OperationsCommand;
-import dev.memdi.cli.admin.RemoveCommand;
-import dev.memdi.cli.admin.SettingsCommand;
-import dev.memdi.cli.admin.ShardsCommand;
-import dev.memdi.cli.admin.StatusCommand;
-import dev.memdi.cli.admin.StopCommand;
-import dev.memdi.cli.admin.TopCommand;
+import dev.memdi.cli.admin.MembershipCommands;
+import dev.memdi.cli.admin.MonitoringCommands;
+import dev.memdi.cli.admin.SettingCommands;
+import dev.memdi.cli.admin.ShardCommands;
+import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.CommandEnvironment;
+import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.StandardStreams;
@@ -107,17 +102,17 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
 
   private static List<Object> keyCommands() {
     return List.of(
-        new GetKeyCommand(),
-        new SetKeyCommand(),
-        new DeleteKeyCommand(),
-        new IncrementKeyCommand(),
-        new AppendKeyCommand(),
-        new SwapKeyCommand(),
-        new KeyFactCommands.Exists(),
-        new KeyFactCommands.Type(),
-        new KeyFactCommands.Ttl(),
-        new KeyFactCommands.Expire(),
-        new KeyFactCommands.Persist(),
+        new StringCommands.GetValue(),
+        new StringCommands.SetValue(),
+        new AnyKeyCommands.Delete(),
+        new StringCommands.Increment(),
+        new StringCommands.Append(),
+        new StringCommands.CompareAndSet(),
+        new AnyKeyCommands.Exists(),
+        new AnyKeyCommands.Type(),
+        new AnyKeyCommands.Ttl(),
+        new AnyKeyCommands.Expire(),
+        new AnyKeyCommands.Persist(),
         new CollectionCommands.GetField(),
         new CollectionCommands.ListFields(),
         new CollectionCommands.SetFields(),
@@ -125,28 +120,28 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
         new CollectionCommands.ListMembers(),
         new CollectionCommands.AddMembers(),
         new CollectionCommands.RemoveMembers(),
-        new ScanKeysCommand(),
-        new MatchKeysCommand(),
-        new CountKeysCommand(),
+        new ScanCommands.Scan(),
+        new ScanCommands.Match(),
+        new ScanCommands.Count(),
         new WatchKeysCommand(),
         new BatchKeysCommand());
   }
 
   private static List<Object> clusterCommands() {
     return List.of(
-        new PingCommand(),
-        new StatusCommand(),
-        new NodesCommand(),
-        new ShardsCommand(),
-        new TopCommand(),
-        new LeadCommand(),
-        new StopCommand(),
-        new MovesCommand(),
-        new MoveCommand(),
+        new Ping(),
+        new MonitoringCommands.Health(),
+        new MembershipCommands.Nodes(),
+        new ShardCommands.Shards(),
+        new MonitoringCommands.Top(),
+        new ShardCommands.Lead(),
+        new MembershipCommands.Stop(),
+        new ShardCommands.Moves(),
+        new ShardCommands.Move(),
         new DrainCommand(),
-        new RemoveCommand(),
-        new OperationsCommand(),
-        new SettingsCommand(),
+        new MembershipCommands.Remove(),
+        new MonitoringCommands.Operations(),
+        new SettingCommands.Show(),
         new KeyspaceCommand());
   }
 
@@ -182,5 +177,15 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
       repl.run(terminal, Path.of(System.getProperty("user.home"), ".memdi", "history"));
     }
     return ExitCode.OK;
+  }
+
+  @Command(name = "ping", description = "Checks that a node answers; status checks the cluster.")
+  static final class Ping extends ClusterCommand {
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      String answer = node.send("GET", "/health/live");
+      var _ = parse(answer);
+      print(answer, "PONG");
+    }
   }
 }

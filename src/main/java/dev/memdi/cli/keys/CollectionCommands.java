@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.cli.client.Pages;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -8,7 +8,6 @@ import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeSignIn;
-import dev.memdi.cli.client.Pages;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;

@@ -1,10 +1,12 @@
 package dev.memdi.cli.keys;
 
 import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.cli.terminal.UndecodedText;
 import dev.memdi.config.TextFile;
+import dev.memdi.json.AccessJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -19,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -26,7 +29,9 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.terminal.Terminal;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Parameters;
 
 /** Reads commands from a terminal or from a file, and runs them one after the other. */
 final class Repl {
@@ -114,7 +119,7 @@ final class Repl {
 
   /** All commands, or only the one of this name. */
   private CommandLine commands(String name) {
-    Object use = new UseKeyspaceCommand(used -> environment.put(KeyCommand.KEYSPACE, used));
+    Object use = new Use(used -> environment.put(KeyCommand.KEYSPACE, used));
     return CliCommand.create(environment, streams, List.of(use), name);
   }
 
@@ -239,5 +244,35 @@ final class Repl {
       return ExitCode.OK;
     }
     throw e;
+  }
+
+  @Command(name = "use", description = "Changes the keyspace.")
+  static final class Use extends ClusterCommand {
+    private final Consumer<String> select;
+
+    @Parameters(paramLabel = "KEYSPACE", description = "Its name.")
+    private String name = "";
+
+    Use(Consumer<String> select) {
+
+      this.select = select;
+    }
+
+    /** Asks for the user's rights, since every user may read these, but not the cluster's state. */
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      List<String> usable =
+          node.get("/access/me", AccessJson.class).keyspaces().stream()
+              .map(AccessJson.Keys::keyspace)
+              .toList();
+      if (!usable.contains(name)) {
+        throw new NodeClient.RefusedException(
+            400,
+            false,
+            "there is no keyspace '%s' that you may use; there are: %s"
+                .formatted(name, usable.isEmpty() ? "none" : String.join(", ", usable)));
+      }
+      select.accept(name);
+    }
   }
 }

@@ -2,9 +2,7 @@ package dev.memdi.cli.local;
 
 import dev.memdi.api.Durability;
 import dev.memdi.cli.server.ConfigFile;
-import dev.memdi.cli.server.DurabilityWord;
 import dev.memdi.cli.server.NodeOptions;
-import dev.memdi.cli.server.SettingOption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -95,7 +93,7 @@ public final class LocalCommand implements Callable<Integer> {
   @Option(
       names = "--durability",
       paramLabel = "WORD",
-      converter = DurabilityWord.class,
+      converter = NodeOptions.DurabilityWord.class,
       description =
           "When a replica acknowledges a write: memory (in memory only, the same as --in-memory),"
               + " async (in memory, and on disk soon after) or sync (on disk; the default).")
@@ -118,9 +116,9 @@ public final class LocalCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      converter = SettingOption.Converter.class,
+      converter = NodeOptions.Setting.Converter.class,
       description = "Any other setting, for all nodes. Can be repeated.")
-  private List<SettingOption> settings = List.of();
+  private List<NodeOptions.Setting> settings = List.of();
 
   /**
    * Creates the command.
@@ -176,7 +174,9 @@ public final class LocalCommand implements Callable<Integer> {
     if (inMemory && durability.filter(chosen -> chosen != Durability.MEMORY).isPresent()) {
       throw new ParameterException(
           spec.commandLine(),
-          "--in-memory and --durability " + DurabilityWord.of(durability.get()) + ": choose one");
+          "--in-memory and --durability "
+              + NodeOptions.DurabilityWord.of(durability.get())
+              + ": choose one");
     }
     checkRange("--base-http-port", baseHttpPort);
     checkRange("--base-resp-port", baseRespPort);
@@ -223,7 +223,7 @@ public final class LocalCommand implements Callable<Integer> {
     if (onDisk) {
       options.addAll(List.of("--data", data.resolve(name).toString()));
       durability.ifPresent(
-          chosen -> options.addAll(List.of("--durability", DurabilityWord.of(chosen))));
+          chosen -> options.addAll(List.of("--durability", NodeOptions.DurabilityWord.of(chosen))));
     }
     if (secure) {
       options.addAll(new LocalSecurity(accessFiles()).options(name));
@@ -237,7 +237,7 @@ public final class LocalCommand implements Callable<Integer> {
         baseClusterPort + index,
         secure,
         logs.resolve(name + ".log"),
-        ThisJvm.running(mainClass),
+        LocalNode.jvmRunning(mainClass),
         options);
   }
 }

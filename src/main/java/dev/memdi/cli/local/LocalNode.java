@@ -4,6 +4,7 @@ import dev.memdi.cli.server.ParentWatch;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -33,6 +34,10 @@ record LocalNode(
     List<String> program,
     List<String> options) {
   private static final int TAIL_LINES = 20;
+
+  /** Options that two JVMs cannot share: a debugger's port, and the names of output files. */
+  private static final List<String> UNSHARED =
+      List.of("-agentlib:jdwp", "-Xrunjdwp", "-XX:AOTCacheOutput", "-XX:AOTMode", "-Xlog:gc");
 
   LocalNode {
     program = List.copyOf(program);
@@ -103,5 +108,20 @@ record LocalNode(
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns a command that runs {@code mainClass} with this JVM's options, and no arguments. */
+  static List<String> jvmRunning(Class<?> mainClass) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(sharedJvmOptions(ManagementFactory.getRuntimeMXBean().getInputArguments()));
+    command.add("-cp");
+    command.add(System.getProperty("java.class.path"));
+    command.add(mainClass.getName());
+    return command;
+  }
+
+  static List<String> sharedJvmOptions(List<String> options) {
+    return options.stream().filter(o -> UNSHARED.stream().noneMatch(o::startsWith)).toList();
   }
 }

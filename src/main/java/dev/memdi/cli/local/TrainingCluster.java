@@ -2,7 +2,6 @@ package dev.memdi.cli.local;
 
 import com.typesafe.config.Config;
 import dev.memdi.api.Durability;
-import dev.memdi.cli.server.DurabilityWord;
 import dev.memdi.cli.server.NodeOptions;
 import java.io.File;
 import java.io.IOException;
@@ -126,7 +125,7 @@ public final class TrainingCluster {
         .with("memdi.node.resp.port", redis.get(node), ORIGIN)
         .with("memdi.cluster.port", cluster.get(node), ORIGIN)
         .with("memdi.cluster.seeds", cluster.stream().map(p -> "127.0.0.1:" + p).toList(), ORIGIN)
-        .with("memdi.cluster.durability", DurabilityWord.of(durability), ORIGIN)
+        .with("memdi.cluster.durability", NodeOptions.DurabilityWord.of(durability), ORIGIN)
         .readOverDefaults();
   }
 

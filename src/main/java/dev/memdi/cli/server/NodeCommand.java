@@ -3,6 +3,8 @@ package dev.memdi.cli.server;
 import com.typesafe.config.Config;
 import dev.memdi.api.Durability;
 import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -127,7 +129,7 @@ public final class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--durability",
       paramLabel = "WORD",
-      converter = DurabilityWord.class,
+      converter = NodeOptions.DurabilityWord.class,
       description =
           "When a replica acknowledges a write: memory (in memory only), async (in memory, and on"
               + " disk soon after) or sync (on disk). The same on every node; async and sync need"
@@ -144,9 +146,9 @@ public final class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      converter = SettingOption.Converter.class,
+      converter = NodeOptions.Setting.Converter.class,
       description = "Any other setting, such as --set memdi.cluster.expect=1. Can be repeated.")
-  private List<SettingOption> settings = List.of();
+  private List<NodeOptions.Setting> settings = List.of();
 
   @Option(
       names = "--check",
@@ -181,7 +183,7 @@ public final class NodeCommand implements Callable<Integer> {
     Logger log = LoggerFactory.getLogger(NodeCommand.class); // before several threads need it
     doubts.forEach(log::warn);
     start.start(whole);
-    Exposure.warning(whole).ifPresent(log::warn);
+    exposureWarning(whole).ifPresent(log::warn);
     G1Heap.watch();
     return 0;
   }
@@ -191,7 +193,7 @@ public final class NodeCommand implements Callable<Integer> {
     Consumer<String> warn = warning -> out.println("warning: " + warning);
     doubts.forEach(warn); // they may explain a problem
     check.run(whole).forEach(warn);
-    Exposure.warning(whole).ifPresent(warn);
+    exposureWarning(whole).ifPresent(warn);
     out.println("The configuration of node " + name(whole) + " is valid.");
   }
 
@@ -221,7 +223,7 @@ public final class NodeCommand implements Callable<Integer> {
     dns.ifPresent(name -> flags.with("memdi.cluster.dns", name, "--dns"));
     data.ifPresent(directory -> keepIn(directory, flags, file));
     durability.ifPresent(
-        chosen -> flags.with(DURABILITY, DurabilityWord.of(chosen), "--durability"));
+        chosen -> flags.with(DURABILITY, NodeOptions.DurabilityWord.of(chosen), "--durability"));
     warmUp.ifPresent(time -> flags.with("memdi.node.warm-up", time, "--warm-up"));
     settings.forEach(flags::set);
     Config whole = flags.read(file);
@@ -235,6 +237,28 @@ public final class NodeCommand implements Callable<Integer> {
     boolean chosen = file.map(read -> read.hasPath(DURABILITY)).orElse(false);
     if (!chosen && durability.isEmpty()) {
       flags.with(DURABILITY, "sync", "--data");
+    }
+  }
+
+  /**
+   * Warns if other machines can reach the cluster port. The node checks its client ports itself.
+   */
+  static Optional<String> exposureWarning(Config config) {
+    String cluster = config.getString("memdi.cluster.host");
+    return isLoopback(cluster) || !config.getString("memdi.tls.cert-file").isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "memdi.cluster.host is "
+                + cluster
+                + ": without TLS (memdi.tls), anyone who can connect to this port can join the"
+                + " cluster. Keep it on a private network.");
+  }
+
+  private static boolean isLoopback(String host) {
+    try {
+      return InetAddress.getByName(host).isLoopbackAddress();
+    } catch (UnknownHostException e) {
+      return false;
     }
   }
 }

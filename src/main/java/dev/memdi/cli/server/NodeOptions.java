@@ -5,10 +5,16 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValueFactory;
+import dev.memdi.api.Durability;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * Builds the configuration of a node. In order of precedence: the command line, system properties,
@@ -27,7 +33,7 @@ public final class NodeOptions {
   }
 
   /** Adds the value of a {@code --set}. */
-  void set(SettingOption setting) {
+  void set(Setting setting) {
     with(setting.key() + " = " + setting.value(), "--set " + setting.key());
   }
 
@@ -97,5 +103,48 @@ public final class NodeOptions {
             ConfigValueFactory.fromAnyRef(
                 "[" + host + "]", config.getValue(CANONICAL_HOST).origin().description()))
         : config;
+  }
+
+  /** A setting from {@code --set}: {@code key=value}, or {@code key: value} as in a file. */
+  public record Setting(String key, String value) {
+
+    /** Parses the text of the option for picocli. */
+    public static final class Converter implements ITypeConverter<Setting> {
+      @Override
+      public Setting convert(String text) {
+        int sign = 0;
+        while (sign < text.length() && text.charAt(sign) != '=' && text.charAt(sign) != ':') {
+          sign++;
+        }
+        String key = text.substring(0, sign).strip();
+        if (key.isEmpty() || sign == text.length()) {
+          throw new TypeConversionException(
+              "'" + text + "': expected KEY=VALUE, as in memdi.cluster.expect=1");
+        }
+        return new Setting(key, text.substring(sign + 1).strip());
+      }
+    }
+  }
+
+  /** Converts between a durability and its name in the settings. */
+  public static final class DurabilityWord implements ITypeConverter<Durability> {
+    @Override
+    public Durability convert(String word) {
+      return Stream.of(Durability.values())
+          .filter(durability -> of(durability).equals(word))
+          .findFirst()
+          .orElseThrow(() ->
+              new TypeConversionException(
+                  "'%s' is not %s"
+                      .formatted(
+                          word,
+                          Stream.of(Durability.values())
+                              .map(DurabilityWord::of)
+                              .collect(Collectors.joining(" or ")))));
+    }
+
+    public static String of(Durability durability) {
+      return durability.name().toLowerCase(Locale.ROOT);
+    }
   }
 }

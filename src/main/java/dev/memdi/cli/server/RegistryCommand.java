@@ -50,9 +50,9 @@ public final class RegistryCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      converter = SettingOption.Converter.class,
+      converter = NodeOptions.Setting.Converter.class,
       description = "Any other setting. Can be repeated.")
-  private List<SettingOption> settings = List.of();
+  private List<NodeOptions.Setting> settings = List.of();
 
   @Option(names = ParentWatch.OPTION, hidden = true)
   private boolean stopWithParent;

@@ -50,7 +50,7 @@ class ClusterCommandsTest {
 
   /** Whether a node's copy of the catalog has all nodes. */
   private static boolean hasWholeCatalog(String url) {
-    return run(Ended.with(ALICE, new NodesCommand()), url)
+    return run(Ended.with(ALICE, new MembershipCommands.Nodes()), url)
             .out()
             .lines()
             .filter(line -> line.matches("node-\\d +up .*"))
@@ -101,18 +101,18 @@ class ClusterCommandsTest {
             .findFirst()
             .orElseThrow();
 
-    assertThat(run(Ended.with(ALICE, new MovesCommand()), first).out())
+    assertThat(run(Ended.with(ALICE, new ShardCommands.Moves()), first).out())
         .startsWith("No replica is moving.\n");
-    Ended order = run(Ended.with(ALICE, new MoveCommand()), first, "0", from, to);
+    Ended order = run(Ended.with(ALICE, new ShardCommands.Move()), first, "0", from, to);
     assertThat(order)
         .isEqualTo(new Ended(0, "shard 0 moves from %s to %s\n".formatted(from, to), ""));
 
-    Ended wait = run(Ended.with(ALICE, new MovesCommand()), last, "--wait");
+    Ended wait = run(Ended.with(ALICE, new ShardCommands.Moves()), last, "--wait");
     assertThat(wait.code()).as(wait.err()).isZero();
     assertThat(wait.out()).isEqualTo("All moves have ended.\n");
 
     assertThat(members()).contains(to).doesNotContain(from).hasSize(3);
-    assertThat(run(Ended.with(ALICE, new OperationsCommand()), first).out().lines())
+    assertThat(run(Ended.with(ALICE, new MonitoringCommands.Operations()), first).out().lines())
         .anyMatch(line ->
             line.matches(
                 "\\d+ +\\S+Z +node-0 +alice +move-replica +shard 0 from %s to %s"
@@ -121,20 +121,20 @@ class ClusterCommandsTest {
 
   @Test
   void topShowsWhatEachNodeDoes() {
-    Ended top = whenWell(Ended.with(ALICE, new TopCommand()), first);
+    Ended top = whenWell(Ended.with(ALICE, new MonitoringCommands.Top()), first);
 
     assertThat(top.err()).isEmpty();
     assertThat(top.out().lines().findFirst().orElseThrow()).startsWith("All is well");
     assertThat(top.out())
         .contains("NODE    REQUESTS/S")
         .containsPattern("node-3 +\\d+ .* of .* of .* \\d\n");
-    assertThat(run(Ended.with(ALICE, new TopCommand()), first, "--json").out())
+    assertThat(run(Ended.with(ALICE, new MonitoringCommands.Top()), first, "--json").out())
         .startsWith("{\"nodes\":[");
   }
 
   @Test
   void statusIsASentence() {
-    assertThat(whenWell(Ended.with(ALICE, new StatusCommand()), last))
+    assertThat(whenWell(Ended.with(ALICE, new MonitoringCommands.Health()), last))
         .isEqualTo(
             new Ended(
                 0,
@@ -146,29 +146,32 @@ class ClusterCommandsTest {
   void theFirstNodeThatCanBeReachedIsAsked() {
     String dead = "http://127.0.0.1:" + Ports.free();
 
-    assertThat(whenWell(Ended.with(ALICE, new StatusCommand()), dead + "," + last).code()).isZero();
-    assertThat(run(Ended.with(ALICE, new StatusCommand()), dead + "," + dead).err())
+    assertThat(
+            whenWell(Ended.with(ALICE, new MonitoringCommands.Health()), dead + "," + last).code())
+        .isZero();
+    assertThat(run(Ended.with(ALICE, new MonitoringCommands.Health()), dead + "," + dead).err())
         .startsWith("memdi: %s/, %s/: cannot connect: ".formatted(dead, dead));
   }
 
   @Test
   void anotherNodeLeadsAShardWhenAskedTo() {
     String next = members().iterator().next();
-    assertThat(run(Ended.with(ALICE, new LeadCommand()), first, "0", next).out())
+    assertThat(run(Ended.with(ALICE, new ShardCommands.Lead()), first, "0", next).out())
         .contains(next)
         .contains("shard 0");
-    assertThat(run(Ended.with(ALICE, new LeadCommand()), first, "0", "nobody").err())
+    assertThat(run(Ended.with(ALICE, new ShardCommands.Lead()), first, "0", "nobody").err())
         .isEqualTo("memdi: there is no node nobody\n");
   }
 
   @Test
   void nodesAndShardsAreTables() {
-    List<String> nodes = run(Ended.with(ALICE, new NodesCommand()), first).out().lines().toList();
+    List<String> nodes =
+        run(Ended.with(ALICE, new MembershipCommands.Nodes()), first).out().lines().toList();
     assertThat(nodes.getFirst()).matches("NODE +STATE +ZONE +MEMORY +DISK +REPLICAS +LEADERS");
     assertThat(nodes.subList(1, 5))
         .allMatch(line -> line.matches("node-\\d +up +\\S+ +\\S+ \\w+ of .*iB +.* [01] +[01]"));
     assertThat(nodes.subList(1, 5)).filteredOn(line -> line.matches(".* 1 +1")).hasSize(1);
-    assertThat(run(Ended.with(ALICE, new ShardsCommand()), last).out())
+    assertThat(run(Ended.with(ALICE, new ShardCommands.Shards()), last).out())
         .matches(
             "SHARD +KEYSPACE +LEADER +REPLICAS +MOVING TO +KEYS +SIZE +LAST CHANGE\n"
                 + "0 +default +node-\\d +node-\\d,node-\\d,node-\\d +\\S+ +0 +0 B +\\S.*\n");
@@ -214,45 +217,51 @@ class ClusterCommandsTest {
   @Test
   void aSettingIsChangedListedAndTakenBack() {
     String timeout = "memdi.requests.timeout";
-    assertThat(run(Ended.with(ALICE, new SettingsCommand()), last).out())
+    assertThat(run(Ended.with(ALICE, new SettingCommands.Show()), last).out())
         .isEqualTo("No setting was changed for the cluster.\n");
-    assertThat(run(Ended.with(ALICE, new ChangeSettingCommand()), first, timeout, "9s"))
+    assertThat(run(Ended.with(ALICE, new SettingCommands.Change()), first, timeout, "9s"))
         .isEqualTo(new Ended(0, timeout + " = 9s for the cluster\n", ""));
     String table = "SETTING                 VALUE  DIFFERS\n" + timeout + "  9s     -\n";
     Await.until(
         "the setting at another node",
         () -> {
-          String shown = run(Ended.with(ALICE, new SettingsCommand()), last).out();
+          String shown = run(Ended.with(ALICE, new SettingCommands.Show()), last).out();
           return Await.unless(shown.equals(table), shown);
         });
     assertThat(cluster.node(3).administration().settings().toCompletableFuture().join())
         .containsExactly(new ClusterSetting(timeout, "9s", new TreeMap<>()));
 
-    assertThat(run(Ended.with(ALICE, new ChangeSettingCommand()), first, timeout, "61s").err())
+    assertThat(run(Ended.with(ALICE, new SettingCommands.Change()), first, timeout, "61s").err())
         .startsWith(
             "memdi: %s = \"61s\": must be positive and at most 1 minute".formatted(timeout));
     assertThat(
-            run(Ended.with(ALICE, new ChangeSettingCommand()), first, "memdi.raft.lease", "1s")
+            run(Ended.with(ALICE, new SettingCommands.Change()), first, "memdi.raft.lease", "1s")
                 .err())
         .contains("can't change while nodes run");
-    assertThat(run(Ended.with(ALICE, new ChangeSettingCommand()), first, timeout).code())
+    assertThat(run(Ended.with(ALICE, new SettingCommands.Change()), first, timeout).code())
         .isEqualTo(2);
 
     assertThat(
-            run(Ended.with(ALICE, new ChangeSettingCommand()), last, timeout, "--default").code())
+            run(Ended.with(ALICE, new SettingCommands.Change()), last, timeout, "--default").code())
         .isZero();
-    assertThat(run(Ended.with(ALICE, new SettingsCommand()), last).out())
+    assertThat(run(Ended.with(ALICE, new SettingCommands.Show()), last).out())
         .startsWith("No setting was changed");
-    assertThat(run(Ended.with(ALICE, new ChangeSettingCommand()), last, timeout, "--default").err())
+    assertThat(
+            run(Ended.with(ALICE, new SettingCommands.Change()), last, timeout, "--default").err())
         .isEqualTo("memdi: " + timeout + " is not set for the cluster\n");
   }
 
   @Test
   void answersCanBePrintedAsTheNodeGaveThem() {
-    assertThat(run(Ended.with(ALICE, new MovesCommand()), first, "--json").out())
+    assertThat(run(Ended.with(ALICE, new ShardCommands.Moves()), first, "--json").out())
         .isEqualTo("{\"moves\":[]}\n");
     assertThat(
-            run(Ended.with(ALICE, new OperationsCommand()), first, "--json", "--from", "1000000000")
+            run(
+                    Ended.with(ALICE, new MonitoringCommands.Operations()),
+                    first,
+                    "--json",
+                    "--from",
+                    "1000000000")
                 .out())
         .isEqualTo("{\"operations\":[],\"next\":1000000000}\n");
   }
@@ -261,10 +270,10 @@ class ClusterCommandsTest {
   void whatIsImpossibleIsExplained() {
     for (Ended refused :
         List.of(
-            run(Ended.with(ALICE, new MoveCommand()), first, "7", "node-0", "node-1"),
-            run(Ended.with(ALICE, new MoveCommand()), first, "--undo", "0"),
-            run(Ended.with(ALICE, new RemoveCommand()), first, ""),
-            run(Ended.with(ALICE, new RemoveCommand()), first, "node-9"))) {
+            run(Ended.with(ALICE, new ShardCommands.Move()), first, "7", "node-0", "node-1"),
+            run(Ended.with(ALICE, new ShardCommands.Move()), first, "--undo", "0"),
+            run(Ended.with(ALICE, new MembershipCommands.Remove()), first, ""),
+            run(Ended.with(ALICE, new MembershipCommands.Remove()), first, "node-9"))) {
       assertThat(refused.code()).isEqualTo(1);
       assertThat(refused.out()).isEmpty();
       assertThat(refused.err())
@@ -276,7 +285,8 @@ class ClusterCommandsTest {
   /** Nodes name the parameters of their routes. */
   @Test
   void aRefusedRemovalNamesTheOptionOfTheCommand() {
-    Ended alive = run(Ended.with(ALICE, new RemoveCommand()), first, "node-1", "--gone");
+    Ended alive =
+        run(Ended.with(ALICE, new MembershipCommands.Remove()), first, "node-1", "--gone");
     assertThat(alive.code()).isEqualTo(1);
     assertThat(alive.err())
         .isEqualTo("memdi: node-1 answers, so its process is running: remove it without --gone\n");
@@ -285,10 +295,10 @@ class ClusterCommandsTest {
   @Test
   void whoMayNotIsTold() {
     Map<String, String> bob = Map.of("MEMDI_USER", "bob", "MEMDI_SECRET", "b0b");
-    assertThat(run(Ended.with(bob, new MovesCommand()), first).code()).isZero();
-    assertThat(run(Ended.with(bob, new RemoveCommand()), first, "node-1").err())
+    assertThat(run(Ended.with(bob, new ShardCommands.Moves()), first).code()).isZero();
+    assertThat(run(Ended.with(bob, new MembershipCommands.Remove()), first, "node-1").err())
         .contains("bob does not have the right 'operate'", "sign in as another user");
-    Ended nobody = run(new MovesCommand(), first);
+    Ended nobody = run(new ShardCommands.Moves(), first);
     assertThat(nobody.code()).isEqualTo(1);
     assertThat(nobody.err()).contains("set MEMDI_USER and MEMDI_SECRET");
   }
@@ -296,8 +306,9 @@ class ClusterCommandsTest {
   @Test
   void urlCanComeFromTheEnvironment() {
     Map<String, String> environment = Map.of("MEMDI_URL", first.replace("//", "//alice:s3cret@"));
-    assertThat(Ended.run(Ended.with(environment, new MovesCommand())).code()).isZero();
-    Ended wrong = Ended.run(Ended.with(Map.of("MEMDI_URL", "localhost"), new MovesCommand()));
+    assertThat(Ended.run(Ended.with(environment, new ShardCommands.Moves())).code()).isZero();
+    Ended wrong =
+        Ended.run(Ended.with(Map.of("MEMDI_URL", "localhost"), new ShardCommands.Moves()));
     assertThat(wrong.code()).isEqualTo(2);
     assertThat(wrong.err()).contains("MEMDI_URL localhost: expected the address of a node");
   }
@@ -305,18 +316,24 @@ class ClusterCommandsTest {
   @Test
   void nodeThatIsNotThereIsNamed() throws Exception {
     String nowhere = "http://127.0.0.1:" + Ports.free();
-    Ended ended = run(new MovesCommand(), nowhere, "--wait");
+    Ended ended = run(new ShardCommands.Moves(), nowhere, "--wait");
     assertThat(ended.code()).isEqualTo(1);
     assertThat(ended.err()).contains(nowhere, "cannot connect", "name a running node with --at");
   }
 
   @Test
   void wrongCommandLinesAreExplained() {
-    assertThat(run(Ended.with(ALICE, new MoveCommand()), first, "0", "node-0"))
+    assertThat(run(Ended.with(ALICE, new ShardCommands.Move()), first, "0", "node-0"))
         .satisfies(ended -> assertThat(ended.code()).isEqualTo(2))
         .satisfies(ended -> assertThat(ended.err()).contains("name the shard and two nodes"));
     assertThat(
-            run(Ended.with(ALICE, new MoveCommand()), first, "--undo", "0", "node-0", "node-1")
+            run(
+                    Ended.with(ALICE, new ShardCommands.Move()),
+                    first,
+                    "--undo",
+                    "0",
+                    "node-0",
+                    "node-1")
                 .err())
         .contains("--undo takes a shard and no nodes");
   }

@@ -70,17 +70,17 @@ class KeyspaceCommandTest {
   }
 
   private void create(String... arguments) {
-    assertThat(orders(new CreateKeyspaceCommand(), arguments))
+    assertThat(orders(new KeyspaceCommand.Create(), arguments))
         .isEqualTo("keyspace %s is created\n".formatted(arguments[0]));
   }
 
   private void assertQuota(String name, String expected) {
-    assertThat(orders(new QuotaCommand(), name))
+    assertThat(orders(new KeyspaceCommand.Limit(), name))
         .isEqualTo("keyspace %s has %s\n".formatted(name, expected));
   }
 
   private void drop(String name) {
-    assertThat(orders(new DropKeyspaceCommand(), name, "--yes"))
+    assertThat(orders(new KeyspaceCommand.Drop(), name, "--yes"))
         .isEqualTo("keyspace %s is dropped\n".formatted(name));
   }
 
@@ -90,10 +90,10 @@ class KeyspaceCommandTest {
     Await.until(
         "the sizes, which leaders report",
         () -> {
-          String list = orders(new ListKeyspacesCommand());
+          String list = orders(new KeyspaceCommand.ListAll());
           return Await.unless(list.matches("(?s).*carts .* 0     0 B\n.*"), list);
         });
-    assertThat(orders(new ListKeyspacesCommand()))
+    assertThat(orders(new KeyspaceCommand.ListAll()))
         .isEqualTo(
             """
             KEYSPACE  MODE        SHARDS  COPIES  DURABILITY  ACK     READ          MERGE  QUOTA    KEYS  SIZE
@@ -102,13 +102,16 @@ class KeyspaceCommandTest {
             presence  leaderless  -       -       memory      quorum  one           last   -        1     6 B
             """);
 
-    assertThat(orders(new QuotaCommand(), "carts", "--keys", "9", "--writes-per-second", "5"))
+    assertThat(
+            orders(new KeyspaceCommand.Limit(), "carts", "--keys", "9", "--writes-per-second", "5"))
         .isEqualTo("keyspace carts has a quota of 9 keys, 5 writes per second\n");
     assertQuota("carts", "a quota of 9 keys, 5 writes/s");
     String limits = "keyspace carts has a quota of 9 keys, 5 writes/s\n";
-    assertThat(orders(new QuotaCommand(), "carts")).as("it is only shown").isEqualTo(limits);
+    assertThat(orders(new KeyspaceCommand.Limit(), "carts"))
+        .as("it is only shown")
+        .isEqualTo(limits);
 
-    assertThat(orders(new QuotaCommand(), "carts", "--none"))
+    assertThat(orders(new KeyspaceCommand.Limit(), "carts", "--none"))
         .isEqualTo("keyspace carts has no quota\n");
     assertQuota("carts", "no quota");
     drop("carts");
@@ -117,11 +120,11 @@ class KeyspaceCommandTest {
   @Test
   void aLeaderlessKeyspaceHasSettingsOfItsOwn() {
     create("notes", "--mode", "leaderless", "--copies", "2", "--merge", "siblings", "--ack", "one");
-    assertThat(orders(new ListKeyspacesCommand()))
+    assertThat(orders(new KeyspaceCommand.ListAll()))
         .containsPattern("notes +leaderless +- +2 +memory +one +one +siblings +- +0 +0 B\n");
     assertThat(
             orders(
-                new CreateKeyspaceCommand(),
+                new KeyspaceCommand.Create(),
                 "notes",
                 "--mode=leaderless",
                 "--copies=2",
@@ -154,44 +157,45 @@ class KeyspaceCommandTest {
   void aWrongCombinationIsRefused(String options, String why) {
     Ended ended =
         run(
-            new CreateKeyspaceCommand(),
+            new KeyspaceCommand.Create(),
             Stream.concat(Stream.of("wrong"), Stream.of(options.split(" ")))
                 .toArray(String[]::new));
     assertThat(ended.code()).isNotZero();
     assertThat(ended.err()).contains(why);
-    assertThat(orders(new ListKeyspacesCommand())).doesNotContain("wrong");
+    assertThat(orders(new KeyspaceCommand.ListAll())).doesNotContain("wrong");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"default", "presence"})
   void aNameOfTheConfigurationIsTaken(String name) {
-    assertThat(run(new CreateKeyspaceCommand(), name, "--mode=leaderless").err())
+    assertThat(run(new KeyspaceCommand.Create(), name, "--mode=leaderless").err())
         .isEqualTo("memdi: keyspace %s is in memdi.keyspaces already\n".formatted(name));
   }
 
   @Test
   void whatIsImpossibleIsSaid() {
-    assertThat(run(new DropKeyspaceCommand(), "default", "--yes"))
+    assertThat(run(new KeyspaceCommand.Drop(), "default", "--yes"))
         .satisfies(ended -> assertThat(ended.code()).isEqualTo(1))
         .satisfies(ended -> assertThat(ended.err()).contains("is in memdi.keyspaces"));
-    assertThat(run(new DropKeyspaceCommand(), "carts"))
+    assertThat(run(new KeyspaceCommand.Drop(), "carts"))
         .satisfies(ended -> assertThat(ended.code()).isEqualTo(2))
         .satisfies(ended -> assertThat(ended.err()).contains("add --yes"));
-    assertThat(run(new CreateKeyspaceCommand(), "a.b").err()).contains("is no name");
-    assertThat(run(new CreateKeyspaceCommand(), "a", "--ack", "disk").err())
+    assertThat(run(new KeyspaceCommand.Create(), "a.b").err()).contains("is no name");
+    assertThat(run(new KeyspaceCommand.Create(), "a", "--ack", "disk").err())
         .contains("needs durability=sync");
-    assertThat(run(new QuotaCommand(), "a", "--bytes", "much").err())
+    assertThat(run(new KeyspaceCommand.Limit(), "a", "--bytes", "much").err())
         .contains("is not a size such as 1GiB");
     for (String limit : List.of("--keys", "--bytes", "--writes-per-second")) {
-      assertThat(run(new QuotaCommand(), "default", limit, "0").err()).contains("0 is no limit");
+      assertThat(run(new KeyspaceCommand.Limit(), "default", limit, "0").err())
+          .contains("0 is no limit");
     }
-    assertThat(run(new QuotaCommand(), "default", "--none", "--keys", "1").err())
+    assertThat(run(new KeyspaceCommand.Limit(), "default", "--none", "--keys", "1").err())
         .contains("--none takes all limits away");
-    assertThat(run(new QuotaCommand(), "presence", "--keys", "1").err())
+    assertThat(run(new KeyspaceCommand.Limit(), "presence", "--keys", "1").err())
         .contains("keyspace presence has no leaders, and so no quota");
-    assertThat(run(new DropKeyspaceCommand(), "presence", "--yes").err())
+    assertThat(run(new KeyspaceCommand.Drop(), "presence", "--yes").err())
         .contains("presence is in memdi.keyspaces");
-    assertThat(run(new QuotaCommand(), "a"))
+    assertThat(run(new KeyspaceCommand.Limit(), "a"))
         .isEqualTo(new Ended(1, "", "memdi: there is no keyspace a\n"));
   }
 

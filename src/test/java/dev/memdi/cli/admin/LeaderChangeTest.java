@@ -36,14 +36,14 @@ class LeaderChangeTest {
   void statusIsWellIfTheShardHasALeaderAgain() {
     answer("/cluster/health", UNWELL, "{\"well\":true,\"summary\":\"All is well.\"}");
 
-    assertThat(run(new StatusCommand())).isEqualTo(new Ended(0, "All is well.\n", ""));
+    assertThat(run(new MonitoringCommands.Health())).isEqualTo(new Ended(0, "All is well.\n", ""));
   }
 
   @Test
   void statusReportsAProblemThatLasts() {
     answer("/cluster/health", UNWELL, UNWELL);
 
-    assertThat(run(new StatusCommand())).isEqualTo(new Ended(1, "Not well.\n", ""));
+    assertThat(run(new MonitoringCommands.Health())).isEqualTo(new Ended(1, "Not well.\n", ""));
   }
 
   @Test
@@ -53,7 +53,7 @@ class LeaderChangeTest {
     String placement = "{\"shards\":[{\"keyspace\":\"carts\",\"keys\":%s,\"bytes\":%s}]}";
     answer(PlacementJson.ROUTE, placement.formatted("null", "null"), placement.formatted(7, 13));
 
-    assertThat(run(new ListKeyspacesCommand()).out()).containsPattern("carts .* 7 +13 B");
+    assertThat(run(new KeyspaceCommand.ListAll()).out()).containsPattern("carts .* 7 +13 B");
   }
 
   @Test
@@ -61,7 +61,7 @@ class LeaderChangeTest {
     String keyspaces = "{\"unused\":[{\"keyspace\":\"carts\",\"nodes\":[\"n1\",\"n2\"]}]}";
     answer("/cluster/keyspaces", keyspaces, keyspaces);
 
-    assertThat(run(new ListKeyspacesCommand()).out())
+    assertThat(run(new KeyspaceCommand.ListAll()).out())
         .contains("keyspace carts has unused data on the disks of n1, n2", "keyspace drop carts");
   }
 

@@ -119,7 +119,7 @@ class LeaderlessBackupTest {
 
   /** The lines of these keyspaces in the list, without their sizes. */
   private static List<String> listed(String url) {
-    return Ended.run(new ListKeyspacesCommand(), "--at", url)
+    return Ended.run(new KeyspaceCommand.ListAll(), "--at", url)
         .out()
         .lines()
         .filter(line -> line.matches("(carts|lists|orders) .*"))
@@ -131,7 +131,7 @@ class LeaderlessBackupTest {
   private static void create(String url, String... arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of("--at", url));
     all.addAll(List.of(arguments));
-    Ended ended = Ended.run(new CreateKeyspaceCommand(), all.toArray(String[]::new));
+    Ended ended = Ended.run(new KeyspaceCommand.Create(), all.toArray(String[]::new));
     assertThat(ended.code()).as(ended.err()).isZero();
   }
 

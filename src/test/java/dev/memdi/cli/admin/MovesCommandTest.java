@@ -62,7 +62,7 @@ class MovesCommandTest {
           () -> {
             List<ReplicaMove> moves = now(administration.moves());
             moves.forEach(move -> move.copy().ifPresent(copy -> percents.add(copy.percent())));
-            shown.add(Ended.run(Ended.with(ALICE, new MovesCommand()), "--at", url).out());
+            shown.add(Ended.run(Ended.with(ALICE, new ShardCommands.Moves()), "--at", url).out());
             return Await.unless(moves.isEmpty(), moves.toString());
           });
 

@@ -49,13 +49,18 @@ class OperatorTablesTest {
 
   @Test
   void nodesHaveTheStatesOfTheConsoleAndAnEmptyOneIsDrained() throws IOException {
-    assertThat(column(NodesCommand.table(ClusterCommand.parse(PLACEMENT, PlacementJson.class)), 1))
+    assertThat(
+            column(
+                MembershipCommands.Nodes.table(
+                    ClusterCommand.parse(PLACEMENT, PlacementJson.class)),
+                1))
         .containsExactly("STATE", "up", "no answer", "down, no answer", "draining", "drained");
   }
 
   @Test
   void shardsSayWhereTheyMoveAndWhy() throws IOException {
-    TextTable table = ShardsCommand.table(ClusterCommand.parse(PLACEMENT, PlacementJson.class));
+    TextTable table =
+        ShardCommands.Shards.table(ClusterCommand.parse(PLACEMENT, PlacementJson.class));
 
     assertThat(column(table, 4)).containsExactly("MOVING TO", "-", "a,b");
     assertThat(column(table, 7)).containsExactly("LAST CHANGE", "-", "more room elsewhere");
@@ -64,9 +69,9 @@ class OperatorTablesTest {
   @Test
   void internalKeyspaceIsExplainedWhereItExists() throws IOException {
     StringWriter out = new StringWriter();
-    ShardsCommand.explainReferee(shardOf("default"), new PrintWriter(out));
+    ShardCommands.Shards.explainReferee(shardOf("default"), new PrintWriter(out));
     assertThat(out.toString()).isEmpty();
-    ShardsCommand.explainReferee(shardOf(".referee"), new PrintWriter(out));
+    ShardCommands.Shards.explainReferee(shardOf(".referee"), new PrintWriter(out));
     assertThat(out.toString()).contains("internal keyspace .referee", "conditional writes");
   }
 
@@ -74,7 +79,7 @@ class OperatorTablesTest {
   void everyReasonOfTheBalancerHasWords() {
     for (ShardAssignment.Reason reason : ShardAssignment.Reason.values()) {
       String word = reason.name().toLowerCase(Locale.ROOT);
-      assertThat(PlacementAnswer.reason(word).equals(word))
+      assertThat(PlacementText.reason(word).equals(word))
           .as(word)
           .isEqualTo(reason == ShardAssignment.Reason.OPERATOR);
     }
@@ -87,7 +92,8 @@ class OperatorTablesTest {
             "{\"nodes\": [{\"node\": \"a\", \"requestsPerSecond\": 7, \"processors\": 0.02}]}",
             LoadJson.class);
 
-    TextTable table = TopCommand.table(load, ClusterCommand.parse(PLACEMENT, PlacementJson.class));
+    TextTable table =
+        MonitoringCommands.Top.table(load, ClusterCommand.parse(PLACEMENT, PlacementJson.class));
 
     assertThat(column(table, 0)).containsExactly("NODE", "a", "b", "c", "d", "e");
     assertThat(column(table, 1)).startsWith("REQUESTS/S", "7", "no answer");

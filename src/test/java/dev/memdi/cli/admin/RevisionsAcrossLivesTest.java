@@ -83,11 +83,11 @@ class RevisionsAcrossLivesTest {
   @ParameterizedTest
   @ValueSource(strings = {"leader", "leaderless"})
   void revisionsGrowAndTokenGetsGapInKeyspaceThatIsCreatedAgain(String mode) throws Exception {
-    order(new CreateKeyspaceCommand(), mode, "--mode", mode);
+    order(new KeyspaceCommand.Create(), mode, "--mode", mode);
     String token = firstLine("keyspace=" + mode, "id: ");
     long before = write(mode);
-    order(new DropKeyspaceCommand(), mode, "--yes");
-    order(new CreateKeyspaceCommand(), mode, "--mode", mode);
+    order(new KeyspaceCommand.Drop(), mode, "--yes");
+    order(new KeyspaceCommand.Create(), mode, "--mode", mode);
     firstLine("keyspace=" + mode, "id: "); // a leaderless keyspace notes changes from now on
 
     assertThat(write(mode)).isGreaterThan(before);
@@ -107,15 +107,15 @@ class RevisionsAcrossLivesTest {
       }
       backup.finish();
     }
-    order(new CreateKeyspaceCommand(), "locks", "--shards", "3");
+    order(new KeyspaceCommand.Create(), "locks", "--shards", "3");
 
     Ended restore = Ended.run(new RestoreCommand(), "--to", url, file.toString());
 
     assertThat(restore.complaints()).isEmpty();
     long restored = write("locks");
     assertThat(restored).isGreaterThan(ahead);
-    order(new DropKeyspaceCommand(), "locks", "--yes");
-    order(new CreateKeyspaceCommand(), "locks", "--shards", "1");
+    order(new KeyspaceCommand.Drop(), "locks", "--yes");
+    order(new KeyspaceCommand.Create(), "locks", "--shards", "1");
     assertThat(write("locks")).isGreaterThan(restored);
   }
 

@@ -189,7 +189,7 @@ class BackupFileTest {
       Path cut = file(Arrays.copyOf(whole, length));
       assertThatThrownBy(() -> keys(cut))
           .as("%d of %d bytes", length, whole.length)
-          .isInstanceOf(DamagedBackupException.class)
+          .isInstanceOf(BackupReader.DamagedException.class)
           .hasMessageStartingWith(cut.toString())
           .hasMessageMatching("(?s).*(cut short|not a memdi backup).*");
     }
@@ -204,7 +204,7 @@ class BackupFileTest {
       Path file = file(damaged);
       assertThatThrownBy(() -> keys(file))
           .as("byte %d", at)
-          .isInstanceOf(DamagedBackupException.class);
+          .isInstanceOf(BackupReader.DamagedException.class);
     }
   }
 
@@ -221,7 +221,7 @@ class BackupFileTest {
     newer[PartCodec.MAGIC.length + 1] = 5;
     Path file = file(newer);
     assertThatThrownBy(() -> keys(file))
-        .isInstanceOf(DamagedBackupException.class)
+        .isInstanceOf(BackupReader.DamagedException.class)
         .hasMessageContaining("format version 5; this memdi reads versions 1 to 4");
   }
 

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.FixedAccess;
-import dev.memdi.cli.admin.CreateKeyspaceCommand;
-import dev.memdi.cli.admin.DropKeyspaceCommand;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.HttpOf;
+import dev.memdi.cli.admin.KeyspaceCommand;
 import dev.memdi.testkit.MemdiTestKit;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -44,7 +43,7 @@ class LimitedKeyspaceTest {
 
   private void create(String name) {
     order(
-        Ended.with(ALICE, new CreateKeyspaceCommand()),
+        Ended.with(ALICE, new KeyspaceCommand.Create()),
         name,
         "--mode=leaderless",
         "--merge=siblings");
@@ -83,7 +82,7 @@ class LimitedKeyspaceTest {
       String file = folder.resolve("backup").toString();
       Ended backup = Ended.run(Ended.with(ALICE, new BackupCommand()), "--from", url, file);
       assertThat(backup.out()).as(backup.err()).contains("1 key of 1 shard and 32 partitions");
-      order(Ended.with(ALICE, new DropKeyspaceCommand()), "carts", "--yes");
+      order(Ended.with(ALICE, new KeyspaceCommand.Drop()), "carts", "--yes");
       assertThat(ask("GET", "b:1", "carts").body()).contains("there is no keyspace 'carts'");
       Ended refused = Ended.run(Ended.with(ALICE, new RestoreCommand()), "--to", url, file);
       assertThat(refused.err()).contains("has no keyspace carts: nothing was written");

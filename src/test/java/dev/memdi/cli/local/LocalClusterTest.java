@@ -133,14 +133,14 @@ class LocalClusterTest {
   @Test
   void anotherJvmGetsTheOptionsOfThisOneThatCanBeShared() {
     assertThat(
-            ThisJvm.shared(
+            LocalNode.sharedJvmOptions(
                 List.of(
                     "-Xmx1g",
                     "-agentlib:jdwp=transport=dt_socket,address=5005",
                     "-XX:AOTCacheOutput=x.aot",
                     "-XX:AOTCache=x.aot")))
         .containsExactly("-Xmx1g", "-XX:AOTCache=x.aot");
-    assertThat(ThisJvm.running(LocalClusterTest.class))
+    assertThat(LocalNode.jvmRunning(LocalClusterTest.class))
         .startsWith(JAVA)
         .endsWith("-cp", System.getProperty("java.class.path"), LocalClusterTest.class.getName());
   }

@@ -21,7 +21,7 @@ class ExposureTest {
   }
 
   private static Optional<String> warning(String host) {
-    return Exposure.warning(
+    return NodeCommand.exposureWarning(
         ConfigFactory.parseString("memdi.cluster.host = " + host)
             .withFallback(ConfigFactory.load("reference.conf")));
   }

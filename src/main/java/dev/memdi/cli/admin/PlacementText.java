@@ -6,10 +6,10 @@ import java.io.PrintWriter;
 import java.util.Optional;
 
 /** Reads the parts of a node's answer about placement, as text for a terminal. */
-final class PlacementAnswer {
+final class PlacementText {
   static final String NO_ANSWER = "no answer";
 
-  private PlacementAnswer() {}
+  private PlacementText() {}
 
   static String bytes(Optional<Long> number) {
     return number.map(ProgressPrinter::bytes).orElse("");

@@ -1,10 +1,12 @@
-package dev.memdi.cli.client;
+package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
 
 /** Reads a list of keys, fields or members from a node, a page at a time. */
-public final class Pages {
+final class Pages {
   /** As many as a node returns at once by default. */
   private static final int PAGE = 100;
 
@@ -19,23 +21,23 @@ public final class Pages {
    * @param show the value of the parameter {@code show}; empty for none
    * @param limit of the elements of all pages
    */
-  public Pages(NodeClient node, String target, String show, long limit) {
+  Pages(NodeClient node, String target, String show, long limit) {
     this.node = node;
     this.target = target + (target.contains("?") ? "" : "?");
     this.show = show.isEmpty() ? "" : "&show=" + show;
     this.left = limit;
   }
 
-  public boolean hasNext() {
+  boolean hasNext() {
     return isFirst || (left > 0 && !after.isEmpty());
   }
 
   /** Whether the limit was reached before the end. */
-  public boolean isCut() {
+  boolean isCut() {
     return left <= 0 && !after.isEmpty();
   }
 
-  public JsonNode next() throws IOException {
+  JsonNode next() throws IOException {
     JsonNode page = ClusterCommand.parse(ask());
     isFirst = false;
     after = page.path("next").asText();

@@ -1,0 +1,145 @@
+package dev.memdi.cli.admin;
+
+import dev.memdi.api.ClusterPlacement;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.terminal.Confirmation;
+import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.json.PlacementJson;
+import dev.memdi.json.StatusJson;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that list, stop and remove nodes. */
+public final class MembershipCommands {
+  private MembershipCommands() {}
+
+  @Command(
+      name = "nodes",
+      description = {
+        "Lists the nodes of a cluster: how full they are, how many shards they hold a replica of, and"
+            + " how many they lead.",
+        "",
+        "STATE is up, or no answer. A node that was stopped in order is restarting, and one that has"
+            + " died is down. It is draining while its replicas move away, and then drained.",
+        "",
+        "Below is what the balancer is doing, what it can't move, and what anybody may do who reaches"
+            + " the node that answers.",
+        ""
+      })
+  public static final class Nodes extends ClusterCommand {
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      String answer = node.send("GET", PlacementJson.ROUTE);
+      if (printed(answer)) {
+        return;
+      }
+      PlacementJson placement = parse(answer, PlacementJson.class);
+      table(placement).print(out());
+      PlacementText.printBalancer(placement, out());
+      for (String warning : node.get("/cluster", StatusJson.Cluster.class).warnings()) {
+        out().println("warning: " + warning);
+      }
+    }
+
+    static TextTable table(PlacementJson placement) {
+      TextTable table =
+          new TextTable("NODE", "STATE", "ZONE", "MEMORY", "DISK", "REPLICAS", "LEADERS");
+      for (PlacementJson.Node node : placement.nodes()) {
+        table.add(
+            node.node(),
+            state(node),
+            node.zone(),
+            space(node.memory()),
+            space(node.disk()),
+            node.holds(),
+            node.leads());
+      }
+      return table;
+    }
+
+    /**
+     * In the words of the console. Membership notices a crash late, but a report is missing at
+     * once.
+     */
+    private static String state(PlacementJson.Node node) {
+      boolean answers = node.reachable() && node.memory().used().isPresent();
+      String state = node.drained().orElse(false) && node.holds() == 0 ? "drained" : node.state();
+      if (state.isEmpty() || state.equals("in")) {
+        return answers ? "up" : PlacementText.NO_ANSWER;
+      }
+      return answers ? state : state + ", " + PlacementText.NO_ANSWER;
+    }
+
+    private static String space(ClusterPlacement.Space space) {
+      String used = PlacementText.bytes(space.used());
+      String capacity = PlacementText.bytes(space.capacity());
+      return capacity.isEmpty() ? used : (used.isEmpty() ? "?" : used) + " of " + capacity;
+    }
+  }
+
+  @Command(
+      name = "stop",
+      description = {
+        "Stops the process of a node. Other nodes lead its shards first, so clients notice next to"
+            + " nothing.",
+        "",
+        "The node keeps its data and its place. Start it again as before. To take it out of the"
+            + " cluster for good, use memdi remove.",
+        ""
+      })
+  public static final class Stop extends ClusterCommand {
+    @Mixin private Confirmation confirmation;
+
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
+    private String name = "";
+
+    @Override
+    protected void run(NodeClient cluster) throws IOException {
+      confirmation.ask("Stop " + name + "?", err());
+      order(cluster, "POST", "/cluster/nodes/" + escape(name) + "/stop");
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = {
+        "Removes a node from the cluster. First its replicas move to other nodes, as far as these"
+            + " have room. Then its process ends.",
+        "",
+        "The command ends when the order is given. Repeat it to see the progress.",
+        ""
+      })
+  public static final class Remove extends ClusterCommand {
+    @Option(
+        names = "--gone",
+        description =
+            "The process of the node has ended for good. Only you can know that: if the node lives,"
+                + " it ends, and what it had in memory only is lost.")
+    private boolean gone;
+
+    @Mixin private Confirmation confirmation;
+
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
+    private String name = "";
+
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      confirmation.ask("Remove " + name + " from the cluster for good?", err());
+      order(
+          node,
+          "DELETE",
+          "/cluster/nodes/" + escape(name) + "?timeout=15s" + (gone ? "&gone=true" : ""));
+    }
+
+    @Override
+    protected String inWordsOfTheCommand(String message) {
+      return message
+          .replace("the request with gone=true", "the command with --gone")
+          .replace("gone=true", "--gone");
+    }
+  }
+}

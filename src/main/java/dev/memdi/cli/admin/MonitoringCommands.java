@@ -1,0 +1,151 @@
+package dev.memdi.cli.admin;
+
+import dev.memdi.api.Status;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.Retry;
+import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.cli.terminal.StandardStreams;
+import dev.memdi.cli.terminal.TextTable;
+import dev.memdi.json.HealthJson;
+import dev.memdi.json.LoadJson;
+import dev.memdi.json.OperationsJson;
+import dev.memdi.json.PlacementJson;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The commands that show a cluster's health, its load and its history. */
+public final class MonitoringCommands {
+  private MonitoringCommands() {}
+
+  @Command(
+      name = "status",
+      description = {
+        "Says whether the cluster is well: a write and a read would succeed in every keyspace, and"
+            + " every shard has all its copies. If it is not, says what is wrong and what still works,"
+            + " and ends with exit code 1.",
+        ""
+      })
+  public static final class Health extends ClusterCommand {
+    @Override
+    protected void run(NodeClient node) throws IOException, InterruptedException {
+      String answer = settled(node, "/cluster/health", HealthJson.class, HealthJson::well);
+      HealthJson health = parse(answer, HealthJson.class);
+      if (!printed(answer)) {
+        out().println(health.summary());
+        if (health.problems().size() > 1) {
+          health.problems().forEach(problem -> out().println("  " + problem));
+        }
+        health.warnings().forEach(warning -> out().println("Warning: " + warning));
+      }
+      if (!health.well()) {
+        fail();
+      }
+    }
+  }
+
+  @Command(
+      name = "top",
+      description = {
+        "Shows every two seconds what each node does, until Ctrl+C. If the output is no terminal, shows"
+            + " it once.",
+        "",
+        "MEDIAN and P99 are the latencies of requests for which the node had to ask a shard's leader."
+            + " CPU is the number of cores that it keeps busy.",
+        ""
+      })
+  public static final class Top extends ClusterCommand {
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    private static final String LOAD = "/cluster/load";
+
+    /** Moves the cursor to the first line, and clears what is below. */
+    private static final String CLEAR = "\u001b[H\u001b[J";
+
+    @Override
+    protected void run(NodeClient node) throws IOException, InterruptedException {
+      boolean repeats = !wantsJson() && StandardStreams.terminal().isPresent();
+      node.send("GET", LOAD); // nodes tell what they did since the last question
+      do {
+        Thread.sleep(PAUSE);
+        String answer = Retry.poll(node, LOAD);
+        if (printed(answer)) {
+          return;
+        }
+        HealthJson health = parse(Retry.poll(node, "/cluster/health"), HealthJson.class);
+        PlacementJson placement = parse(Retry.poll(node, PlacementJson.ROUTE), PlacementJson.class);
+        unguardedOut().print(repeats ? CLEAR : "");
+        out().println(health.summary());
+        out().println();
+        table(parse(answer, LoadJson.class), placement).print(out());
+        out().flush();
+      } while (repeats);
+    }
+
+    /** {@code load} has only the nodes that have answered, and {@code placement} has all. */
+    static TextTable table(LoadJson load, PlacementJson placement) {
+      TextTable table =
+          new TextTable("NODE", "REQUESTS/S", "MEDIAN", "P99", "CPU", "HEAP", "DATA", "LEADS");
+      for (LoadJson.Node node : load.nodes()) {
+        table.add(
+            node.node(),
+            number("%.0f", node.requestsPerSecond()),
+            number("%.1f ms", node.latencyMillis().flatMap(LoadJson.Latency::median)),
+            number("%.1f ms", node.latencyMillis().flatMap(LoadJson.Latency::p99)),
+            number("%.2f cores", node.processors()),
+            node.heap().map(Top::space),
+            space(node.memory()),
+            node.leads().size());
+      }
+      List<String> answering = load.nodes().stream().map(LoadJson.Node::node).toList();
+      for (PlacementJson.Node node : placement.nodes()) {
+        if (!answering.contains(node.node())) {
+          table.add(node.node(), PlacementText.NO_ANSWER, "", "", "", "", "", "");
+        }
+      }
+      return table;
+    }
+
+    private static Optional<String> number(String format, Optional<Double> number) {
+      return number.map(value -> String.format(Locale.ROOT, format, value));
+    }
+
+    private static String space(Status.Memory memory) {
+      return ProgressPrinter.bytes(memory.used()) + " of " + ProgressPrinter.bytes(memory.limit());
+    }
+  }
+
+  @Command(
+      name = "operations",
+      description = {
+        "Lists what was done to the cluster, the oldest first: nodes that joined, left or restarted,"
+            + " and the orders of operators.",
+        ""
+      })
+  public static final class Operations extends ClusterCommand {
+    @Option(
+        names = "--from",
+        paramLabel = "REVISION",
+        description = "Leave out what has a lower revision.")
+    private long from;
+
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      String answer = node.send("GET", "/cluster/operations?from=" + from);
+      if (printed(answer)) {
+        return;
+      }
+      TextTable table = new TextTable("REVISION", "TIME", "NODE", "USER", "ACTION", "TARGET");
+      for (OperationsJson.Operation done : parse(answer, OperationsJson.class).operations()) {
+        table.add(
+            done.revision(), done.at(), done.node(), done.user(), done.action(), done.target());
+      }
+      table.print(out());
+    }
+  }
+}
