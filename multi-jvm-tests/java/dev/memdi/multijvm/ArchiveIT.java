@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The archive runs for whoever unpacks it: in any folder, without the right to write there, and
- * with a Java that has no compiler.
+ * The unpacked archive runs for any user: in any folder, without write permission, and with a Java
+ * that has no compiler.
  */
 @Tag("long")
 class ArchiveIT {
@@ -80,7 +80,7 @@ class ArchiveIT {
     assertThat(TestCommand.run(memdi)).contains(System.getProperty("memdi.version"));
   }
 
-  /** Nobody may write there. */
+  /** Unpacks the archive into a read-only folder. */
   private static Path unpack(Path folder) throws Exception {
     Path installed = Files.createDirectory(folder.resolve("installed programs"));
     String archive = Packages.archive().toString();

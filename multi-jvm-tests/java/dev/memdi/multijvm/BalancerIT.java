@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nobody gives an order here: the cluster moves its replicas by itself. */
+/** The cluster moves its replicas by itself, without any operator's command. */
 @Tag("long")
 class BalancerIT {
   private static final int SHARDS = 4;

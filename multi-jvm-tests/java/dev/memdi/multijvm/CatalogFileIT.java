@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nodes that keep their copy of the catalog on disk. */
+/** Nodes keep their cached catalog on disk. */
 @Tag("long")
 class CatalogFileIT {
   private static final String SETTING = "/cluster/settings/memdi.limits.value";

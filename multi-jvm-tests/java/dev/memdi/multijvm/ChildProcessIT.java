@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The ground of every multi-JVM test: a child process finds memdi's classes. */
+/** A child process finds memdi's classes, which every process test relies on. */
 @Tag("long")
 class ChildProcessIT {
   @Test

@@ -27,7 +27,7 @@ final class Commands {
     return new Said(exitCode, text.toString());
   }
 
-  /** Orders a new catalog, and returns what the command has printed. */
+  /** Rebuilds the catalog, and returns the command's output. */
   static String rebuildCatalog(Node node) {
     return memdi(node, "catalog", "rebuild", "--yes").text();
   }

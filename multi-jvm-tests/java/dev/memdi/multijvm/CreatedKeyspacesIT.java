@@ -139,7 +139,7 @@ class CreatedKeyspacesIT {
       }
     }
 
-    /** What a node lacks of the acknowledged writes. */
+    /** Returns the acknowledged writes that a node lacks. */
     Set<String> missing(Node node) throws Exception {
       Set<String> missing = new TreeSet<>(acknowledged);
       JsonNode page = null;

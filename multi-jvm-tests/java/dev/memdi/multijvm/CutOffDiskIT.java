@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The power goes right after a start, and file systems lose what they may lose: a data directory
- * says whose it is all the same, and the first user keeps its secret.
+ * The power fails right after a start, and the file system loses all unsynced data. The data
+ * directory must still name its owner, and the first user must keep its secret.
  */
 @Tag("long")
 class CutOffDiskIT {

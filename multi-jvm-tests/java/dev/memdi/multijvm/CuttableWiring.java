@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A wire between every two nodes, in each direction, that can be cut.
+ * Connects each pair of nodes through two proxies that can be cut, one for each direction.
  *
- * <p>A node goes by a host name that is its own, and each JVM reads what these names mean from a
- * file of its own ({@code jdk.net.hosts.file}). So <em>b</em> means one wire to node a and another
- * to node c, and it is known at each who sends. The node itself listens at 127.0.0.1, the wires to
- * it at other addresses of the loopback network, at the same ports: its remoting's and its links'.
+ * <p>Each node has its own host name, and each JVM resolves these names with its own hosts file
+ * ({@code jdk.net.hosts.file}). So <em>b</em> resolves to one proxy on node a and to another on
+ * node c, and each proxy knows its sender. A node listens on 127.0.0.1. The proxies to it listen on
+ * other loopback addresses, on the node's ports for remoting and links.
  */
 final class CuttableWiring implements Wiring {
   private static final String SELF = "127.0.0.1";

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Bits turn in what a node wrote long ago. It says so, and the others make good for it. */
+/**
+ * Bits flip in an old part of a node's log. The node reports it, and recovers from the other nodes.
+ */
 @Tag("long")
 class DamagedLogIT {
   private static final int SEGMENTS = 4;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Nothing lies between the nodes. */
+/** Connects the nodes directly, without proxies. */
 final class DirectWiring implements Wiring {
   private final Map<String, Integer> ports = new TreeMap<>();
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Where the nodes of a cluster keep what they must not forget. */
+/** The storage for the data directories of a cluster's nodes. */
 interface Disks {
   /** Made ready for a cluster of these nodes; {@code folder} is for what belongs to it. */
   void open(List<String> nodes, Path folder) throws IOException, InterruptedException;

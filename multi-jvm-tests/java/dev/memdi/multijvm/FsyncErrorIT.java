@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The disk of a node says that it could not force what was written. The node may not count it as
- * held, nor trust that a later force makes it so.
+ * An fsync fails on a node. The node must not count the data as durable, and must not trust a later
+ * fsync to make it so.
  */
 @Tag("long")
 class FsyncErrorIT {

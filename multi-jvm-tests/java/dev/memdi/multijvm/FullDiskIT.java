@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node whose disk is full acknowledges nothing, stands in nobody's way, and comes back. */
+/** A node with a full disk acknowledges nothing, blocks no other node, and recovers. */
 @Tag("long")
 class FullDiskIT {
   private static final SmallDisks DISKS = new SmallDisks();
@@ -32,7 +32,7 @@ class FullDiskIT {
     int troubles = troubles(node);
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       DISKS.fill(node);
-      // it writes on in the segment that has its space set aside already
+      // it keeps writing to the segment whose space is already allocated
       Await.until(
           "the end of the room of " + node,
           () -> {

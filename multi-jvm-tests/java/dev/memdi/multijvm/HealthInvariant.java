@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node's health calls served takes a write and a read.
+ * Checks that a write and a read succeed wherever a node's health reports that keys are served.
  *
- * <p>Health describes one moment, and a leader may change right after it. So only a contradiction
- * that lasts is a violation: the requests must succeed, or the health must admit that they fail.
+ * <p>Health describes one moment, and a leader may change right after it. So only a lasting
+ * contradiction is a violation: the requests must succeed, or the health must report that they
+ * fail.
  */
 final class HealthInvariant {
   private static final ObjectMapper JSON = new ObjectMapper();

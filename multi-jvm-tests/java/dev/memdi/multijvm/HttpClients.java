@@ -44,7 +44,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** Clients at work, each on a thread of its own and each time at another node. */
+/** Concurrent HTTP clients. Each has its own thread, and sends each request to another node. */
 final class HttpClients implements AutoCloseable {
   private static final int CLIENTS = 4;
   private static final long PROGRESS = 150;
@@ -55,7 +55,7 @@ final class HttpClients implements AutoCloseable {
   private static final Duration PAUSE_WHEN_ALL_ARE_DOWN = Duration.ofMillis(20);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Those of one test don't touch the keys of another: what these hold is on no record. */
+  /** Gives each test its own keys, since its history lacks the writes of other tests. */
   private static final AtomicInteger RUNS = new AtomicInteger();
 
   private final String run = "r" + RUNS.incrementAndGet();
@@ -160,7 +160,7 @@ final class HttpClients implements AutoCloseable {
     awaitProgressAt(nodes);
   }
 
-  /** The same, by these nodes. */
+  /** Waits until the clients have made progress at these nodes. */
   void awaitProgressAt(List<Node> some) {
     some.forEach(troubled::remove); // a node that has returned gets its share at once
     long goal = doneAt(some) + PROGRESS;
@@ -223,7 +223,7 @@ final class HttpClients implements AutoCloseable {
     return ask(node, operation, TIMEOUT);
   }
 
-  /** The same, with another time that it may take. */
+  /** Sends an operation to a node, with this timeout. */
   Outcome ask(Node node, Operation operation, Duration timeout)
       throws IOException, InterruptedException {
     // A process of its own for each call: after an unknown outcome a client is another one.
@@ -295,7 +295,7 @@ final class HttpClients implements AutoCloseable {
     assertThat(verdict.orFail().required()).isPositive();
   }
 
-  /** What keys have, a part of them seen through each node. */
+  /** Returns the values of the keys, reading some of them through each node. */
   private Map<Key, Bytes> values(Set<Key> keys) {
     Map<Key, Bytes> values = new HashMap<>();
     keys.stream()
@@ -304,7 +304,7 @@ final class HttpClients implements AutoCloseable {
     return values;
   }
 
-  /** What a key has, seen through {@code node}. */
+  /** Reads a key through {@code node}. */
   Result read(Node node, Key key) {
     return awaitDone(key, () -> ask(node, new Operation.Get(key)));
   }
@@ -330,7 +330,7 @@ final class HttpClients implements AutoCloseable {
     stop();
   }
 
-  /** They end what they are at, and begin nothing more. */
+  /** Lets the clients finish their current requests, and stops them. */
   void stop() {
     stopped = true;
     Await.until(

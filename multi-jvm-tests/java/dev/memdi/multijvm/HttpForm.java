@@ -75,7 +75,9 @@ final class HttpForm {
     return HttpRequest.newBuilder(node.url("/kv/" + key.bytes().utf8() + rest));
   }
 
-  /** What the answer says of {@code operation}; fails if that is nothing that was expected. */
+  /**
+   * Converts the response to {@code operation} into an outcome. Fails on an unexpected response.
+   */
   static Outcome outcome(Operation operation, HttpResponse<byte[]> answer) throws IOException {
     return switch (answer.statusCode()) {
       case 200, 201, 204 -> new Outcome.Done(result(operation, answer), assurance(answer));

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
- * What a client wants next. All clients want something of the same few keys; which these are
- * changes now and then, so that the history of one key stays short enough to be judged.
+ * Generates a client's next operation. All clients use the same few keys. These change
+ * periodically, so that the history of each key stays short enough to check.
  */
 final class Intentions {
   private static final int KEYS = 6;
@@ -59,7 +59,7 @@ final class Intentions {
     return new Operation.Set(key, value, Expiry.NEVER, condition);
   }
 
-  /** What conditions are made of. */
+  /** Remembers a result, to build conditions from it later. */
   void learn(Operation operation, Result result) {
     if (operation instanceof Operation.Get(Key key) && result instanceof Result.Found found) {
       seen = key;

@@ -75,7 +75,7 @@ final class KeepAliveWriter extends Thread {
     }
   }
 
-  /** Nothing is asked before the body of the request is wanted: then it is sent. */
+  /** Counts a request as sent when the HTTP client asks for its body. */
   private HttpRequest noting(HttpRequest request) {
     BodyPublisher body = request.bodyPublisher().orElseThrow();
     BodyPublisher noting =
@@ -120,7 +120,7 @@ final class KeepAliveWriter extends Thread {
     return end;
   }
 
-  /** What was acknowledged; to be read when the writer has ended. */
+  /** Returns the acknowledged writes. Call it after the writer has ended. */
   Map<Key, Bytes> written() {
     return written;
   }

@@ -172,7 +172,7 @@ class KubernetesIT {
         });
   }
 
-  /** What the service's names mean from now on. */
+  /** Updates the addresses to which the service's names resolve. */
   private void publish(Pod pod, JsonNode service) throws IOException {
     Files.writeString(
         folder.resolve("hosts"),

@@ -75,7 +75,7 @@ class LaggingDisksIT {
     awaitLostMajority();
     assertThat(first.isReady()).isFalse();
 
-    // orderly as it is, this stop gives no memory back
+    // a graceful stop does not restore the writes that the crash lost
     Node.terminateAtOnce(CLUSTER.nodes());
     Node.startAtOnce(CLUSTER.nodes());
     awaitLostMajority();

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** Keys that are written once and never again, so what was acknowledged has to be there. */
+/** Keys that are written only once, so every acknowledged value must still be there. */
 final class Ledger {
   private final String prefix;
   private final AtomicLong pages = new AtomicLong();
@@ -30,9 +30,9 @@ final class Ledger {
   }
 
   /**
-   * What is not as it was acknowledged.
+   * Describes the acknowledged writes that are missing or wrong.
    *
-   * @param reader gives the values of those keys that have one
+   * @param reader returns the values of the keys that exist
    */
   Optional<String> missing(Function<Set<Key>, Map<Key, Bytes>> reader) {
     Map<Key, Bytes> held = reader.apply(acknowledged.keySet());

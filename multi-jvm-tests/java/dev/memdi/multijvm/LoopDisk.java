@@ -57,7 +57,7 @@ final class LoopDisk implements AutoCloseable {
     return run("mount", "-o", "loop", image.toString(), mounted.toString());
   }
 
-  /** All that was not forced is lost, and the power is back. Nothing may be open there. */
+  /** Simulates a power failure, which loses all unsynced data. No file may be open on the disk. */
   void cutPower() throws IOException {
     FileStore store = Files.getFileStore(mounted);
     if (!store.name().startsWith("/dev/loop") || store.equals(Files.getFileStore(folder))) {

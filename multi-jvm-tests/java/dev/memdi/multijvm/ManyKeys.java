@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What hundreds of keys have, by a few requests. */
+/** Reads hundreds of keys with a few requests. */
 final class ManyKeys {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int AT_ONCE = 500;

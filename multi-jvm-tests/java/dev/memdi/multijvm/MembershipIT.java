@@ -54,7 +54,9 @@ class MembershipIT {
     }
   }
 
-  /** It may be refused while a shard changes its leader; then nothing was begun. */
+  /**
+   * Retries while the command is refused, as during a change of leader. A refusal starts nothing.
+   */
   private static void awaitTaken(Node witness, Node unwanted) {
     Await.until(
         "the removal of " + unwanted,

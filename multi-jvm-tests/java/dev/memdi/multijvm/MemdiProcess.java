@@ -12,7 +12,7 @@ final class MemdiProcess {
   static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
   static final Path JAR = Path.of(System.getProperty("memdi.jar", "target/memdi.jar"));
 
-  /** What {@code memdi} starts every JVM with. */
+  /** The options that {@code memdi} passes to every JVM. */
   static final String USUAL_OPTIONS = "@conf/jvm.options";
 
   /** A small JVM that starts quickly: a test runs several of them at once. */
@@ -26,7 +26,7 @@ final class MemdiProcess {
     return of("dev.memdi.Main", jvmOptions, arguments);
   }
 
-  /** The same with another main class, of memdi or of its tests, which takes the same arguments. */
+  /** Prepares a process with another main class, which takes the same arguments as memdi's. */
   static ProcessBuilder of(String mainClass, List<String> jvmOptions, List<String> arguments)
       throws IOException {
     List<String> command = new ArrayList<>();

@@ -93,7 +93,7 @@ class MovesIT {
         });
   }
 
-  /** Orders that a replica moves to the node that has none. The order may be refused. */
+  /** Asks to move a replica to the node that has none. The command may be refused. */
   private void orderAnyMove(int shard) throws Exception {
     Node asked = CLUSTER.nodes().getFirst();
     List<String> members = members(asked.cluster().path("shards").path(shard));

@@ -62,7 +62,7 @@ final class Node {
     this.mainClass = mainClass;
     this.jvmOptions = List.copyOf(jvmOptions);
     this.logs = logs;
-    // It ends with this JVM, however that ends.
+    // The process ends with this JVM, even if that is killed.
     arguments.addAll(List.of("node", "--stop-with-parent", "--name", name));
     arguments.addAll(List.of("--http", "127.0.0.1:" + httpPort, "--cluster", cluster));
     if (!seeds.isEmpty()) {
@@ -127,7 +127,7 @@ final class Node {
     }
   }
 
-  /** Returns whether the test has ended this life, or has given an order that ends it. */
+  /** Returns whether the test has ended this process, or has sent a command that ends it. */
   boolean isStopped() {
     return stopped;
   }
@@ -141,7 +141,7 @@ final class Node {
     return logs.resolve("%s-%d.log".formatted(name, lives));
   }
 
-  /** What it has said in this life. */
+  /** Returns the output of the current process. */
   String said() throws IOException {
     return Files.readString(log());
   }
@@ -171,7 +171,7 @@ final class Node {
     terminateAtOnce(List.of(this));
   }
 
-  /** The same of all of them at once. */
+  /** Terminates all these nodes at once. */
   static void terminateAtOnce(List<Node> nodes) {
     nodes.forEach(Node::expectEnd);
     nodes.forEach(node -> node.process.ifPresent(Process::destroy));
@@ -209,12 +209,12 @@ final class Node {
     return send("GET", "/health/ready").statusCode() == 200;
   }
 
-  /** What it tells of itself in this life. */
+  /** Returns the status of the current process. */
   JsonNode status() throws IOException, InterruptedException {
     return json("/status");
   }
 
-  /** What it sees of the cluster. */
+  /** Returns the node's view of the cluster. */
   JsonNode cluster() throws IOException, InterruptedException {
     return json("/cluster");
   }

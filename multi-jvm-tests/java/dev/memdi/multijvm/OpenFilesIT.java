@@ -49,7 +49,7 @@ class OpenFilesIT {
     return line(client);
   }
 
-  /** What it is told, or nothing if it is told nothing at once. */
+  /** Returns the line that the client has received, or nothing if none arrives at once. */
   private static String line(Socket client) throws IOException {
     try {
       String line =

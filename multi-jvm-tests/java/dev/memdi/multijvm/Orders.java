@@ -8,9 +8,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
 
-/** An operator's orders that change the catalog. Each is given once, and has to be accepted. */
+/** Sends operators' commands that change the catalog. Each is sent once, and must be accepted. */
 final class Orders {
-  /** The timeout that the command line gives its orders. */
+  /** The timeout that the command line uses for its commands. */
   private static final String TIMEOUT = "timeout=15s";
 
   private Orders() {}

@@ -3,7 +3,7 @@ package dev.memdi.multijvm;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Nothing is special about them. */
+/** Ordinary directories, without any faults. */
 final class PlainDisks implements Disks {
   private Path folder = Path.of("");
 

@@ -49,8 +49,8 @@ class PlantedBugIT {
   }
 
   /**
-   * Who is isolated may have lost its office just before, or lose it before the write is there:
-   * then it is another's turn, with a key that nobody has written yet.
+   * The isolated node may have stepped down before the write arrives. Then the next leader is
+   * tried, with a new key.
    */
   private static Planted plant(HttpClients test) {
     List<Planted> tried = new ArrayList<>();

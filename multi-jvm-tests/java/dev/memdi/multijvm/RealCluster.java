@@ -71,7 +71,7 @@ final class RealCluster
     return new RealCluster(wiring, shards);
   }
 
-  /** The same with a setting of every node. */
+  /** Adds a setting for every node. */
   RealCluster with(String key, Object value) {
     settings.put(key, value.toString());
     return this;
@@ -99,7 +99,7 @@ final class RealCluster
     return with("memdi.placement.report-interval", "2s");
   }
 
-  /** The same with nodes whose settings are for TLS, and with clients that use this context. */
+  /** Uses nodes that are configured for TLS, and clients with this context. */
   RealCluster withTls(SSLContext clients) {
     tls = Optional.of(clients);
     return this;
@@ -118,8 +118,8 @@ final class RealCluster
   }
 
   /**
-   * The same with nodes that keep their logs on these disks, in segments and between snapshots so
-   * small that a test sees many of them.
+   * Keeps the nodes' logs on these disks. Segments and snapshot intervals are so small that a test
+   * sees many of them.
    */
   RealCluster on(Disks where) {
     disks = Optional.of(where);
@@ -129,15 +129,15 @@ final class RealCluster
         .with("memdi.raft.snapshot.log-entries", 250);
   }
 
-  /** The same with nodes that acknowledge a write before it is on those disks. */
+  /** Lets the nodes acknowledge a write before it is on disk ({@code async}). */
   RealCluster lagging() {
     return with("memdi.cluster.durability", "async");
   }
 
   /**
-   * The same with nodes that run another main class, and wait for an {@linkplain #order order}.
+   * Runs the nodes with another main class, which waits for a {@linkplain #order trigger}.
    *
-   * @param property the system property by which a node knows the file that is its order
+   * @param property the system property that names a node's trigger file
    */
   RealCluster running(Class<?> other, String property) {
     mainClass = other.getName();
@@ -150,7 +150,7 @@ final class RealCluster
     Files.createFile(orderTo(node.name()));
   }
 
-  /** It is as any other again. */
+  /** Removes the trigger, so the node behaves normally again. */
   void countermand(Node node) throws IOException {
     Files.delete(orderTo(node.name()));
   }
@@ -269,7 +269,7 @@ final class RealCluster
     nodes.remove(node);
   }
 
-  /** What makes a write safe from what these tests do to the nodes. */
+  /** Returns the ack with which a write survives the faults of these tests. */
   Ack ack() {
     boolean onDisk = disks.isPresent() && !settings.containsKey("memdi.cluster.durability");
     return onDisk ? Ack.DISK : Ack.QUORUM;
@@ -279,7 +279,7 @@ final class RealCluster
     return shards;
   }
 
-  /** What is kept of a test that fails. */
+  /** Returns the directory with the logs that are kept if a test fails. */
   Path logs() {
     return logs;
   }
@@ -316,8 +316,8 @@ final class RealCluster
   }
 
   /**
-   * Returns when all nodes are ready, and all of them are voters of every shard: in this life of
-   * theirs, unless they keep who they are on disk.
+   * Waits until all nodes are ready and are voters of every shard. Without disks, the voters must
+   * belong to the current processes.
    */
   void awaitWhole() {
     Await.until("a whole cluster of " + nodes, this::missing);
@@ -355,7 +355,7 @@ final class RealCluster
     return Optional.empty();
   }
 
-  /** The voter's node. A replica counts only if this run of the node's process founded it. */
+  /** Returns the voter's node. A replica counts only if the node's current process created it. */
   private String voter(JsonNode replica, Map<String, NodeId> processes) {
     String name = replica.path("node").asText();
     NodeId identity = identity(name, replica);

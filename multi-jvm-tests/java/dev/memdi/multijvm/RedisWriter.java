@@ -56,7 +56,7 @@ final class RedisWriter {
     return written;
   }
 
-  /** What ended it early; empty if nothing did. */
+  /** Returns the error that ended the writer early, or an empty string. */
   String trouble() {
     return trouble;
   }

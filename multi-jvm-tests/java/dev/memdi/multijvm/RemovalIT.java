@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node that an operator removes hands its replicas on before it goes. */
+/** A removed node hands over its replicas before it leaves. */
 @Tag("long")
 class RemovalIT {
   private static final int SHARDS = 3;
@@ -36,7 +36,7 @@ class RemovalIT {
       spare.start();
       Await.until("a spare node", () -> Await.unless(spare.isReady(), "it is not ready"));
       try (VoterWatch watch = VoterWatch.start(witness)) {
-        // nobody moves to the spare node yet, since it has just joined
+        // no replica moves to the spare node yet, since it has just joined
         assertThat(remove(ordered, removed).body())
             .contains("%d of %d shards still have %s".formatted(SHARDS, SHARDS, removed));
         remove(witness, removed); // a second order is not recorded
@@ -131,7 +131,7 @@ class RemovalIT {
 
     @Override
     public void close() {
-      ended = true; // it ends after its next look
+      ended = true; // it exits after its next check
     }
   }
 }

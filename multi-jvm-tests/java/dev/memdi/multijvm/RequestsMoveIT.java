@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Leaders follow a client that uses one node only. */
+/** Leaders move to the only node that a client uses. */
 @Tag("long")
 class RequestsMoveIT {
   private static final int SHARDS = 8;

@@ -97,7 +97,7 @@ class RestartIT {
     leader.start();
   }
 
-  /** One that was not let run for longer than the node is patient may come too late. */
+  /** Whether the writer was descheduled for longer than the node waits, and so may be too late. */
   private static boolean isLate(KeepAliveWriter writer) {
     return writer.silence().compareTo(PATIENCE) >= 0;
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nodes that live and are silent: they are cut off, or their process stands still. */
+/** Nodes are alive but unresponsive, because they are isolated or their process is paused. */
 @Tag("long")
 class SplitIT {
   private static final int SHARDS = 2;
@@ -75,7 +75,7 @@ class SplitIT {
     CLUSTER.awaitWhole();
   }
 
-  /** It stands still for longer than its lease, and goes on as if nothing had happened. */
+  /** The leader pauses for longer than its lease, and then resumes. */
   @Test
   void aLeaderThatStoodStillServesNoStaleRead() throws Exception {
     Key key = keyOfShard(0);

@@ -43,9 +43,8 @@ class StaleLeaderIT {
   private static final CuttableWiring WIRING = new CuttableWiring();
 
   /**
-   * No snapshots: a log from the beginning on is longer than what the test wants caught up. And a
-   * leader that is cut off takes writes for some seconds before it steps down, and has not just
-   * handed its leadership to whom the balance prefers.
+   * Snapshots are off, so the node must catch up from the log. An isolated leader accepts writes
+   * for a few seconds before it steps down, and does not transfer its leadership for balance.
    */
   @RegisterExtension
   static final RealCluster CLUSTER =
@@ -87,7 +86,7 @@ class StaleLeaderIT {
 
   @Test
   void mmapdAnOldLeaderThatRestartsBesideOneThatKnowsMoreDoesNotTakeOver() throws Exception {
-    // the cluster begins with its first seed, so of those who come back it has to be one
+    // the first seed forms the cluster, so it must be among the nodes that return
     Node first = CLUSTER.nodes().getFirst();
     try (HttpClients test = HttpClients.none(CLUSTER)) {
       write(test, first, "beside-before", "1");
@@ -138,9 +137,9 @@ class StaleLeaderIT {
   }
 
   /**
-   * Cut off, a leader writes to its disk what nobody else hears of; then it is killed. It may have
-   * lost its office just before, or have stepped down too soon: then it is another's turn, with
-   * other keys, for what it wrote before may have got through after all.
+   * Isolates a leader, lets it write entries to its disk that no other node gets, and kills it. If
+   * it stepped down too early, the next leader is tried. That attempt uses other keys, because the
+   * earlier writes may have been replicated after all.
    */
   private static Stale loseWithAStaleLog(String name) {
     Stale[] last = new Stale[1];

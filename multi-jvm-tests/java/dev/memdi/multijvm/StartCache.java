@@ -11,7 +11,7 @@ final class StartCache {
 
   private StartCache() {}
 
-  /** What a JVM is started with to use it; without it, nodes start more slowly and as well. */
+  /** Returns the JVM options that use the cache. Without them, nodes only start more slowly. */
   static List<String> options() throws IOException {
     boolean fits =
         Files.exists(FILE)

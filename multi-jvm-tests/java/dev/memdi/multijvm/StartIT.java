@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a node says that can't be started. */
+/** The messages of a node that can't start. */
 @Tag("long")
 class StartIT {
   private record End(int exitCode, String output) {}

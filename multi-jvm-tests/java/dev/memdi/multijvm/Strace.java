@@ -17,9 +17,9 @@ final class Strace implements AutoCloseable {
   }
 
   /**
-   * From now on no force of a file by the node succeeds, as if its disk had an error at each.
+   * Makes every fsync of the node fail with a disk error.
    *
-   * @param log where strace says what it did
+   * @param log the file for strace's output
    */
   static Strace failingForces(Node node, Path log) throws IOException {
     return new Strace(
@@ -66,10 +66,10 @@ final class Strace implements AutoCloseable {
         .start();
   }
 
-  /** Forces succeed again. */
+  /** Lets fsyncs succeed again. */
   @Override
   public void close() {
-    strace.destroy(); // it lets go of the process, which goes on
+    strace.destroy(); // strace detaches, and the process continues
     Await.until("the end of strace", () -> Await.unless(!strace.isAlive(), "it lives"));
   }
 }

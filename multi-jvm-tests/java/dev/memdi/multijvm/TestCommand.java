@@ -11,7 +11,7 @@ import java.util.List;
 final class TestCommand {
   private TestCommand() {}
 
-  /** What it says; fails if its exit code isn't 0. */
+  /** Returns the program's output. Fails unless its exit code is 0. */
   static String run(Path folder, List<String> command) throws IOException, InterruptedException {
     return run(new ProcessBuilder(command).directory(folder.toFile()));
   }

@@ -28,7 +28,7 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
   private static final Pattern PROGRESS =
       Pattern.compile("(?m)^.*: (.* in total so far|\\d+ of \\d+ keys? written)\n");
 
-  /** What a person types into a terminal of its own, since it does not end. */
+  /** Commands that do not end, and so need their own terminal. */
   private static final Pattern GOES_ON =
       Pattern.compile("(\\./memdi local|curl -N|while ).*|.* &", Pattern.DOTALL);
 
@@ -48,7 +48,7 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
   /** How much of what they say was there before the last command. */
   private final Map<Terminal, Integer> read = new HashMap<>();
 
-  /** What a person sees there. */
+  /** Makes the shell's output look as it does in a terminal. */
   private static final String SHELL =
       """
       curl() { command curl -s "$@"; }
@@ -126,7 +126,7 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
     match.ifPresent(pids::putAll);
     if (command.startsWith(KILL)) {
       awaitEnd(ofOurs(command));
-      // what clients in a loop said until now was from before
+      // discard the earlier output of clients that run in a loop
       read(terminals.stream().filter(one -> one.command.startsWith("while ")).toList());
     }
     return match.isPresent() ? shown : printed(terminal);
@@ -191,7 +191,7 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
     return terminal;
   }
 
-  /** Nothing is killed that was not started here. */
+  /** Ensures that only processes which this test has started are killed. */
   private String ofOurs(String kill) {
     return PID.matcher(kill)
         .replaceAll(pid ->

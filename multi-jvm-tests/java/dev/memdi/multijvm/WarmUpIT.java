@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that rehearses requests before it starts. */
+/** A node does a training run before it starts. */
 @Tag("long")
 class WarmUpIT {
   private final int http = Ports.free();
@@ -53,7 +53,7 @@ class WarmUpIT {
     assertThat(log()).contains("the warm-up failed");
   }
 
-  /** A rehearsal that took over the system property would use the journal of the node. */
+  /** A training run that inherited the system property would use the node's journal. */
   private void start(Path temporary) throws Exception {
     Path data = folder.resolve("data");
     List<String> options =

@@ -13,12 +13,12 @@ interface Wiring {
   /** Where the others reach a node. */
   String address(String node);
 
-  /** What every node has to be told. */
+  /** Returns the settings that every node needs. */
   Map<String, String> settings();
 
-  /** What the JVM of a node has to be told. */
+  /** Returns the options that a node's JVM needs. */
   List<String> jvmOptions(String node);
 
-  /** Nothing of it is left after this; it can be opened again. */
+  /** Releases all resources. The wiring can be opened again afterwards. */
   void close();
 }

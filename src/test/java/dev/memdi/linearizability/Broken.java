@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Calls that contradict each other, or among which there are such, and what is wrong in a word.
+ * A set of calls that contains a contradiction, with a short description of it.
  *
  * @param keys the keys on which they do
  * @param scope these, and all that tasks tie to them: what has to be looked at to see it again

@@ -36,12 +36,18 @@ final class BruteForce {
   private final boolean revisions;
 
   /**
-   * The checker is allowed to overlook some of what can be concluded from times and revisions.
-   * Strict, all of it is concluded: an open write with a time to live was stamped before anybody
-   * who came after it in the order was answered; whoever missed a key that expired, and all who
-   * come after, were not answered before it can have; and all keys of an open write have one
-   * revision. What is strictly right must be accepted, and what is not even loosely so must be
-   * rejected.
+   * The checker may skip some conclusions from times and revisions. The strict mode draws all of
+   * them:
+   *
+   * <ul>
+   *   <li>An open write with a TTL was stamped before any later call in the order was answered.
+   *   <li>A call that missed an expired key, and all later calls, were answered after the earliest
+   *       possible expiry.
+   *   <li>All keys of an open write have the same revision.
+   * </ul>
+   *
+   * <p>The checker must accept a strictly valid history, and reject one that is not even loosely
+   * valid.
    */
   private final boolean strict;
 
@@ -764,7 +770,7 @@ final class BruteForce {
     return new Cell(value, 0, call.invokedAt() + ttl, latest, ttl);
   }
 
-  /** What was refused must be true of the key, all other keys apart. */
+  /** The reason of a refusal must be true of its key, regardless of the other keys. */
   private boolean refuses(World world, ClientCall call, Refusal refusal) {
     if (call.ack() == Ack.LEADER) {
       return true;

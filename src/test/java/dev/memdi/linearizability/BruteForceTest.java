@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** On tiny histories, good and bad, the checker says what trying everything says. */
+/** The checker agrees with an exhaustive search on tiny histories, both valid and invalid. */
 class BruteForceTest {
   /** More with -Dmemdi.check.tiny=…: rare disagreements have shown up once in 50,000. */
   private static final int HISTORIES =

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What a task does to one key, or to a few, and what its client was told of that. */
+/** The effect of a task on one key or a few, with the result that its client got. */
 sealed interface CallPart {
   /** A revision that nobody told. */
   long UNTOLD = -1;
@@ -17,7 +17,7 @@ sealed interface CallPart {
   /** The keys that it looks at or changes. */
   List<Integer> keys();
 
-  /** The same part with its keys numbered anew. */
+  /** Returns this part with its keys renumbered. */
   CallPart numbered(IntUnaryOperator anew);
 
   /** A condition that held. */
@@ -47,7 +47,7 @@ sealed interface CallPart {
     }
   }
 
-  /** What only a step can do to a key was done: a splice, a decimal added, a new time to live. */
+  /** An edit that only a step can do: a splice, a decimal addition, or a new TTL. */
   record Edit(int key, Step step, @Nullable Result result, long revision) implements CallPart {
     @Override
     public List<Integer> keys() {
@@ -94,7 +94,7 @@ sealed interface CallPart {
     }
   }
 
-  /** A key was seen, or seen missing; {@code whole} if its value and time to live were shown. */
+  /** A key was seen, or seen missing. {@code whole} is true if the result had its value and TTL. */
   record Look(int key, Result result, boolean whole, long revision) implements CallPart {
     @Override
     public List<Integer> keys() {

@@ -24,7 +24,7 @@ public record CheckerRules(
     int widestRead,
     long steps) {
 
-  /** One shard, and times to live exact to a millisecond: the rules of a single perfect process. */
+  /** The rules of a single perfect process: one shard, and TTLs that are exact to a millisecond. */
   public static final CheckerRules STRICT =
       new CheckerRules(key -> 0, true, Duration.ofMillis(1), 0, 64, 2_000_000);
 

@@ -52,7 +52,7 @@ public record ClientCall(
         Optional.of(event.outcome()));
   }
 
-  /** The same call as if its answer had never arrived. */
+  /** Returns this call as if its response had never arrived. */
   ClientCall unanswered() {
     return new ClientCall(
         id, process, began, invokedAt, operation, ack, NEVER_ENDED, NEVER, Optional.empty());

@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the clients of one run asked and were told, in the order in which it happened. The position
- * in the list is the real-time order of Herlihy and Wing ("Linearizability: a correctness condition
- * for concurrent objects", 1990): a call precedes another if its completion stands before the
- * other's invocation. An invocation without completion is open: it may take effect at any later
- * time, or never.
+ * The requests and responses of one run's clients, in the order in which they happened.
+ *
+ * <p>The position in the list is the real-time order of Herlihy and Wing ("Linearizability: a
+ * correctness condition for concurrent objects", 1990): a call precedes another if it completes
+ * before the other is invoked. An invocation without a completion is open: it may take effect at
+ * any later time, or never.
  */
 public record ClientHistory(List<HistoryEvent> events) {
   public static final ClientHistory EMPTY = new ClientHistory(List.of());

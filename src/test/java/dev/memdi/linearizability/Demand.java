@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a part needs of its key before it: necessary, not sufficient. The model alone decides;
- * demands tell the search where looking is in vain.
+ * A necessary, but not sufficient, condition on a key's state before a part. Only the model
+ * decides; the search uses these conditions for pruning.
  *
- * @param value null where any will do
- * @param revision {@link CallPart#UNTOLD} where any will do
+ * @param value null if any value is allowed
+ * @param revision {@link CallPart#UNTOLD} if any revision is allowed
  */
 record Demand(Presence presence, @Nullable Bytes value, long revision) {
   enum Presence {

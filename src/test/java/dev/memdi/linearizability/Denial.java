@@ -22,7 +22,7 @@ final class Denial {
     this.model = model;
   }
 
-  /** What the key may be, by what the refusal says of it: nothing if it can't have been refused. */
+  /** Returns the key's states that fit the refusal. Empty if the refusal was impossible. */
   List<KeyState> of(CallPart.Denied denied, KeyState key, Task task) {
     KeyState told =
         denied.revision() == CallPart.UNTOLD

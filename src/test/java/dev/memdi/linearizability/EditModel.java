@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The sequential specification of what only a step can do to one key. */
+/** The sequential specification of the edits that only a step can do to a key. */
 final class EditModel {
   private final KeyModel model;
   private final CheckerRules rules;

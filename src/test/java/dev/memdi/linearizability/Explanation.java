@@ -182,7 +182,7 @@ final class Explanation {
     return text.toString();
   }
 
-  /** What could have been instead. */
+  /** Describes the states that are possible without the offending call. */
   private String without(List<ClientCall> prefix, ClientCall culprit) {
     List<ClientCall> rest = new ArrayList<>(prefix);
     rest.remove(culprit);

@@ -26,7 +26,7 @@ public interface HistoryRecorder {
 
   void completed(long call, Outcome outcome);
 
-  /** What was recorded so far. */
+  /** Returns the history recorded so far. */
   ClientHistory history();
 
   /** Records the invocation now and, when the returned callback is called, the completion. */

@@ -9,10 +9,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An optional write whose value was seen did happen, before whoever saw it was answered, provided
- * that nothing else can have made that value. Known for certain it costs the search nothing, while
- * every write that may or may not have happened can double its work. (With reads mapped to their
- * writes, checking a register is polynomial: Gibbons and Korach, "Testing shared memories", 1997.)
+ * Infers which optional writes must have happened. If a call saw a value that only one write can
+ * have produced, that write happened before the call was answered.
+ *
+ * <p>A certain write costs the search nothing, while each optional write can double its work. With
+ * reads mapped to their writes, checking a register is polynomial (Gibbons and Korach, "Testing
+ * shared memories", 1997).
  */
 final class Inference {
   private final Task[] tasks;
@@ -75,7 +77,7 @@ final class Inference {
     }
   }
 
-  /** What did {@code witness}, which took effect before it ended, find? */
+  /** Draws conclusions from the values that {@code witness} saw. It took effect before it ended. */
   private void ask(Task witness) {
     for (int i = 0; i < witness.keys.length; i++) {
       Demand demand = witness.demands[i];

@@ -42,7 +42,7 @@ final class KeyModel {
     };
   }
 
-  /** What the key may have been if its client was refused; none if it can't have been. */
+  /** Returns the key's states that fit the refusal. Empty if the refusal was impossible. */
   List<KeyState> denied(CallPart.Denied part, KeyState key, Task task) {
     return denial.of(part, key, task);
   }
@@ -191,7 +191,7 @@ final class KeyModel {
         : revised(part, old, values.canonical(sum), again);
   }
 
-  /** The key after a change that keeps its time to live. */
+  /** Returns the key after a change that keeps its TTL. */
   private @Nullable KeyState revised(
       CallPart.Change part, KeyState old, Bytes value, boolean again) {
     return revised(part.revision(), old, value, old.lifetime(), again);

@@ -37,7 +37,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Histories whose verdict a person can see, by name. */
+/** Small named histories with an obvious verdict. */
 class KnownHistoriesTest {
   private final Story story = new Story();
 
@@ -485,7 +485,7 @@ class KnownHistoriesTest {
       accepted();
     }
 
-    /** Nobody saw the write, but nothing else can have made room for the append. */
+    /** No call saw the write, but only its expiry explains the result of the append. */
     @Test
     void unseenWriteExpiresAndTakesTheKeyWithIt() {
       story.ask(1, set("x", "a", Duration.ofMillis(1)));

@@ -27,7 +27,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Histories of several steps in one write whose verdict a person can see, by name. */
+/** Small named histories with an obvious verdict, for writes of several steps. */
 class KnownStepsTest {
   private final Story story = new Story();
 

@@ -11,15 +11,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Judges a history: is there an order of its calls, each put at one point between its invocation
- * and its completion, in which a memdi that does one thing after the other would have given the
- * same answers? (Herlihy and Wing, 1990.) What is not promised to be linearizable is held to less:
- * see {@link Translation}.
+ * Checks whether a history is linearizable (Herlihy and Wing, 1990). Each call must take effect at
+ * one point between its invocation and its completion, so that a sequential memdi would give the
+ * same responses. Calls that are not promised to be linearizable get weaker checks: see {@link
+ * Translation}.
  */
 public final class Linearizability {
   private Linearizability() {}
 
-  /** Judges a history of one shard, in which times to live are exact to a millisecond. */
+  /** Checks a history of one shard, in which TTLs are exact to a millisecond. */
   public static Verdict check(ClientHistory history) {
     return check(history, CheckerRules.STRICT);
   }
@@ -40,10 +40,10 @@ public final class Linearizability {
   }
 
   /**
-   * What an examination found.
+   * The findings of an examination.
    *
-   * @param givenUp keys of groups on which the search ran out of steps
-   * @param left for the keys of groups that can be explained, a state they can be left in
+   * @param givenUp the keys of groups for which the search ran out of steps
+   * @param left a possible final state for each key of a linearizable group
    */
   record Finding(
       Optional<Broken> broken,

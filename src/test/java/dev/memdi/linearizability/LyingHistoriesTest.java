@@ -25,7 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A good history in which one answer is a lie: always decided upon, and often enough rejected. */
+/**
+ * A valid history with one falsified response always gets a verdict, and is rejected often enough.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 class LyingHistoriesTest {
   private static final int SEEDS = 6;

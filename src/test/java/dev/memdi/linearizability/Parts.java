@@ -30,7 +30,7 @@ final class Parts {
     this.rules = rules;
   }
 
-  /** Those of a write that was done; {@code result} is null if nobody was told. */
+  /** Returns the parts of a write that was done. {@code result} is null if it got no response. */
   List<CallPart> of(Operation.Write write, @Nullable Result result) {
     return switch (write) {
       case Operation.Change change -> List.of(change(change, result));

@@ -274,7 +274,7 @@ public final class PlainStore {
     }
   }
 
-  /** What a client is told of it. */
+  /** Returns the outcome that the client gets. */
   public static Outcome told(Object resultOrRefusal, dev.memdi.api.Assurance assurance) {
     return resultOrRefusal instanceof Refusal refusal
         ? new Outcome.Refused(refusal)

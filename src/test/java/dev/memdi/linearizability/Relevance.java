@@ -28,7 +28,7 @@ final class Relevance {
 
   private final long[] reach;
 
-  /** Whether the key ever has a time to live. */
+  /** Whether the key ever has a TTL. */
   private final boolean[] mortal;
 
   /** Whether an optional task of the key has conditions or results. */

@@ -16,11 +16,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Revisions are indices of a shard's log. So a key that was seen at one is never seen at a smaller
- * one by whoever asks later, and has one value at each; and within a shard, across all its keys, a
- * write has a larger one than anything that anybody had been shown before the write was invoked,
- * and no two writes have the same. This is cheap to see and easy to explain, and it sees two
- * leaders, or a log written anew, where the keys alone show nothing.
+ * Checks that revisions behave like indices of a shard's log:
+ *
+ * <ul>
+ *   <li>A later read of a key never sees a smaller revision, and a key has one value at each
+ *       revision.
+ *   <li>A write has a larger revision than any that a client saw in its shard before the write was
+ *       invoked.
+ *   <li>No two writes of a shard have the same revision.
+ * </ul>
+ *
+ * <p>This check is cheap and easy to explain. It detects two leaders or a rewritten log even where
+ * the values show nothing.
  */
 final class RevisionOrder {
   private final List<Task> tasks;
@@ -100,7 +107,7 @@ final class RevisionOrder {
 
   private Optional<Broken> held(Task task) {
     for (int key : task.keys) {
-      CallPart last = task.on(key).getLast(); // what it made before that, nobody saw
+      CallPart last = task.on(key).getLast(); // no call saw its earlier values
       Bytes value =
           switch (last) {
             case CallPart.Look(int k, Result.Found found, boolean whole, long r) when whole ->

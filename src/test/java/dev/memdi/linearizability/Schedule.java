@@ -54,7 +54,7 @@ final class Schedule {
       Task task = tasks.get(i);
       order.add(new long[] {2L * task.began, i, 0});
       if (task.required()) {
-        // One that was found out by a witness ended just before the witness did.
+        // A task that was inferred from a witness ends just before the witness.
         long position = 2L * task.ended + (task.ended == task.call.ended() ? 1 : 0);
         order.add(new long[] {position, i, 1});
       }

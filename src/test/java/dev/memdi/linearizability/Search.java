@@ -61,9 +61,9 @@ final class Search {
     this.budget = budget;
   }
 
-  /** What came of it. */
+  /** The result of a search. */
   sealed interface Result {
-    /** Such an order exists; this is the state to which one leads. */
+    /** A valid order exists, and leads to this state. */
     record Explained(List<KeyState> state) implements Result {}
 
     record Impossible() implements Result {}

@@ -9,11 +9,14 @@ import dev.memdi.api.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whether an answer is of the kind that its question asks for, whatever the store holds. */
+/**
+ * Checks that a response has the kind of result that its request needs, regardless of the store's
+ * content.
+ */
 final class Shape {
   private Shape() {}
 
-  /** What is wrong, or null. */
+  /** Returns why the result does not fit the operation, or null if it does. */
   static @Nullable String misfit(Operation operation, Result result, Assurance assurance) {
     boolean asRead =
         !(assurance instanceof Assurance.Acknowledged || assurance instanceof Assurance.Copies);

@@ -35,11 +35,13 @@ import java.util.stream.IntStream;
  */
 final class SimulatedRun {
   /**
-   * @param freshValues every write has a value of its own, as a test's workload should; else few
-   * @param unknown how many of a hundred writes are given up
-   * @param tied how many of a hundred operations are of several keys
-   * @param mortal how many of a hundred sets have a time to live
-   * @param mixed whether the keys that are set are those that are counted with and appended to
+   * The kind of workload to generate.
+   *
+   * @param freshValues whether every write has a unique value; otherwise there are few values
+   * @param unknown the percentage of writes with an unknown outcome
+   * @param tied the percentage of operations on several keys
+   * @param mortal the percentage of sets with a TTL
+   * @param mixed whether sets, increments and appends use the same keys
    */
   record Workload(
       int clients,
@@ -75,7 +77,7 @@ final class SimulatedRun {
 
   private record Happening(long at, long number, Runnable what) {}
 
-  /** What somebody saw of a key once, to be shown again in stale reads. */
+  /** An earlier result for a key, which a stale read may return again. */
   private record Seen(Key key, Result result) {}
 
   private SimulatedRun(long seed, Workload workload) {
@@ -184,7 +186,7 @@ final class SimulatedRun {
     return new Result.Missing();
   }
 
-  /** What a leader may tell of a write that is then lost with it. */
+  /** Returns the result that a leader may report for a write that is then lost. */
   private Result told(Operation operation, int shard) {
     Revision revision = new Revision(indices[shard] + 1 + random.nextInt(3));
     return switch (operation) {
@@ -219,7 +221,7 @@ final class SimulatedRun {
     return new Outcome.Done(result, new Assurance.Stale(Duration.ofMillis(5)));
   }
 
-  /** What an operation asks of each shard. */
+  /** Splits an operation by shard. */
   private Map<Integer, Operation> parts(Operation operation) {
     var shardOf = workload.rules().shardOf();
     Map<Integer, Operation> parts = new TreeMap<>();

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stale read may show: nothing, or what some write made that was invoked before the read was
- * answered and was not refused. How stale it is, is not judged.
+ * Checks stale reads. Each must return nothing, or the value of a write that was invoked before the
+ * read was answered and was not refused. The age of the value is not checked.
  */
 final class StaleReads {
   private final boolean revisions;
@@ -164,7 +164,7 @@ final class StaleReads {
     };
   }
 
-  /** Of a value that is only moved, or given another time to live, nothing is asked. */
+  /** A value that is only moved, or gets another TTL, is not checked. */
   private static boolean mayLeave(Step step, Bytes value) {
     return switch (step) {
       case Step.Splice splice ->

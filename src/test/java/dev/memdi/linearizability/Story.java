@@ -16,7 +16,7 @@ import dev.memdi.api.Revision;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Writes histories by hand, one event per millisecond, and says their operations in short. */
+/** Builds histories for tests, one event per millisecond, with short forms for operations. */
 final class Story {
   private long now;
   private final HistoryRecorder recorder = HistoryRecorder.plain(() -> now);

@@ -10,10 +10,10 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 
 /**
- * What one call does to one shard, at one point in time between {@code began} and {@code ended}
- * (positions in the history; an optional task never ends). {@code from} and {@code until} are the
- * times of the same, {@code stamped} the time by which the leader must have stamped its times to
- * live.
+ * The effect of one call on one shard, at one point between {@code began} and {@code ended}. These
+ * are positions in the history, and an optional task never ends. {@code from} and {@code until} are
+ * their times. {@code stamped} is the latest time at which the leader can have stamped the task's
+ * TTLs.
  */
 final class Task {
   final ClientCall call;
@@ -35,7 +35,7 @@ final class Task {
   /** The revision that this task gave the key, or UNTOLD. */
   final long[] made;
 
-  /** Whether the key's value, its time to live, after the task depends on the one before it. */
+  /** Whether the key's value, or its TTL, after the task depends on the one before it. */
   private final boolean[] carriesValue;
 
   private final boolean[] carriesLife;
@@ -105,9 +105,7 @@ final class Task {
         parts);
   }
 
-  /**
-   * The same task, known to have taken effect by {@code position}, with what is known of it now.
-   */
+  /** Returns this task with new parts, and known to have taken effect by {@code position}. */
   Task by(int position, long time, List<CallPart> parts) {
     return new Task(call, began, position, from, time, Math.min(stamped, time), parts);
   }
@@ -130,8 +128,8 @@ final class Task {
   }
 
   /**
-   * Whether the key's state after the task depends on its state before it, although the task was
-   * possible there; {@code mortal} says whether the key ever has a time to live.
+   * Whether the key's state after the task depends on its state before, given that the task was
+   * possible there. {@code mortal} is true if the key ever has a TTL.
    */
   boolean carries(int key, boolean mortal) {
     int i = place(key);
@@ -194,7 +192,7 @@ final class Task {
     };
   }
 
-  /** What one key comes to by a copy, and by an attempt, may depend on any other of its keys. */
+  /** After a copy or an attempt, a key's state may depend on any other key of the task. */
   private static boolean carries(List<CallPart> local, Predicate<CallPart.Change> how) {
     if (local.stream()
         .anyMatch(part -> part instanceof CallPart.Copy || part instanceof CallPart.Attempt)) {

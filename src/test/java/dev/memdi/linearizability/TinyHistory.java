@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes tiny histories on two keys of one shard with few values, so that calls get into each
- * other's way in all ways that there are; then tells a lie or two in them.
+ * Generates tiny histories on two keys of one shard with few values, so that calls conflict in
+ * every possible way. Then it falsifies one or two responses.
  */
 final class TinyHistory {
   private final RandomGenerator random;

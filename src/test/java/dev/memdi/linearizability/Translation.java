@@ -84,7 +84,7 @@ final class Translation {
   }
 
   private void refused(ClientCall call, Refusal refusal) {
-    // What a leader sees in its memory alone may be lost with it, like what it writes there.
+    // A read of uncommitted state may be lost with its leader, like an uncommitted write.
     if (call.ack() == Ack.LEADER) {
       dropped++;
       return;

@@ -3,7 +3,7 @@ package dev.memdi.linearizability;
 import dev.memdi.api.Key;
 import java.util.Set;
 
-/** What the checker says of a history. */
+/** The checker's result for a history. */
 public sealed interface Verdict {
   /** There is an order of the calls that explains every answer. */
   record Ok(Statistics statistics) implements Verdict {}

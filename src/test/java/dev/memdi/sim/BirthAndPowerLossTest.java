@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * All nodes lose power while their shards are being born, at any moment: of the founders' disks
- * all, some or none know of it. The shards are born all the same, when the power is back.
+ * All nodes lose power at any moment of their shards' bootstrap, so all, some or none of the
+ * initial voters have it on disk. The shards must still start when the power is back.
  */
 class BirthAndPowerLossTest {
   private static final Path DATA = Path.of("/data");
@@ -72,7 +72,7 @@ class BirthAndPowerLossTest {
     }
   }
 
-  /** Whoever is left holds something, and so there was a shard. */
+  /** The remaining node has data, which proves that the shard has existed. */
   @Test
   void whereAMajoritysDisksAreEmptiedTheShardIsNotBornAnew() {
     assertThat(isBornAnewWithEmptiedDisks(Bug.NONE)).isFalse();
@@ -116,7 +116,7 @@ class BirthAndPowerLossTest {
     return !node.disks().at(DATA).names().isEmpty();
   }
 
-  /** What is on any disk, by shard. */
+  /** Returns the logs on all disks, by shard. */
   private static Map<String, Set<String>> logsOfShards(World world) throws IOException {
     Map<String, Set<String>> logs = new TreeMap<>();
     for (SimNode node : world.nodes()) {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class Bugs {
   private Bugs() {}
 
-  /** Those of what is on disk. */
+  /** Bugs in how state is written to disk and replayed. */
   static List<Bug> onDisk() {
     return List.of(
         Bug.of(
@@ -99,10 +99,9 @@ final class Bugs {
   }
 
   /**
-   * Those of acknowledging entries before they are on disk. The finer ones (ghosts of an earlier
-   * life, counting again too early, votes that are not forced) show once in some hundred seeds
-   * here; the model run of the cores draws their schedules far more often, and misses each of them:
-   * {@code BrokenRulesTest}.
+   * Bugs of {@code async} durability. Three subtler ones appear here only once in a few hundred
+   * seeds: counting acks from before a restart, counting a replica too early, and not fsyncing a
+   * vote. {@code BrokenRulesTest} produces their schedules far more often, and catches them.
    */
   static List<Bug> ofLaggingDisks() {
     return List.of(

@@ -22,16 +22,16 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Nodes crash, restart and lose each other while operators give orders at all of them. */
+/** Nodes crash, restart and get partitioned while operators send commands to all of them. */
 class CatalogSimulationTest {
   private static final Duration TROUBLE = Duration.ofSeconds(30);
   private static final Duration WITHIN = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(100);
 
-  /** What any node has ever had at a revision. */
+  /** The operation that any node has had at each revision. */
   private final TreeMap<Long, ClusterOperation> seen = new TreeMap<>();
 
-  /** The orders that were given, with the process that has to record each. */
+  /** The commands that were sent, each with the process that must record it. */
   private final TreeMap<String, Cluster.Life> orders = new TreeMap<>();
 
   static LongStream seeds() {
@@ -87,7 +87,7 @@ class CatalogSimulationTest {
         });
   }
 
-  /** Copies may be of different times, but never differ in what they have. */
+  /** Cached catalogs may differ in age, but never contradict each other. */
   private void look(World world, Cluster cluster) {
     world.schedule(
         LOOK,
@@ -113,7 +113,10 @@ class CatalogSimulationTest {
         && copies(cluster).stream().allMatch(copy -> isRight(copy, cluster));
   }
 
-  /** It has all nodes with their present processes, and each order whose process lives once. */
+  /**
+   * Whether the catalog lists the current process of each node, and has each command of a running
+   * process exactly once.
+   */
   private boolean isRight(ClusterCatalog copy, Cluster cluster) {
     List<String> recorded = new ArrayList<>();
     TreeSet<String> joined = new TreeSet<>();

@@ -51,8 +51,8 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Simulated machines that run memdi, and what stands in for Pekko Cluster: each node learns, late
- * and at different times, which lives of which nodes there are.
+ * Simulated machines that run memdi, with a replacement for Pekko Cluster. Each node learns of the
+ * other processes late, and at its own time.
  */
 final class Cluster {
   /** One life of a node. */
@@ -62,7 +62,9 @@ final class Cluster {
       ActorRef<NodeGuardian.Command> guardian,
       Routers routers,
       Optional<CatalogActors> catalog) {
-    /** That of the keyspace which a key is in: the workload's keys lie in no more than one. */
+    /**
+     * Returns the router of the key's keyspace. Each key of the workload is in one keyspace only.
+     */
     Router router(Key key) {
       List<Router> all = routers.inOrder();
       return all.get(Workload.keyspaceOf(key) % all.size());
@@ -177,7 +179,7 @@ final class Cluster {
             MembershipActions.NONE,
             DirectTransport.NONE,
             KeyspaceRecords.NONE,
-            /* orderlyStart= */ hasCatalog, // else all founders compete, which is harder
+            /* orderlyStart= */ hasCatalog, // otherwise all initial voters compete, which is harder
             hasCatalog,
             scenario.isOnDisk() ? Optional.of(catalogFiles(machine.name())) : Optional.empty(),
             scenario.bug().generations(),
@@ -242,13 +244,13 @@ final class Cluster {
     leave(world.node(address.substring(0, address.indexOf(':'))));
   }
 
-  /** They outlive the lives of the node, as long as its disk does. */
+  /** These files survive restarts of the node, as long as its disk does. */
   private CatalogFiles catalogFiles(String node) {
     return catalogFiles.computeIfAbsent(
         node, name -> new CatalogFiles(new KeptBytes(), new KeptBytes()));
   }
 
-  /** What a machine that is down has on its disks. */
+  /** The disk contents of a machine that is down. */
   record Disks(NodeDisks.Contents journal, CatalogFiles catalog) {}
 
   /** Takes the disks out of a machine that is down. It gets empty ones. */
@@ -308,7 +310,7 @@ final class Cluster {
     }
   }
 
-  /** Tells everyone who is there, each at its own time. */
+  /** Sends the cluster view to all running nodes, each with its own delay. */
   private void spread() {
     ClusterView view = view();
     for (Life life : lives.values()) {
@@ -323,7 +325,7 @@ final class Cluster {
     }
   }
 
-  /** What nodes are told may overtake itself, so they are told again from time to time. */
+  /** Resends the cluster's state periodically, because an older update may overtake a newer one. */
   void remind() {
     spread();
     spreadUnwanted();
@@ -367,7 +369,7 @@ final class Cluster {
     spreadSeats();
   }
 
-  /** The same for all shards. */
+  /** Sets the replica assignment of all shards. */
   void seat(Map<Integer, Seats> all) {
     seats = all;
     spreadSeats();
@@ -420,7 +422,7 @@ final class Cluster {
     spreadUnwanted();
   }
 
-  /** The operator has changed his mind: it may have replicas again. */
+  /** Cancels the removal, so the node may hold replicas again. */
   void wantAgain(NodeId id) {
     unwanted.remove(id);
     removalsSettledAt = world.nanos() + REMOVAL_IS_KNOWN.toNanos();
@@ -529,10 +531,10 @@ final class Cluster {
       RaftCore core = replica.core();
       boolean known = core.commit() >= core.log().configurationIndex();
       if (core.isLeader() && !(known && survives(shard, core.log().configuration(), without))) {
-        return false; // or nobody knows yet which of two configurations will be in force
+        return false; // or it is not known yet which of two configurations will apply
       }
     }
-    return leaderOf(shard).isPresent(); // else nobody knows how its members stand
+    return leaderOf(shard).isPresent(); // without a leader, the membership is unknown
   }
 
   /** As every replica sees the members, a majority of voters has all that it acknowledged. */
@@ -544,7 +546,7 @@ final class Cluster {
         remembering.add(replica.core().self());
       }
     }
-    boolean known = false; // where all are just coming back, nobody knows who remembers what
+    boolean known = false; // while all replicas restart, it is unknown which have their full log
     for (Invariant.Replica replica : watchers.of(shard)) {
       Configuration members = replica.core().log().configuration();
       known |= !members.voters().isEmpty();
@@ -556,7 +558,7 @@ final class Cluster {
   }
 
   /**
-   * Stops a node in order, unless that is under way; it is down when {@code whenDown} is called.
+   * Stops a node gracefully, unless it is already stopping. Calls {@code whenDown} when it is down.
    */
   void stop(SimNode machine, Runnable whenDown) {
     Optional<Life> stopping = life(machine);

@@ -10,10 +10,7 @@ import dev.memdi.raft.core.StepResult;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Counts the rare paths that runs took, so that a run which never took them is not taken for a
- * pass.
- */
+/** Counts the rare paths that runs took, so that a test can demand that each was covered. */
 final class Coverage {
   private final TreeMap<String, Long> counts = new TreeMap<>();
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A leader is cut off, and the others take it for dead and elect another one, which takes a write.
- * The first one is asked before it has noticed.
+ * A leader is isolated, and the others elect a new one, which accepts a write. A client reads from
+ * the old leader before it has noticed.
  */
 class DeposedLeaderTest {
   private static final Scenario SCENARIO = Scenario.threeNodes().ofOneShard().withoutClients();

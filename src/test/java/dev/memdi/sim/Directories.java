@@ -90,7 +90,7 @@ final class Directories {
     return Optional.ofNullable(refusals.get(machine.name()));
   }
 
-  /** What the machine's process has last read or written. */
+  /** Returns the identity that the machine's process last read or wrote. */
   Identity identity(SimNode machine) {
     return identities.getOrDefault(machine.name(), Identity.NONE);
   }
@@ -138,7 +138,7 @@ final class Directories {
   }
 
   /**
-   * Starts the gatekeeper of a process, before its guardian runs.
+   * Starts the admission controller of a process, before its guardian runs.
    *
    * @param leave removes the node at an address from the cluster
    */
@@ -188,7 +188,7 @@ final class Directories {
                 new Findings())));
   }
 
-  /** Gives the view to the gatekeeper of that machine. Returns whether there is one. */
+  /** Passes the view to the machine's admission controller. Returns whether it has one. */
   boolean show(SimNode machine, ClusterView view) {
     Optional<ActorRef<AdmissionController.Command>> keeper =
         Optional.ofNullable(gatekeepers.get(machine.name()));

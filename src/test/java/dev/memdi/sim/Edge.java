@@ -5,7 +5,7 @@ import dev.memdi.api.Request;
 import dev.memdi.routing.Router;
 import java.util.function.Consumer;
 
-/** How a node hands a client's request on. */
+/** Passes a client's request from a node to its router. A planted bug can replace it. */
 @FunctionalInterface
 interface Edge {
   Edge SOUND = Router::submit;

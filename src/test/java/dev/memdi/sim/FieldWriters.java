@@ -26,8 +26,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Clients that add fields to a hash, each only once, and remove some. What they were told has to be
- * true in the end. Another hash comes and goes as a whole.
+ * Clients that add fields to a hash, each only once, and remove some. Every acknowledged change
+ * must hold at the end. A second hash is created and deleted as a whole.
  */
 final class FieldWriters {
   private static final Key HASH = Key.utf8("hash");
@@ -36,7 +36,7 @@ final class FieldWriters {
   private enum Field {
     THERE,
     GONE,
-    /** Nobody has told. */
+    /** The client got no response. */
     UNKNOWN
   }
 

@@ -27,7 +27,7 @@ class FirstElectionTest {
         nodes,
         durability,
         (world, cluster) -> {
-          if (nodes > 1) { // no shard is founded before all views are complete
+          if (nodes > 1) { // no shard bootstraps before all views are complete
             world.network().split(Set.of(world.node("n1")));
             world.run(Duration.ofSeconds(3));
             world.network().heal();

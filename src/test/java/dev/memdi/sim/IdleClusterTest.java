@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Nobody asks for anything, and nothing is owed: only the leaders show that they live. */
+/** In a cluster without requests or pending work, only the leaders send heartbeats. */
 class IdleClusterTest {
   private static final Duration SETTLED = Duration.ofSeconds(30);
   private static final Duration WATCHED = Duration.ofSeconds(10);

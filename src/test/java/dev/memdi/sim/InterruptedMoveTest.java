@@ -31,7 +31,7 @@ class InterruptedMoveTest {
             }
           });
 
-  /** Who hears of a move: in the product, the catalog tells every node. */
+  /** Announces a move to some nodes. In production, the catalog announces it to all. */
   private interface Announcement {
     void tell(Misfortune it, SortedSet<String> seats);
   }

@@ -12,9 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What a leader took in while its disk was slow, one of its two followers has on disk and the other
- * has not heard of; then both who have it lose power, and the leader and who has not heard come to
- * an agreement alone.
+ * A leader with a slow disk replicates entries to one of its two followers. Then the leader and
+ * that follower lose power, and the leader forms a majority with the other follower.
  */
 class LeaderAheadOfItsDiskTest {
   private static final Scenario SCENARIO = Scenario.threeNodes().onDisk();

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * One that random faults bring about too seldom, and so is arranged by hand, a few times in a run.
+ * Runs a scripted sequence of faults that random runs produce too rarely, several times in one run.
  */
 final class Misfortune {
   private static final Duration WITHIN = Duration.ofSeconds(30);

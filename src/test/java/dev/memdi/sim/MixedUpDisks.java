@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * An operator who starts nodes with wrong directories while everything else goes wrong: with an
- * older copy, with that of another node, or with a copy on a spare machine. After a while the
- * operator takes the mistake back.
+ * An operator who starts nodes with wrong directories during other faults: with an older copy, with
+ * another node's directory, or with a copy on a spare machine. Later the operator corrects the
+ * mistake.
  *
- * <p>A copy is used only when all other nodes have noted a later version. Before that, no node
- * could know.
+ * <p>A copy is used only when all other nodes have recorded a later version. Before that, no node
+ * could detect it.
  */
 final class MixedUpDisks {
   private final World world;

@@ -29,7 +29,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Shards begin anew or lose entries. Revisions must go on growing, and watches must get a gap. */
+/**
+ * Shards restart empty or lose entries. Revisions must keep growing, and watches must get a gap.
+ */
 class NewLifeTest {
   private static final Scenario IN_MEMORY = Scenario.threeNodes().ofOneShard().withoutClients();
   private static final Key LOCK = Key.utf8("lock");

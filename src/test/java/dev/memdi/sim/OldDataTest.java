@@ -23,7 +23,7 @@ class OldDataTest {
   /** More than any log keeps. */
   private static final int WRITES = 200;
 
-  /** Who asks first is drawn anew each time. */
+  /** The first candidate is random in each election. */
   private static final int ELECTIONS = 10;
 
   private static final Bug TRUSTS_OLD_DATA =

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A follower was stopped in order once, and went on. Then it loses power, and with that what it
- * alone had acknowledged to the leader. The leader is cut off, and the third node needs a vote.
+ * A follower stops gracefully and restarts. Later it loses power, and with it entries that only it
+ * had acknowledged to the leader. The leader is isolated, and the third node needs a vote.
  */
 class OrderlyStopOfLongAgoTest {
   private static final Scenario SCENARIO = Scenario.threeNodes().ofOneShard().lagging();
@@ -34,7 +34,8 @@ class OrderlyStopOfLongAgoTest {
             }
 
             @Override
-            public DurableState kept(DurableState state) { // else a snapshot would mend the bug
+            public DurableState kept(
+                DurableState state) { // otherwise a snapshot would hide the bug
               return new DurableState(
                   state.created(),
                   state.discarded(),

@@ -221,7 +221,7 @@ class RebuiltCatalogTest {
                       || copy.operations(0).stream().anyMatch(any -> any.action().equals(order))));
     }
 
-    /** Nobody leads an earlier catalog after another has taken its place. */
+    /** Checks that no node leads an earlier catalog after a rebuild. */
     private void look() {
       world.schedule(
           LOOK,

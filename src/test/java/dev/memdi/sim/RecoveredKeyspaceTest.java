@@ -28,7 +28,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A catalog was rebuilt from a copy that lacks a keyspace, and its name was used again. */
+/**
+ * A catalog was rebuilt from a cached catalog that lacks a keyspace, and the keyspace's name was
+ * used again.
+ */
 class RecoveredKeyspaceTest {
   private static final Duration WITHIN = Duration.ofSeconds(30);
   private static final Key KEY = Key.utf8("k");

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * From time to time, an operator removes a node's replicas from their shards while the node runs,
- * and changes his mind a little later.
+ * An operator who periodically removes the replicas of a running node, and cancels that a little
+ * later.
  */
 final class Removals {
   private final World world;
@@ -28,7 +28,7 @@ final class Removals {
         between(1_000, 5_000),
         () -> {
           if (world.nanos() < scenario.trouble().toNanos()) {
-            // or else the leaders may not know yet who has just died
+            // otherwise the leaders may not know of a recent crash yet
             if (cluster.isWhole(Math.min(scenario.nodes(), scenario.replicas()))) {
               NodeId removed = draw();
               cluster.unwant(removed);

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Leadership also goes where it should if nobody asks the shard for anything. */
+/** Leadership moves to the preferred node even if the shard is idle. */
 class RestingShardTest {
   private static final Scenario SCENARIO = Scenario.fiveVoters().ofOneShard().withoutClients();
   private static final Duration RESTED = Duration.ofSeconds(20);

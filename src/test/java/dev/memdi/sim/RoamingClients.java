@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Clients that number their writes. They send a write again through one node after the other, until
- * one tells them what became of it.
+ * Clients that number their writes, and retry a write at one node after another until they learn
+ * its outcome.
  */
 final class RoamingClients {
   private final World world;

@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * What kind of run it is.
+ * The parameters of a simulated run.
  *
- * @param nodes machines
- * @param replicas members that each shard shall have
- * @param shards shards of the keyspace
- * @param clients clients at work at once
- * @param trouble how long things go wrong
+ * @param nodes the number of machines
+ * @param replicas the number of members of each shard
+ * @param shards the number of shards of the keyspace
+ * @param clients the number of concurrent clients
+ * @param trouble how long faults are injected
  * @param durability with a log, nodes keep their disks
- * @param beside what a second keyspace has, if there is one, with as many shards
- * @param bug the deliberate bug, if any
+ * @param beside the durability of a second keyspace with as many shards, if there is one
+ * @param bug the planted bug, if any
  */
 record Scenario(
     int nodes,
@@ -58,10 +58,7 @@ record Scenario(
     return with(Durability.SYNC);
   }
 
-  /**
-   * The same, but entries are acknowledged before they are on disk: of the nodes that lose power,
-   * only a minority at a time.
-   */
+  /** Returns this scenario with {@code async} durability. Only a minority loses power at a time. */
   Scenario lagging() {
     return with(Durability.ASYNC);
   }
@@ -90,7 +87,7 @@ record Scenario(
     return has(Durability.SYNC) || has(Durability.ASYNC);
   }
 
-  /** Whoever runs it asks for itself. */
+  /** Returns this scenario without a workload, for tests that send their own requests. */
   Scenario withoutClients() {
     return new Scenario(nodes, replicas, shards, 0, trouble, durability, beside, bug);
   }

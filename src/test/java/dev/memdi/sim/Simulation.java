@@ -40,9 +40,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One run: a cluster is born, clients work, things go wrong, everything is healed, the cluster
- * recovers within a bound, every key is read, and the history is judged. Throws what is broken; the
- * seed is all that is needed to see it again.
+ * One simulated run: the cluster starts, clients work under faults, the faults are healed, and the
+ * cluster must recover in time. Then every key is read and the history is checked. A violation is
+ * thrown, and the seed alone reproduces it.
  */
 final class Simulation implements AutoCloseable {
   private static final Duration BIRTH_WITHIN = Duration.ofSeconds(20);
@@ -50,7 +50,7 @@ final class Simulation implements AutoCloseable {
   /** Once all faults are over, the cluster must be whole again and serve within this. */
   private static final Duration RECOVERY_WITHIN = Duration.ofSeconds(60);
 
-  /** What came of a run that found nothing wrong. */
+  /** The statistics of a run that passed. */
   record Report(
       long seed,
       long steps,
@@ -190,7 +190,7 @@ final class Simulation implements AutoCloseable {
         : all;
   }
 
-  /** Now and then a node is stopped in order, whoever else is down, and started again. */
+  /** Periodically stops a node gracefully and restarts it, even while other nodes are down. */
   private void restartInOrder() {
     world.schedule(
         Duration.ofMillis(500 + world.random().nextInt(4_000)),
@@ -371,7 +371,7 @@ final class Simulation implements AutoCloseable {
     return verdict.orFail();
   }
 
-  /** What was decided so far, for a failure that is looked into. */
+  /** Returns the trace so far, for debugging a failure. */
   String trace() {
     return world.trace().dump();
   }

@@ -8,8 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Votes take long, for each goes to disk first, and disks are slow: whoever asks for them, and
- * whoever gave one, has to wait for what comes of it and not begin another election meanwhile.
+ * Votes are slow because each is written to a slow disk first. Candidates and voters must wait for
+ * the result, and not start another election meanwhile.
  */
 class SlowDiskElectionTest {
   private static final Duration LEAST = Duration.ofMillis(600);

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** On busy machines, all followers of a leader may stand still for more than a second. */
+/** On busy machines, all followers of a leader may pause for more than a second. */
 class SlowFollowersTest {
   private static final Duration PAUSE = Duration.ofMillis(1_400);
 

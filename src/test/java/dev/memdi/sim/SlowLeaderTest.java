@@ -8,8 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The node that should lead a shard stands still every few seconds. Each time the others elect a
- * leader, and each time it leads again, the clients have another pause before them.
+ * A shard's preferred leader pauses every few seconds. The others elect a new leader each time, and
+ * each transfer back exposes the clients to the next pause.
  */
 class SlowLeaderTest {
   private static final int PAUSES = 12;

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a node set aside of a damaged log goes as well where the node is not healed, because its
- * shards have all their copies on others.
+ * A quarantined log is deleted even if its replica never recovers, because all replicas of its
+ * shards are on other nodes.
  */
 class SpareWithDamagedLogTest {
   private static final Duration WITHIN = Duration.ofSeconds(30);
@@ -19,8 +19,8 @@ class SpareWithDamagedLogTest {
   private static final int TRIES = 30;
 
   /**
-   * Of five nodes, n1 comes when three others are the shards' founders already. So n5 has no seat;
-   * and the seat of n4 goes to n1, the first by name, while n4 begins anew.
+   * Of five nodes, n1 starts after three others have become the initial voters. So n5 is
+   * unassigned. While n4 restarts empty, its replicas are assigned to n1, the first by name.
    */
   @ParameterizedTest
   @ValueSource(strings = {"n5", "n4"})

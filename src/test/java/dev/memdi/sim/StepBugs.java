@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Bugs of several steps in one write: each hurts nothing else. Every one must be caught. */
+/** Bugs that affect only writes of several steps. Every one must be caught. */
 final class StepBugs {
   private StepBugs() {}
 

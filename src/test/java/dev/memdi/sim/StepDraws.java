@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Draws several steps in one write, on keys of one shard, under a watch or not. Bytes are put and
- * decimals added to the last key alone, and copies made of the others: where any value may become
- * any other, the judge of the histories has to tell them all apart.
+ * Generates random writes of several steps on the keys of one shard, with or without a watch.
+ * Splices and decimal additions use only the last key, and copies only the others. If any value
+ * could become any other, the checker would have to distinguish all of them.
  */
 final class StepDraws {
   private static final int MOST = 4;

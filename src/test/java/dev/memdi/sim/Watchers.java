@@ -37,7 +37,8 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
- * Shows every step of every replica to every invariant, and keeps the latest state of each replica.
+ * Checks every invariant after each step of each replica, and keeps the latest state of each
+ * replica.
  */
 final class Watchers implements Invariant.Replicas {
   private record Place(int shard, String node) implements Comparable<Place> {
@@ -214,7 +215,7 @@ final class Watchers implements Invariant.Replicas {
     return found;
   }
 
-  /** Whether writes were taken out of a log and looked for in its ledger, and some called lost. */
+  /** Counts whether the run removed writes from a log, and reported some of them as lost. */
   void countLosses() {
     if (ledgers.noted() > 0) {
       coverage.count("write removed");

@@ -24,10 +24,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/**
- * Clients that do one random thing after another, each at a random node, and remember what they
- * were told.
- */
+/** Clients that send random operations to random nodes, and record the responses. */
 final class Workload {
   /** The node is empty if the client would also ask others. */
   private record Call(
@@ -139,7 +136,7 @@ final class Workload {
     }
   }
 
-  /** Nobody will ever tell the clients of a dead node. */
+  /** Ends the requests of a dead node's clients, which will never get a response. */
   private void mourn(Cluster.Life life) {
     for (Call call : List.copyOf(open)) {
       if (call.life().filter(life::equals).isPresent()) {
@@ -156,7 +153,7 @@ final class Workload {
           case Operation.Get(Key key) -> seen(key, result);
           case Operation.Steps steps
               when result instanceof Result.Many(var results)
-                  && results.size() == steps.steps().size() -> // else the history is wrong
+                  && results.size() == steps.steps().size() -> // otherwise the history is wrong
               noteSteps(steps, results);
           default -> {}
         }
@@ -229,7 +226,7 @@ final class Workload {
     };
   }
 
-  /** Distinct, so that a reader tells from a value who wrote it. */
+  /** Returns a unique value, so that each read identifies the write that it saw. */
   private Bytes number() {
     return Bytes.utf8(Integer.toString(1000 * ++values));
   }

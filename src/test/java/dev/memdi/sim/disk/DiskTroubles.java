@@ -3,7 +3,7 @@ package dev.memdi.sim.disk;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** What is wrong with a disk at the moment: nothing, to begin with. Everything can be put right. */
+/** The current faults of a disk. It starts without any, and each can be healed. */
 public final class DiskTroubles {
   /** More than any test writes. */
   public static final long PLENTY = 1L << 40;
@@ -25,18 +25,18 @@ public final class DiskTroubles {
     writeFailure = chance;
   }
 
-  /** From now on forcing fails with this chance. */
+  /** Makes each fsync fail with this probability. */
   public void failForces(double chance) {
     forceFailure = chance;
   }
 
-  /** What forcing usually takes: a time from this range. Zero to zero: none at all, as at first. */
+  /** Sets the range of an fsync's normal duration. The default is zero. */
   public void delays(Duration least, Duration most) {
     leastDelay = least;
     mostDelay = most;
   }
 
-  /** From now on forcing takes up to so much longer. */
+  /** Makes each fsync take up to this much longer. */
   public void extraDelay(Duration most) {
     extraDelay = most;
   }

@@ -7,8 +7,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory: which name is which file, now and after a crash. Changes that were not forced
- * reach the platter in their order, so a crash undoes the last of them, none, or all.
+ * A simulated directory, which maps names to files, now and after a crash. Changes without an fsync
+ * become durable in order, so a crash undoes any number of the latest ones.
  */
 final class Names {
   private record Change(long moment, TreeMap<String, List<Sectors>> entries) {
@@ -104,7 +104,7 @@ final class Names {
     pending.removeIf(change -> change.moment <= moment);
   }
 
-  /** Each change either reached the platter, or is forgotten there for good. */
+  /** After a failed fsync, each change is either durable or never will be. */
   void forceFailed(long moment, RandomGenerator random) {
     pending.stream()
         .filter(change -> change.moment <= moment && random.nextBoolean())

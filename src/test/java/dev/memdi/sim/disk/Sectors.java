@@ -10,12 +10,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of one file: what reads show (the cache), what would be there after a crash (the
- * platter), and for each sector that is not the same in both, what was written to it meanwhile: any
- * of these may have reached the platter by itself.
+ * The content of one file: what reads return (the cache), and what survives a crash (the platter).
+ * For each sector where the two differ, it also keeps the writes in between, since any of them may
+ * have reached the platter.
  *
- * <p>Moments are numbers that grow with every write; forcing up to a moment leaves what was written
- * later as it is.
+ * <p>A moment is a number that grows with every write. An fsync up to a moment does not affect
+ * later writes.
  */
 final class Sectors {
   static final int SECTOR = 512;
@@ -85,14 +85,14 @@ final class Sectors {
     }
   }
 
-  /** Everything up to this moment is on the platter from now on. */
+  /** Makes all writes up to this moment durable. */
   void forced(long moment) {
     settle(moment, sector -> true);
   }
 
   /**
-   * Forcing failed: of what it was to make last, some reached the platter and the rest is forgotten
-   * there for good, though reads still show it.
+   * After a failed fsync, some of its writes are durable. The rest never will be, although reads
+   * still return them.
    */
   void forceFailed(long moment, RandomGenerator random) {
     settle(moment, sector -> random.nextBoolean());
@@ -129,8 +129,8 @@ final class Sectors {
   }
 
   /**
-   * The power goes. For every sector, and for the length, any of what was there since it was last
-   * forced is what is there now.
+   * Simulates a power failure. Each sector, and the length, gets any of the values that it has had
+   * since its last fsync.
    */
   void crash(Survival survival, RandomGenerator random) {
     pending.forEach((sector, versions) -> {
@@ -152,7 +152,7 @@ final class Sectors {
     size = platterSize;
   }
 
-  /** How much of what was not forced a crash leaves: all, nothing, or as it happens. */
+  /** How much unsynced data survives a crash: all, none, or a random part. */
   enum Survival {
     ALL,
     NOTHING,
@@ -179,7 +179,7 @@ final class Sectors {
     return pending.isEmpty() && pendingSizes.isEmpty();
   }
 
-  /** Sectors that hold the same in cache and platter, as far as anybody knows. */
+  /** Returns the sectors that are known to be equal in the cache and on the platter. */
   List<Integer> oldSectors() {
     List<Integer> old = new ArrayList<>();
     for (int sector = 0; (long) sector * SECTOR < Math.min(size, platterSize); sector++) {
@@ -190,7 +190,7 @@ final class Sectors {
     return old;
   }
 
-  /** Behind the last byte on the platter that is not zero. */
+  /** Returns the position after the last durable byte that is not zero. */
   long end() {
     int end = (int) Math.min(platter.length, platterSize);
     while (end > 0 && platter[end - 1] == 0) {
@@ -199,7 +199,7 @@ final class Sectors {
     return end;
   }
 
-  /** A bit turns, on the platter and for all who read it. */
+  /** Flips a bit, both on the platter and in the cache. */
   void flip(long bit) {
     int at = Math.toIntExact(bit / 8);
     cache = atLeast(cache, at + 1);

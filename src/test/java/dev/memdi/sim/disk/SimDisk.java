@@ -50,8 +50,8 @@ public final class SimDisk {
   }
 
   /**
-   * The power goes: of what was not forced, anything may be lost. It can be opened again then; what
-   * was opened before is of no use any more.
+   * Simulates a power failure, which may lose any unsynced data. The disk can then be opened again,
+   * and earlier handles are invalid.
    */
   public void crash() {
     release();
@@ -127,8 +127,8 @@ public final class SimDisk {
   }
 
   /**
-   * The sectors of a file that may rot. What was written last to a segment is spared: damage to it
-   * and to all that says that it was forced can't be told from a write that a crash cut short.
+   * Returns the sectors of a file that may get bit rot. A segment's last write and the proof of its
+   * fsync are excluded, because damage there looks like a write that a crash cut short.
    */
   private List<Integer> old(String name) {
     Sectors file = file(name);
@@ -143,7 +143,7 @@ public final class SimDisk {
     return names.files().stream().mapToLong(Sectors::size).sum();
   }
 
-  // ---- for those who have it open
+  // ---- for OpenDisk
   // ----------------------------------------------------------------
 
   String place() {

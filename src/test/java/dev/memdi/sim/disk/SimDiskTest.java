@@ -358,7 +358,7 @@ class SimDiskTest {
 
   // ---- how these tests write and read ----------------------------------------------------------
 
-  /** What a run with each of the seeds gives. */
+  /** Returns the result of a run for each seed. */
   private static <T> List<T> forEachSeed(Run<T> run) {
     LongFunction<T> unchecked =
         seed -> {

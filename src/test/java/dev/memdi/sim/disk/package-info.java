@@ -1,11 +1,11 @@
 /**
- * A disk made of memory, as unkind as a real one: it loses, tears and reorders what was not forced,
- * fails, fills up, is slow and rots, all as its random generator decides.
+ * An in-memory disk with the faults of a real one. It loses, tears and reorders unsynced writes,
+ * fails, fills up, is slow and gets bit rot, as its random generator decides.
  *
- * <p>A {@link dev.memdi.sim.disk.SimDisk} is the place; it outlives every crash. {@link
- * dev.memdi.sim.disk.SimDisk#open} gives one process after the other a {@link
- * dev.memdi.durable.disk.Disk} on it, and {@link dev.memdi.sim.disk.SimDisk#crash} takes it away
- * again. What goes wrong while it runs is said by its {@link dev.memdi.sim.disk.DiskTroubles}.
+ * <p>A {@link dev.memdi.sim.disk.SimDisk} survives every crash. {@link
+ * dev.memdi.sim.disk.SimDisk#open} gives one process at a time a {@link
+ * dev.memdi.durable.disk.Disk} on it, and {@link dev.memdi.sim.disk.SimDisk#crash} invalidates
+ * that. {@link dev.memdi.sim.disk.DiskTroubles} holds its current faults.
  */
 @NullMarked
 package dev.memdi.sim.disk;

@@ -2,7 +2,7 @@ package dev.memdi.sim.engine;
 
 import java.util.PriorityQueue;
 
-/** The events to come that belong to no node: arrivals of messages, and steps of fault scripts. */
+/** The future events that belong to no node: arrivals of messages, and steps of fault scripts. */
 final class Agenda {
   private final PriorityQueue<ScheduledEvent> events = new PriorityQueue<>();
   private long planned;

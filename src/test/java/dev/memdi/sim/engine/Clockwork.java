@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Decides what happens next, and lets it happen: the inside of a {@link World}'s steps. */
+/** Selects and runs the next step of a {@link World}. */
 final class Clockwork {
   /** So many tasks in one moment are a loop that would go on forever. */
   private static final int MOST_TASKS_IN_A_MOMENT = 2_000_000;

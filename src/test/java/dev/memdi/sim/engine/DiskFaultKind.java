@@ -7,9 +7,9 @@ package dev.memdi.sim.engine;
 public enum DiskFaultKind {
   /** The node's disks have no room left. Degree: but for so many bytes. */
   DISK_FULL,
-  /** Forcing takes long on the node's disks. Degree: up to how many seconds. */
+  /** Fsyncs on the node's disks are slow. The degree is the longest delay in seconds. */
   DISK_SLOW,
-  /** Forcing fails on the node's disks. Degree: the chance. */
+  /** Fsyncs on the node's disks fail. The degree is the probability. */
   FORCE_FAILS,
   /** Writing fails on the node's disks. Degree: the chance. */
   WRITE_FAILS,

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries scripts of faults of disks out, beside a {@link Nemesis} or alone. A fault that makes no
- * sense when its time has come is skipped, and counted as such.
+ * Runs scripts of disk faults, alone or together with a {@link Nemesis}. A fault that is impossible
+ * at its time is skipped and counted.
  */
 public final class DiskNemesis {
   private final World world;
@@ -30,7 +30,7 @@ public final class DiskNemesis {
     this.player = new FaultPlayer<>(world, DiskFaultKind.class, this::inflict);
   }
 
-  /** Says who {@link Fault#TARGET} is at a moment: the leader, if there is one. */
+  /** Sets how {@link Fault#TARGET} is resolved when a fault begins, usually to the leader. */
   public DiskNemesis target(Supplier<Optional<SimNode>> supplier) {
     player.target(supplier);
     return this;
@@ -102,7 +102,7 @@ public final class DiskNemesis {
     };
   }
 
-  /** Those that are up go down together, and those that are still down at the end come up. */
+  /** Crashes all running nodes at once. Healing restarts those that are still down. */
   private @Nullable Runnable powerLoss(List<SimNode> nodes) {
     List<SimNode> up = nodes.stream().filter(SimNode::alive).toList();
     if (up.isEmpty()) {

@@ -1,6 +1,6 @@
 package dev.memdi.sim.engine;
 
-/** Something wrong with the network that can be put right. Disturbances overlap freely. */
+/** A network fault that can be healed. Several may overlap. */
 public interface Disturbance {
   /** Ends this one, and no other. The second time does nothing. */
   void heal();

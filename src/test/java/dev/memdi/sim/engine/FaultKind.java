@@ -4,7 +4,7 @@ package dev.memdi.sim.engine;
 public enum FaultKind {
   /** The node's process dies, and is started again at the end. */
   CRASH,
-  /** The node's process stands still, and goes on at the end as if nothing had been. */
+  /** The node's process is paused, and resumes when the fault ends. */
   PAUSE,
   /** The node works slowly. Degree: the factor of {@link SimNode#slow}. */
   SLOW,

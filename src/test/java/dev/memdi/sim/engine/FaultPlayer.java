@@ -41,7 +41,7 @@ final class FaultPlayer<K extends Enum<K>, F extends TimedFault<K>> {
     target = supplier;
   }
 
-  /** The node of that name, or who {@link Fault#TARGET} is now, if anyone is. */
+  /** Returns the node with that name, or the current {@link Fault#TARGET}, if there is one. */
   Optional<SimNode> find(String name) {
     return name.equals(Fault.TARGET) ? target.get() : Optional.of(world.node(name));
   }

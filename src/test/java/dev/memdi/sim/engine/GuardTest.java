@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What ends a run, because it would not be a function of its seed any more. */
+/** A run fails if it does anything that would make it nondeterministic. */
 @Isolated("it looks at the whole JVM")
 class GuardTest {
   @Test

@@ -4,7 +4,7 @@ import dev.memdi.durable.disk.Stamps;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What the files of a life bear, which follows from the seed: its node's time, and numbers. */
+/** The timestamps and numbers in the files of a process, derived from the seed. */
 final class LifeStamps implements Stamps {
   private final Life life;
   private final Map<String, String> writers = new HashMap<>();

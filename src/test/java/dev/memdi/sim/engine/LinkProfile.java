@@ -17,7 +17,7 @@ public record LinkProfile(
   /** Does nothing to messages: what to start from when describing a burst of faults. */
   public static final LinkProfile PERFECT = new LinkProfile(0, 0, 0, 0, true);
 
-  /** Nothing wrong, and some latency: what links are like unless told otherwise. */
+  /** The default: some latency and no faults. */
   public static final LinkProfile LAN =
       PERFECT.withDelay(Duration.ofNanos(100_000), Duration.ofMillis(2));
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All links of a network, and what each is like with all that is wrong at the moment. */
+/** All links of a network, and the profile of each under the current faults. */
 final class Links {
   private final List<SimNode> nodes = new ArrayList<>();
   private final List<List<SimLink>> byFromAndTo = new ArrayList<>();

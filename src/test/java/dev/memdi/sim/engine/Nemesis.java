@@ -28,7 +28,7 @@ public final class Nemesis {
     this.player = new FaultPlayer<>(world, FaultKind.class, this::inflict);
   }
 
-  /** Says who {@link Fault#TARGET} is at a moment: the leader, if there is one. */
+  /** Sets how {@link Fault#TARGET} is resolved when a fault begins, usually to the leader. */
   public Nemesis target(Supplier<Optional<SimNode>> supplier) {
     player.target(supplier);
     return this;

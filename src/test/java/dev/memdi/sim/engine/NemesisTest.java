@@ -172,7 +172,7 @@ class NemesisTest {
       assertThat(node.clock().wallMillis())
           .isEqualTo(NodeClock.EPOCH_MILLIS + world.nanos() / 1_000_000);
     }
-    world.run(Duration.ofSeconds(1)); // what was underway is over
+    world.run(Duration.ofSeconds(1)); // messages in flight have arrived
     assertThat(reached()).hasSize(6);
   }
 

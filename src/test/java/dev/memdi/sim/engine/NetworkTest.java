@@ -193,7 +193,7 @@ class NetworkTest {
         .hasMessageEndingWith("can't send a java.lang.StringBuilder");
   }
 
-  /** Who reaches whom right now, as "ab" for a reaching b. */
+  /** Returns the working links, as "ab" if a reaches b. */
   private List<String> reached() {
     List<TraceRecorder> all = List.of(a, b, c);
     all.forEach(to -> to.seen().clear());

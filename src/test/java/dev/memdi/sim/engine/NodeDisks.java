@@ -12,9 +12,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * The disks of a machine, one for each directory that was ever opened. They outlive the lives of
- * its process: a kill is a loss of power, and loses what was not forced. Forcing takes up to 3 ms
- * as long as nothing is wrong, so that other things happen meanwhile.
+ * The disks of a machine, one for each directory that was ever opened. They survive restarts, but a
+ * kill is a power failure and loses unsynced data. Even without faults, an fsync takes up to 3 ms,
+ * so that other events interleave with it.
  */
 public final class NodeDisks {
   /** Far from the seeds of everything else, which must not change because there are disks. */
@@ -59,7 +59,7 @@ public final class NodeDisks {
     return List.copyOf(disks.values());
   }
 
-  /** What is wrong with all of them. */
+  /** Returns the faults that all these disks share. */
   public DiskTroubles troubles() {
     return troubles;
   }
@@ -91,7 +91,7 @@ public final class NodeDisks {
     disks.values().forEach(SimDisk::crash);
   }
 
-  /** What a slow disk has done at last: a task of the node, with a name to be traced by. */
+  /** The completion of a slow disk operation, as a task with a name for the trace. */
   private record DiskDone(Runnable action) implements Runnable {
     @Override
     public void run() {

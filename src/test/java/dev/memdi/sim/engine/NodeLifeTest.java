@@ -66,7 +66,7 @@ class NodeLifeTest {
     world.run(ms(10));
 
     a.sendTo(b.self(), 1); // this very actor
-    a.sendTo(b.node().path("/user/recorder"), 2); // whoever is there
+    a.sendTo(b.node().path("/user/recorder"), 2); // any incarnation of the actor
     world.run(ms(50));
     b.node().kill();
     b.start();

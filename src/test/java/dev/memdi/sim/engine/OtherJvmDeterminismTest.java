@@ -46,7 +46,7 @@ class OtherJvmDeterminismTest {
     }
   }
 
-  /** What the other JVM does. */
+  /** The entry point of the other JVM. */
   public static void main(String[] seed) {
     System.out.println(hash(Long.parseLong(seed[0])));
   }

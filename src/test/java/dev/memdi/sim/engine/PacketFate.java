@@ -1,7 +1,8 @@
 package dev.memdi.sim.engine;
 
 /**
- * What happened to messages between nodes. A run counts each, to show which faults it really had.
+ * The outcome of a message between nodes. A run counts each kind, to show which faults it really
+ * had.
  */
 public enum PacketFate {
   /** Handed to the network by an actor. */

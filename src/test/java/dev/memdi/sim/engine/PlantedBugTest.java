@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What all this is for: bugs that need a rare order of things are found, and found again. */
+/** The simulator finds bugs that need a rare order of events, and reproduces them. */
 class PlantedBugTest {
   private static final int SEEDS = 30;
 

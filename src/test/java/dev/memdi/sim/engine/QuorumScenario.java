@@ -29,7 +29,7 @@ final class QuorumScenario {
     return this;
   }
 
-  /** What came out of it. */
+  /** The result of a run. */
   record Result(
       boolean done,
       List<String> staleReads,

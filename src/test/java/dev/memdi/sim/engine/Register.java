@@ -58,7 +58,7 @@ final class Register {
     RETRY
   }
 
-  /** What a client has seen, for a test to look at. */
+  /** The operations that a client has seen, for a test to check. */
   static final class History {
     int writes;
     int reads;

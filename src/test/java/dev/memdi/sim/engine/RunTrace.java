@@ -8,11 +8,11 @@ import org.apache.pekko.dispatch.Mailbox;
 import org.apache.pekko.dispatch.TaskInvocation;
 
 /**
- * What was decided in a run, as a running hash and, if wanted, as lines to read. Two runs of one
- * seed have the same hash and the same lines, byte by byte, whether or not lines are kept.
+ * The decisions of a run, as a running hash and optionally as readable lines. Two runs of one seed
+ * have the same hash and the same lines. The hash does not depend on whether lines are kept.
  *
- * <p>Nothing goes into it that differs between two runs of one seed: no uid, no identity hash, no
- * name that is numbered per JVM.
+ * <p>The trace contains nothing that differs between two runs of one seed: no uid, no identity
+ * hash, no name that is numbered per JVM.
  */
 public final class RunTrace {
   private final int most;

@@ -97,7 +97,7 @@ public final class SimActorRefProvider extends RemoteActorRefProvider {
             clock));
   }
 
-  /** Only refs of one incarnation of an actor are kept: others mean whoever is there by then. */
+  /** Caches only refs with a uid. A path without one may resolve to a later actor. */
   @Override
   public ActorRef resolveActorRef(String path) {
     if (path.indexOf('#') < 0) {

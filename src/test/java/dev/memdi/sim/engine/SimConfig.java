@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * What is configured the same for every simulated node: {@code simulation.conf}, which wins over
- * the application's settings, over the {@code reference.conf} of the libraries.
+ * The configuration that all simulated nodes share. {@code simulation.conf} overrides the
+ * application's settings, which override the libraries' {@code reference.conf}.
  */
 public final class SimConfig {
   /**

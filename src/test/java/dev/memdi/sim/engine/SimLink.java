@@ -41,7 +41,7 @@ final class SimLink {
     }
   }
 
-  /** What it is like when nothing is wrong. */
+  /** Returns the link's profile without faults. */
   LinkProfile usual() {
     return usual;
   }

@@ -18,9 +18,9 @@ import org.apache.pekko.dispatch.sysmsg.SystemMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What lies between the nodes. Messages cross it as bytes; when each arrives, and whether, is drawn
- * from the seed within what its {@linkplain LinkProfile link} allows. A link that is cut lets a
- * message go nowhere at the time of its arrival.
+ * The simulated network. Messages cross it as bytes. The seed decides whether and when each
+ * arrives, within the limits of its {@linkplain LinkProfile link}. A cut link drops a message at
+ * its arrival time.
  */
 public final class SimNetwork {
   private final World world;
@@ -51,28 +51,28 @@ public final class SimNetwork {
 
   // ---- faults -----------------------------------------------------------------------------------
 
-  /** Nothing gets from either of the two to the other. */
+  /** Drops all messages between the two nodes. */
   public Disturbance cut(SimNode a, SimNode b) {
     return cut(a + "-" + b, List.of(links.between(a, b), links.between(b, a)));
   }
 
-  /** Nothing gets from the one to the other; the way back is open. */
+  /** Drops the messages from one node to another, but not those in the other direction. */
   public Disturbance cutOneWay(SimNode from, SimNode to) {
     return cut(from + ">" + to, List.of(links.between(from, to)));
   }
 
-  /** Nothing gets from these nodes to the others of today, nor back. */
+  /** Drops all messages between these nodes and the other current nodes. */
   public Disturbance split(Collection<SimNode> side) {
     List<SimNode> inOrder = side.stream().sorted(comparing(SimNode::index)).toList();
     return cut(inOrder + "|", link -> side.contains(link.from()) != side.contains(link.to()));
   }
 
-  /** Nothing gets to this node; what it sends gets through. */
+  /** Drops all messages to this node, but not those that it sends. */
   public Disturbance deafen(SimNode node) {
     return cut(">" + node, link -> link.to() == node);
   }
 
-  /** Nothing gets from this node to others; what they send gets through. */
+  /** Drops all messages from this node, but not those that it receives. */
   public Disturbance mute(SimNode node) {
     return cut(node + ">", link -> link.from() == node);
   }

@@ -21,7 +21,7 @@ public final class SimNode {
 
   static final int PORT = 7355;
 
-  /** What a task of a node that is slowed down by 2 costs on average. */
+  /** The mean duration of a task on a node that is slowed down by a factor of 2. */
   private static final long NOMINAL_TASK_NANOS = 20_000;
 
   private final World world;
@@ -116,8 +116,8 @@ public final class SimNode {
   }
 
   /**
-   * A crash: nothing of this life ever runs again; what it had in memory is lost, and of what it
-   * had written to its disks anything that it had not forced.
+   * Crashes the process. None of its tasks runs again, and it loses its memory and any unsynced
+   * data.
    */
   public void kill() {
     if (life == null) {

@@ -28,7 +28,7 @@ public final class SimScheduler extends AbstractScheduler {
    * At a fixed rate: after a pause it catches up. (A fixed delay is made of {@code scheduleOnce}.)
    */
   @Override
-  @SuppressWarnings("deprecation") // what schedulers have to implement all the same
+  @SuppressWarnings("deprecation") // required by Pekko's scheduler interface
   public Cancellable schedule(
       FiniteDuration initialDelay,
       FiniteDuration interval,

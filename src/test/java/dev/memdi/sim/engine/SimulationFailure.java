@@ -1,9 +1,6 @@
 package dev.memdi.sim.engine;
 
-/**
- * A run that came to grief: says with which seed, when and at which step, so that it can be run
- * again.
- */
+/** A failed run, with the seed, time and step that are needed to reproduce it. */
 public final class SimulationFailure extends AssertionError {
   private static final long serialVersionUID = 1L;
 

@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * of the infrastructure look through.
  */
 final class TraceRecorder {
-  /** What arrived: its number, and the world's time. */
+  /** A received number, with the world's time of its arrival. */
   record Seen(long number, long nanos) {}
 
   private final World world;
@@ -56,7 +56,7 @@ final class TraceRecorder {
     return seen.stream().map(Seen::number).toList();
   }
 
-  /** Sends a number over the network, to whoever is at the path by then. */
+  /** Sends a number over the network, to the actor that has the path on arrival. */
   void send(TraceRecorder to, long number) {
     sendTo(to.node.path("/user/recorder"), number);
   }

@@ -5,7 +5,7 @@ import dev.memdi.store.StateMachines;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Whoever has applied the same prefix of a shard's log is in the same state. */
+/** Replicas that have applied the same prefix of a shard's log have the same state. */
 public final class AppliedPrefixesAgree implements Invariant {
   private record Place(int shard, long index) {}
 

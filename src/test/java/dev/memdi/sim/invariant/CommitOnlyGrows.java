@@ -4,7 +4,7 @@ import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
 
-/** What a replica knows to be committed it never takes back, and its terms never fall. */
+/** A replica's commit index and term never decrease. */
 public final class CommitOnlyGrows implements Invariant {
   @Override
   public void stepped(int shard, RaftCore before, Input input, StepResult step, Replicas replicas) {

@@ -11,8 +11,8 @@ import dev.memdi.raft.core.log.Log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader commits by counting, a majority of voters holds at that moment, as far as the
- * leader can know: it can't know of a voter that is down, or of a life of which it has not heard.
+ * When a leader commits an entry by counting acks, a majority of the voters holds it. Voters that
+ * are down, or have restarted without the leader's knowledge, are excused.
  */
 public final class CommittedIsHeld implements Invariant {
   @Override

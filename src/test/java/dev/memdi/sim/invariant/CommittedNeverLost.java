@@ -65,7 +65,7 @@ public final class CommittedNeverLost implements Invariant {
     }
   }
 
-  /** A leader that takes office late, after later terms, need not know what those committed. */
+  /** A leader of an old term that is elected late need not have the commits of later terms. */
   private static Optional<Entry> lastCommittedBefore(long term, TreeMap<Long, Committed> known) {
     return known.descendingMap().values().stream()
         .filter(committed -> committed.inTerm() < term)

@@ -40,7 +40,7 @@ public interface Invariant {
     }
   }
 
-  /** What an invariant throws. */
+  /** The exception for a violated invariant. */
   final class BrokenInvariant extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -10,9 +10,8 @@ import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Configuration;
 
 /**
- * Whenever a replica takes office, no other believes, by its own clock, that it holds the lease of
- * an earlier term (thesis §6.4.1): else the other could serve a read that misses the new leader's
- * writes.
+ * When a replica becomes leader, no other replica holds a lease of an earlier term by its own clock
+ * (thesis §6.4.1). Otherwise that replica could serve a read that misses the new leader's writes.
  */
 public final class LeasesNeverOverlap implements Invariant {
   @Override

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Whatever a replica takes out of its log that its client may have been told of is in that
- * replica's {@link RemovedWrites}, unless it is done elsewhere; and what a ledger calls lost is
+ * A replica lists in {@link RemovedWrites} each write that it removes from its log and that may
+ * have been acknowledged, unless the write is done elsewhere. A write that it lists as lost is
  * never done.
  */
 public final class LedgersTellTheTruth implements Invariant {
@@ -41,7 +41,7 @@ public final class LedgersTellTheTruth implements Invariant {
     }
   }
 
-  /** What is committed in one shard, and takes effect; read from the log in its order, once. */
+  /** The committed writes of one shard that take effect, read once in log order. */
   private static final class Shard {
     private final Set<Write> done = new HashSet<>();
     private final TreeMap<Long, Long> floors = new TreeMap<>();
@@ -138,7 +138,7 @@ public final class LedgersTellTheTruth implements Invariant {
 
   private void checkRemoved(
       int shard, RaftCore before, long from, RemovedWrites ledger, Shard known) {
-    Shard sameLog = new Shard(); // whoever waits no more by this very log sent it again, too late
+    Shard sameLog = new Shard(); // a late retry: by this log, its session no longer waits for it
     committed(before.log().baseIndex(), before).forEach(sameLog::add);
     for (Entry entry : before.log().between(from - 1, before.log().lastIndex())) {
       for (LoggedCommand command : commands(entry)) {
@@ -171,7 +171,7 @@ public final class LedgersTellTheTruth implements Invariant {
     return commands;
   }
 
-  /** How many removed writes were looked for in a ledger. */
+  /** Returns how many removed writes were looked up in a replica's record. */
   public long noted() {
     return noted;
   }

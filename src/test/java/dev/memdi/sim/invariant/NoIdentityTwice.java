@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An identity stands for one replica. Whoever acts under it has at least the latest term in which
- * anyone has sent anything under it.
+ * An identity belongs to one replica. That replica's term is at least the highest term of any
+ * message that was sent under the identity.
  */
 public final class NoIdentityTwice implements Invariant {
   private record Holder(int shard, NodeId id) {}

@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Whoever votes for another, and says that it has all that it acknowledged, has: its log reaches as
- * far as it last told a leader of its term. What a later leader has replaced it need not have.
+ * A voter that claims to have all entries that it acknowledged really has them. Its log reaches the
+ * index that it last reported to a leader of its term, except for entries that a later leader has
+ * replaced.
  */
 public final class NoVoteAfterAmnesia implements Invariant {
   private record Voter(int shard, NodeId id) implements Comparable<Voter> {

@@ -8,7 +8,7 @@ import dev.memdi.raft.core.log.Configuration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The first configuration that a shard ever commits under is that of its one birth. */
+/** A shard is bootstrapped only once: all replicas commit under the same first configuration. */
 public final class OneBirthPerShard implements Invariant {
   private final Map<Integer, Configuration> births = new HashMap<>();
   private final Map<Integer, NodeId> witnesses = new HashMap<>();

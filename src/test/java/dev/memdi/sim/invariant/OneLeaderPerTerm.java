@@ -7,7 +7,7 @@ import dev.memdi.raft.core.StepResult;
 import java.util.HashMap;
 import java.util.Map;
 
-/** At most one replica of a shard takes office in a term (Election Safety, Raft paper §5.2). */
+/** At most one replica of a shard becomes leader in a term (Election Safety, Raft paper §5.2). */
 public final class OneLeaderPerTerm implements Invariant {
   private record Office(int shard, long term) {}
 
