@@ -56,44 +56,67 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   /** A message between administrators: {@link AdministratorSerializer} has its codec. */
   public sealed interface Remote extends Command {}
 
-  /** A question to all nodes, an answer, or the end of the time for answers. */
-  sealed interface SurveyMessage extends Command {}
+  /** A status query to one node. */
+  sealed interface Query extends Remote {
+    /** The sender's number for the query. */
+    long query();
+
+    ActorRef<Command> replyTo();
+  }
+
+  /** A node's answer to a {@link Query}. */
+  sealed interface Answer extends Remote {
+    long query();
+
+    NodeId from();
+  }
 
   /**
    * Asks for the state of the receiver's node.
    *
-   * @param survey the sender's number for this question
    * @param findings whether the answer may have findings; earlier versions know none
    */
-  record Describe(long survey, ActorRef<Command> replyTo, boolean findings)
-      implements Remote, SurveyMessage {}
+  record Describe(long query, ActorRef<Command> replyTo, boolean findings) implements Query {}
 
-  record Report(long survey, Status.Node node, List<Finding> findings)
-      implements Remote, SurveyMessage {
+  record Report(long query, Status.Node node, List<Finding> findings) implements Answer {
     Report {
       findings = List.copyOf(findings);
+    }
+
+    @Override
+    public NodeId from() {
+      return node.id();
     }
   }
 
   /** Asks for the lost writes that the receiver's node has noted. */
-  record DescribeLosses(long survey, ActorRef<Command> replyTo) implements Remote, SurveyMessage {}
+  record DescribeLosses(long query, ActorRef<Command> replyTo) implements Query {}
 
-  record LossReport(long survey, Status.NodeLosses losses) implements Remote, SurveyMessage {}
+  record LossReport(long query, Status.NodeLosses losses) implements Answer {
+    @Override
+    public NodeId from() {
+      return losses.node();
+    }
+  }
 
   /** Asks what the data of the receiver's node takes. */
-  record DescribeUsage(long survey, ActorRef<Command> replyTo) implements Remote, SurveyMessage {}
+  record DescribeUsage(long query, ActorRef<Command> replyTo) implements Query {}
 
-  record UsageReport(long survey, NodeUsage usage) implements Remote, SurveyMessage {}
+  record UsageReport(long query, NodeUsage usage) implements Answer {
+    @Override
+    public NodeId from() {
+      return usage.node();
+    }
+  }
 
   /**
    * Asks of which configured keyspaces the receiver's node has data on disk.
    *
    * @param drop a keyspace whose unused data the node has to delete, or empty
    */
-  record DescribeStored(long survey, ActorRef<Command> replyTo, String drop)
-      implements Remote, SurveyMessage {}
+  record DescribeStored(long query, ActorRef<Command> replyTo, String drop) implements Query {}
 
-  record StoredReport(long survey, NodeId node, StoredData data) implements Remote, SurveyMessage {}
+  record StoredReport(long query, NodeId from, StoredData data) implements Answer {}
 
   /** Operators want these incarnations removed. */
   record Unwant(SortedSet<NodeId> nodes) implements Remote {
@@ -137,13 +160,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   record Execute(AdminCommand command, Consumer<Verdict> whenDone) implements Command {}
 
-  record SurveyOver(long survey) implements SurveyMessage {}
-
-  record LossSurveyOver(long survey) implements SurveyMessage {}
-
-  record UsageSurveyOver(long survey) implements SurveyMessage {}
-
-  record StoredSurveyOver(long survey) implements SurveyMessage {}
+  record QueryTimeout(long query) implements Command {}
 
   private record Tick() implements Command {}
 
@@ -207,12 +224,13 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   private Behavior<Command> on(Command command) {
     switch (command) {
-      case SurveyMessage message -> surveys.on(message);
+      case Query query -> surveys.reply(query);
+      case Answer answer -> surveys.answered(answer);
+      case QueryTimeout(long query) -> surveys.close(query);
       case TellLosses(Consumer<Status.Losses> whenDone) -> surveys.losses(view, whenDone);
       case TellUsage(Consumer<List<NodeUsage>> whenDone) -> surveys.usage(view, whenDone);
       case TellStored tell -> surveys.stored(view, tell.drop(), tell.whenDone());
-      case Unwant unwant ->
-          removalExecutor.tellUnwanted(removalPlan.learn(unwant.nodes(), view, parts.board()));
+      case Unwant unwant -> removalExecutor.learn(unwant.nodes(), view);
       case Leave(NodeId node) -> {
         if (node.equals(self) && removalPlan.unwanted().contains(self)) {
           getContext().getLog().info("leaving the cluster: an operator removed this node");
@@ -225,7 +243,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
       case ViewChanged(ClusterView changed) -> {
         view = changed;
         health.viewChanged(view);
-        forgetGone();
+        removalExecutor.forgetGone(view);
         if (health.isIncomplete(view)) {
           survey(clusterReport -> {}); // at once, since the node is not ready before
         }
@@ -271,9 +289,13 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
     surveys.states(
         view,
         reports -> {
-          reports.keySet().removeIf(id -> !id.equals(self) && view.node(id).isEmpty());
+          List<Report> ofMembers =
+              reports.stream()
+                  .filter(
+                      report -> report.from().equals(self) || view.node(report.from()).isPresent())
+                  .toList();
           ClusterReport clusterReport =
-              ClusterReport.of(parts.settings().keyspaces().shards(), view, reports.values());
+              ClusterReport.of(parts.settings().keyspaces().shards(), view, ofMembers);
           health.found(clusterReport, asked);
           whenDone.accept(clusterReport);
         });
@@ -329,14 +351,10 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
             () -> whenDone.accept(noSuchNode(name)));
   }
 
-  private void forgetGone() {
-    removalExecutor.tellUnwanted(removalPlan.forgetGone(view, parts.board()));
-  }
-
   private void tick() {
     fullNodes.tick(view);
     removalPlan.tick(view);
-    forgetGone();
+    removalExecutor.forgetGone(view);
     removalExecutor.tellOthers(view);
     if (!removalPlan.seenOutBy(self, view).isEmpty() || health.needsReports(view)) {
       survey(clusterReport ->

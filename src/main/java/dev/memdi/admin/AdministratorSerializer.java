@@ -46,8 +46,23 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
     this.refs = new RefCodec(system);
   }
 
-  /** Approximate size of a report in bytes. */
-  static int sizeEstimate(Administrator.Report report) {
+  /** Approximate size of an answer in bytes. */
+  static int sizeEstimate(Administrator.Answer answer) {
+    return switch (answer) {
+      case Administrator.Report report -> reportSize(report);
+      case Administrator.LossReport(long _, Status.NodeLosses lost) ->
+          256
+              + lost.losses().stream()
+                  .mapToInt(loss -> 64 + loss.key().bytes().length() + loss.why().length())
+                  .sum();
+      case Administrator.UsageReport(long _, NodeUsage usage) ->
+          256 + 32 * usage.leads().size() + 64 * usage.copies().size();
+      case Administrator.StoredReport(long _, NodeId _, StoredData data) ->
+          256 + 64 * (data.used().size() + data.unused().size());
+    };
+  }
+
+  private static int reportSize(Administrator.Report report) {
     Status.Node node = report.node();
     int name = node.id().name().length() + 16; // the names of other nodes are about as long
     int bytes = 256;
@@ -58,18 +73,6 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       bytes += 32 + finding.text().length() + 64 * finding.keyspaces().size();
     }
     return bytes;
-  }
-
-  static int sizeEstimate(Status.NodeLosses losses) {
-    int bytes = 256;
-    for (Status.Loss loss : losses.losses()) {
-      bytes += 64 + loss.key().bytes().length() + loss.why().length();
-    }
-    return bytes;
-  }
-
-  static int sizeEstimate(NodeUsage usage) {
-    return 256 + 32 * usage.leads().size() + 64 * usage.copies().size();
   }
 
   @Override
@@ -94,44 +97,14 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   @Override
   protected void write(Administrator.Remote message, ByteWriter out) {
     switch (message) {
-      case Administrator.Describe describe -> {
-        out.putVarint(describe.survey());
-        refs.write(describe.replyTo(), out);
-      }
-      case Administrator.Report report -> {
-        out.putVarint(report.survey());
-        StatusCodec.writeNode(report.node(), out);
-        if (!report.findings().isEmpty()) {
-          FindingCodec.write(report.findings(), out);
+      case Administrator.Query query -> {
+        out.putVarint(query.query());
+        refs.write(query.replyTo(), out);
+        if (query instanceof Administrator.DescribeStored stored) {
+          out.putText(stored.drop());
         }
       }
-      case Administrator.DescribeLosses describe -> {
-        out.putVarint(describe.survey());
-        refs.write(describe.replyTo(), out);
-      }
-      case Administrator.LossReport report -> {
-        out.putVarint(report.survey());
-        StatusCodec.writeLosses(report.losses(), out);
-      }
-      case Administrator.DescribeUsage describe -> {
-        out.putVarint(describe.survey());
-        refs.write(describe.replyTo(), out);
-      }
-      case Administrator.UsageReport report -> {
-        out.putVarint(report.survey());
-        StatusCodec.writeUsage(report.usage(), out);
-      }
-      case Administrator.DescribeStored describe -> {
-        out.putVarint(describe.survey());
-        refs.write(describe.replyTo(), out);
-        out.putText(describe.drop());
-      }
-      case Administrator.StoredReport report -> {
-        out.putVarint(report.survey());
-        StatusCodec.writeNodeId(report.node(), out);
-        writeNames(report.data().used(), out);
-        writeNames(report.data().unused(), out);
-      }
+      case Administrator.Answer answer -> writeAnswer(answer, out);
       case Administrator.Unwant unwant -> {
         out.putVarint(unwant.nodes().size());
         unwant.nodes().forEach(node -> StatusCodec.writeNodeId(node, out));
@@ -145,6 +118,25 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
               out.putVarint(shard);
               out.putSigned(bytes);
             });
+      }
+    }
+  }
+
+  private static void writeAnswer(Administrator.Answer answer, ByteWriter out) {
+    out.putVarint(answer.query());
+    switch (answer) {
+      case Administrator.Report report -> {
+        StatusCodec.writeNode(report.node(), out);
+        if (!report.findings().isEmpty()) {
+          FindingCodec.write(report.findings(), out);
+        }
+      }
+      case Administrator.LossReport report -> StatusCodec.writeLosses(report.losses(), out);
+      case Administrator.UsageReport report -> StatusCodec.writeUsage(report.usage(), out);
+      case Administrator.StoredReport report -> {
+        StatusCodec.writeNodeId(report.from(), out);
+        writeNames(report.data().used(), out);
+        writeNames(report.data().unused(), out);
       }
     }
   }

@@ -9,6 +9,7 @@ import dev.memdi.api.Status;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,9 +21,12 @@ import java.util.stream.IntStream;
  * Combines the reports of all nodes into one state of each shard. Nodes report at different
  * moments, so a deposed leader may still report that it leads: the highest term counts.
  */
-public final class ClusterReport {
+final class ClusterReport {
   /** A replica's report, and the node that it came from. */
   record Found(NodeId node, Status.Replica replica) {}
+
+  private static final Comparator<Found> BY_TERM =
+      Comparator.comparingLong(found -> found.replica().term());
 
   private final List<Integer> shards;
   private final ClusterView view;
@@ -33,7 +37,7 @@ public final class ClusterReport {
    * @param configured the number of shards in the configuration; those that were created at run
    *     time are in the reports
    */
-  public ClusterReport(int configured, ClusterView view, Map<NodeId, Status.Node> reports) {
+  ClusterReport(int configured, ClusterView view, Map<NodeId, Status.Node> reports) {
     this.view = view;
     this.reports = new TreeMap<>(reports);
     this.shards =
@@ -74,14 +78,7 @@ public final class ClusterReport {
    */
   Status.Shard shard(int shard) {
     Optional<Found> leader = leader(shard);
-    Optional<Found> best = leader;
-    if (best.isEmpty()) {
-      for (Found found : replicas(shard)) {
-        if (best.isEmpty() || best.get().replica().term() < found.replica().term()) {
-          best = Optional.of(found);
-        }
-      }
-    }
+    Optional<Found> best = leader.or(() -> replicas(shard).stream().max(BY_TERM));
     return new Status.Shard(
         shard,
         leader.map(Found::node),
@@ -95,14 +92,9 @@ public final class ClusterReport {
   }
 
   Optional<Found> leader(int shard) {
-    Optional<Found> leader = Optional.empty();
-    for (Found found : replicas(shard)) {
-      if (found.replica().role() == Status.Role.LEADER
-          && (leader.isEmpty() || leader.get().replica().term() < found.replica().term())) {
-        leader = Optional.of(found);
-      }
-    }
-    return leader;
+    return replicas(shard).stream()
+        .filter(found -> found.replica().role() == Status.Role.LEADER)
+        .max(BY_TERM);
   }
 
   /** The shards that may still have that incarnation as a member. */
@@ -146,16 +138,11 @@ public final class ClusterReport {
 
   /** Whether every node of the cluster reports that it knows nothing of the shard. */
   boolean isUnborn(int shard) {
-    for (ClusterView.Node node : view.nodes()) {
-      boolean blank =
-          replica(shard, node.id())
-              .filter(r -> r.role() == Status.Role.UNBORN && r.peers().isEmpty())
-              .isPresent();
-      if (!blank) {
-        return false;
-      }
-    }
-    return true;
+    return view.nodes().stream()
+        .allMatch(node ->
+            replica(shard, node.id())
+                .filter(r -> r.role() == Status.Role.UNBORN && r.peers().isEmpty())
+                .isPresent());
   }
 
   /**

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Judges the state of this node, using the last reports of the others, and that of the cluster. */
-public final class NodeHealth {
+final class NodeHealth {
   /** How long reports of other nodes are used. */
   private static final Duration FRESH = Duration.ofSeconds(60);
 
@@ -44,7 +44,7 @@ public final class NodeHealth {
   /** Whether it has been seen that this node has all shards that were created at run time. */
   private boolean complete;
 
-  public NodeHealth(NodeId self, Clock clock, ClusterSettings settings, NodeReport board) {
+  NodeHealth(NodeId self, Clock clock, ClusterSettings settings, NodeReport board) {
     this.self = self;
     this.clock = clock;
     this.settings = settings;
@@ -58,7 +58,7 @@ public final class NodeHealth {
     twins.viewChanged(view);
   }
 
-  public void found(ClusterReport clusterReport, ClusterView view) {
+  void found(ClusterReport clusterReport, ClusterView view) {
     latest = Optional.of(clusterReport);
     latestView = view;
     latestAt = clock.nanos();
@@ -71,7 +71,7 @@ public final class NodeHealth {
    * The state of this node, where {@code unwanted} are the incarnations that operators want
    * removed.
    */
-  public Status.Node node(ClusterView view, SortedSet<NodeId> unwanted) {
+  Status.Node node(ClusterView view, SortedSet<NodeId> unwanted) {
     return node(view, unwanted, _ -> true);
   }
 
@@ -87,10 +87,11 @@ public final class NodeHealth {
   }
 
   /** Why this node fails the probe; empty if it passes. */
-  public Optional<String> obstacle(Probe probe, ClusterView view, SortedSet<NodeId> unwanted) {
+  Optional<String> obstacle(Probe probe, ClusterView view, SortedSet<NodeId> unwanted) {
     return switch (probe) {
       case Probe.Serving _ when unwanted.contains(self) -> Optional.of(REMOVED);
-      case Probe.Serving(Optional<String> keyspace) -> Serving.obstacle(board, fresh(), keyspace);
+      case Probe.Serving(Optional<String> keyspace) ->
+          Readiness.servingObstacle(board, fresh(), keyspace);
       case Probe.ReadyButForLostMajority() ->
           Optional.of(
                   node(view, unwanted, replica -> replica.recall() != Status.Recall.MAJORITY_LOST))
@@ -177,7 +178,7 @@ public final class NodeHealth {
     return new ClusterDiagnosis(cluster(view, unwanted, report), evidence, replicas).health();
   }
 
-  public static Status.Cluster cluster(
+  static Status.Cluster cluster(
       ClusterView view, SortedSet<NodeId> unwanted, ClusterReport clusterReport) {
     List<Status.Member> members =
         view.nodes().stream()

@@ -1,7 +1,5 @@
 package dev.memdi.admin;
 
-import dev.memdi.api.ClusterView;
-import dev.memdi.api.NodeId;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
@@ -15,15 +13,6 @@ public interface NodeRefs {
   ActorRef<Administrator.Command> administrator(String address);
 
   ActorRef<Replicator.Command> replicator(int shard, Peer peer);
-
-  /** Sends a message to the administrators of all nodes of the view except {@code self}. */
-  default void tellOthers(ClusterView view, NodeId self, Administrator.Remote message) {
-    for (ClusterView.Node node : view.nodes()) {
-      if (!node.id().equals(self)) {
-        administrator(node.address()).tell(message);
-      }
-    }
-  }
 
   /** Finds actors by their paths, which are the same on every node. */
   static NodeRefs of(ActorSystem<?> system) {

@@ -5,6 +5,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Status;
 import dev.memdi.config.ClusterSettings;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -180,5 +181,47 @@ public final class Readiness {
         ? "waiting for shard %d to add this node".formatted(replica.shard())
         : "waiting for %d more node%s (expect=%d)"
             .formatted(missing, missing == 1 ? "" : "s", settings.expect());
+  }
+
+  /**
+   * Why clients of a keyspace, or of any, should not be sent to the node; empty if they may. One
+   * shard with a leader is enough: a shard without a leader has none on any node. A leaderless
+   * keyspace needs no other node.
+   *
+   * @param others recent reports of the other nodes, for shards without a replica here
+   */
+  static Optional<String> servingObstacle(
+      NodeReport board, Optional<ClusterReport> others, Optional<String> keyspace) {
+    List<String> wanted = keyspace.map(List::of).orElseGet(board::keyspaces);
+    List<Status.Replica> replicas =
+        board.node().replicas().stream()
+            .filter(replica ->
+                board
+                    .keyspaceOf(replica.shard())
+                    .filter(of -> wanted.contains(of.name()))
+                    .isPresent())
+            .toList();
+    if (replicas.stream().anyMatch(replica -> hasLeader(replica, board, others))
+        || board.leaderless().stream()
+            .anyMatch(each -> each.takesWrites() && wanted.contains(each.keyspace()))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        keyspace
+            .map("this node can't serve keyspace "::concat)
+            .orElse("this node knows no leader of any shard"));
+  }
+
+  private static boolean hasLeader(
+      Status.Replica replica, NodeReport board, Optional<ClusterReport> others) {
+    return switch (replica.role()) {
+      case LEADER -> true;
+      case UNBORN -> others.flatMap(report -> report.leader(replica.shard())).isPresent();
+      // an election is short, and must not take all nodes out of service at once
+      case FOLLOWER, CANDIDATE, LEARNER ->
+          replica.commitIndex() > 0
+              && replica.recall() != Status.Recall.MAJORITY_LOST
+              && board.leaderMissing(replica.shard()).isEmpty();
+    };
   }
 }

@@ -29,10 +29,6 @@ final class RemovalExecutor {
     this.log = log;
   }
 
-  private NodeId self() {
-    return parts.self().id();
-  }
-
   /**
    * Starts the removal or continues it, or returns the reason why it is impossible.
    *
@@ -71,7 +67,7 @@ final class RemovalExecutor {
   }
 
   private void askToLeave(ClusterView.Node node) {
-    boolean own = node.id().equals(self());
+    boolean own = node.id().equals(parts.self().id());
     (own ? administrator : parts.refs().administrator(node.address()))
         .tell(new Administrator.Leave(node.id()));
   }
@@ -109,22 +105,33 @@ final class RemovalExecutor {
    */
   void tellOthers(ClusterView view) {
     SortedSet<NodeId> unwanted = removalPlan.unwanted();
-    if (!unwanted.isEmpty()) {
-      parts.refs().tellOthers(view, self(), new Administrator.Unwant(unwanted));
+    for (ClusterView.Node node : view.nodes()) {
+      if (!unwanted.isEmpty() && !node.id().equals(parts.self().id())) {
+        parts.refs().administrator(node.address()).tell(new Administrator.Unwant(unwanted));
+      }
     }
   }
 
   /** Makes the node leave the cluster once it is in no shard. */
   void release(NodeId node, ClusterView view, ClusterReport clusterReport) {
-    switch (removalPlan.wayOut(node, view, clusterReport)) {
-      case RemovalPlan.WayOut.Wait() -> {}
-      case RemovalPlan.WayOut.Leave(ClusterView.Node there) -> askToLeave(there);
-      case RemovalPlan.WayOut.PutDown(ClusterView.Node there) ->
-          parts.membership().remove(there.address());
+    Optional<ClusterView.Node> member = removalPlan.releasable(node, view, clusterReport);
+    if (member.filter(ClusterView.Node::reachable).isPresent()) {
+      askToLeave(member.get());
+    } else {
+      member.ifPresent(silent -> parts.membership().remove(silent.address()));
     }
   }
 
-  void tellUnwanted(boolean changed) {
+  /** Adopts the removals that another administrator reports. */
+  void learn(SortedSet<NodeId> nodes, ClusterView view) {
+    tellUnwanted(removalPlan.learn(nodes, view, parts.board()));
+  }
+
+  void forgetGone(ClusterView view) {
+    tellUnwanted(removalPlan.forgetGone(view, parts.board()));
+  }
+
+  private void tellUnwanted(boolean changed) {
     if (changed) {
       parts.unwanted().accept(removalPlan.unwanted());
     }

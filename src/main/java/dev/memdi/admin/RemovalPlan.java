@@ -150,32 +150,16 @@ final class RemovalPlan {
                 .formatted(leader.shard(), node.name()));
   }
 
-  /** The next step in removing a node from the cluster. */
-  sealed interface WayOut {
-    /** Nothing to do yet, or the node is leaving. */
-    record Wait() implements WayOut {}
-
-    /** The node is reachable and is asked to leave. */
-    record Leave(ClusterView.Node node) implements WayOut {}
-
-    /** The node does not answer and is marked as down. */
-    record PutDown(ClusterView.Node node) implements WayOut {}
-  }
-
   /**
-   * A node stays while any shard needs it. A leaving node may have clients to answer, so a short
-   * silence does not get it marked as down.
+   * Returns the node if it is time to take it out of the cluster: no shard needs it any more. A
+   * node that is leaving already may still answer clients, so it is returned only after a long
+   * silence.
    */
-  WayOut wayOut(NodeId node, ClusterView view, ClusterReport clusterReport) {
-    Optional<ClusterView.Node> there = view.node(node);
+  Optional<ClusterView.Node> releasable(
+      NodeId node, ClusterView view, ClusterReport clusterReport) {
     boolean lost = silentTicks.getOrDefault(node, 0) >= LOST;
-    boolean onItsWay = there.map(n -> n.leaving() && !lost).orElse(true);
-    if (onItsWay || !clusterReport.shardsWith(node).isEmpty()) {
-      return new WayOut.Wait();
-    }
-    return there.get().reachable()
-        ? new WayOut.Leave(there.get())
-        : new WayOut.PutDown(there.get());
+    return view.node(node)
+        .filter(member -> (lost || !member.leaving()) && clusterReport.shardsWith(node).isEmpty());
   }
 
   /**

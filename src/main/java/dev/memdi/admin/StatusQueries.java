@@ -1,40 +1,52 @@
 package dev.memdi.admin;
 
+import dev.memdi.admin.Administrator.Answer;
 import dev.memdi.admin.Administrator.Command;
-import dev.memdi.admin.Administrator.SurveyMessage;
+import dev.memdi.admin.Administrator.Query;
 import dev.memdi.api.ClusterView;
-import dev.memdi.api.Findings;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.routing.StoredData;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * What an administrator asks all nodes: their state, their lost writes, and what their data takes.
- * Also answers these questions for its own node.
+ * Scatter-gather queries to all nodes: their state, lost writes, usage and stored data. Also
+ * answers these queries for this node. A query ends when all reachable nodes have answered, or
+ * after {@link #TIMEOUT}.
  */
 final class StatusQueries {
+  static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  private record Open(
+      Set<NodeId> awaited,
+      SortedMap<NodeId, Answer> answers,
+      Consumer<Collection<Answer>> whenDone) {}
+
+  /** Builds the message for one node. */
+  private interface Question {
+    Query of(long query, boolean knowsFindings);
+  }
+
+  private final Administrator.Parts parts;
   private final Supplier<Status.Node> ownState;
-  private final Supplier<Status.NodeLosses> ownLosses;
-  private final Supplier<NodeUsage> ownUsage;
-  private final Findings ownFindings;
+  private final ActorRef<Command> administrator;
+  private final TimerScheduler<Command> timers;
   private final MessageSender sender;
-  private final ScatterGather<Administrator.Report> states;
-  private final ScatterGather<Status.NodeLosses> losses;
-  private final ScatterGather<NodeUsage> usage;
-  private final ScatterGather<StoredData> stored;
-  private final StoredData.Source ownStored;
-  private final NodeId node;
-  private final ActorRef<Command> replyTo;
+  private final Map<Long, Open> open = new TreeMap<>();
+  private long last;
 
   StatusQueries(
       Administrator.Parts parts,
@@ -42,139 +54,139 @@ final class StatusQueries {
       ActorRef<Command> administrator,
       TimerScheduler<Command> timers,
       MessageSender sender) {
-    NodeId self = parts.self().id();
-    NodeRefs refs = parts.refs();
+    this.parts = parts;
     this.ownState = ownState;
-    this.ownLosses = parts.losses();
-    this.ownUsage = parts.board()::usage;
-    this.ownFindings = parts.board().findings();
+    this.administrator = administrator;
+    this.timers = timers;
     this.sender = sender;
-    this.states =
-        new ScatterGather<>(
-            self,
-            () -> ownReport(0, true),
-            (number, node) ->
-                new Administrator.Describe(
-                    number, administrator, node.level() >= ClusterView.Node.FINDINGS),
-            Administrator.SurveyOver::new,
-            timers,
-            refs);
-    this.losses =
-        new ScatterGather<>(
-            self,
-            ownLosses,
-            (number, _) -> new Administrator.DescribeLosses(number, administrator),
-            Administrator.LossSurveyOver::new,
-            timers,
-            refs);
-    this.usage =
-        new ScatterGather<>(
-            self,
-            ownUsage,
-            (number, _) -> new Administrator.DescribeUsage(number, administrator),
-            Administrator.UsageSurveyOver::new,
-            timers,
-            refs);
-    this.node = self;
-    this.replyTo = administrator;
-    this.ownStored = parts.stored();
-    this.stored =
-        new ScatterGather<>(
-            self,
-            ownStored::stored,
-            (number, _) -> new Administrator.DescribeStored(number, administrator, ""),
-            Administrator.StoredSurveyOver::new,
-            timers,
-            refs);
-  }
-
-  void on(SurveyMessage message) {
-    switch (message) {
-      case Administrator.Describe(long survey, ActorRef<Command> replyTo, boolean findings) -> {
-        Administrator.Report own = ownReport(survey, findings);
-        sender.send(replyTo, own, AdministratorSerializer.sizeEstimate(own));
-      }
-      case Administrator.DescribeLosses(long survey, ActorRef<Command> replyTo) -> {
-        Status.NodeLosses own = ownLosses.get();
-        sender.send(
-            replyTo,
-            new Administrator.LossReport(survey, own),
-            AdministratorSerializer.sizeEstimate(own));
-      }
-      case Administrator.DescribeUsage(long survey, ActorRef<Command> replyTo) -> {
-        NodeUsage own = ownUsage.get();
-        sender.send(
-            replyTo,
-            new Administrator.UsageReport(survey, own),
-            AdministratorSerializer.sizeEstimate(own));
-      }
-      case Administrator.Report report ->
-          states.answered(report.survey(), report.node().id(), report);
-      case Administrator.LossReport(long survey, Status.NodeLosses report) ->
-          losses.answered(survey, report.node(), report);
-      case Administrator.UsageReport(long survey, NodeUsage report) ->
-          usage.answered(survey, report.node(), report);
-      case Administrator.DescribeStored asked -> {
-        ownStored.dropUnused(asked.drop());
-        asked
-            .replyTo()
-            .tell(new Administrator.StoredReport(asked.survey(), node, ownStored.stored()));
-      }
-      case Administrator.StoredReport report ->
-          stored.answered(report.survey(), report.node(), report.data());
-      case Administrator.StoredSurveyOver(long survey) -> stored.close(survey);
-      case Administrator.SurveyOver(long survey) -> states.close(survey);
-      case Administrator.LossSurveyOver(long survey) -> losses.close(survey);
-      case Administrator.UsageSurveyOver(long survey) -> usage.close(survey);
-    }
-  }
-
-  private Administrator.Report ownReport(long survey, boolean findings) {
-    return new Administrator.Report(
-        survey, ownState.get(), findings ? ownFindings.current() : List.of());
   }
 
   /** Collects the states of all nodes that answer. */
-  void states(ClusterView view, Consumer<SortedMap<NodeId, Administrator.Report>> whenDone) {
-    states.begin(view, whenDone);
+  void states(ClusterView view, Consumer<List<Administrator.Report>> whenDone) {
+    ask(
+        view,
+        (query, findings) -> new Administrator.Describe(query, administrator, findings),
+        Administrator.Report.class,
+        whenDone);
   }
 
   /** Collects the lost writes of all nodes, and names the nodes that did not answer. */
   void losses(ClusterView view, Consumer<Status.Losses> whenDone) {
-    losses.begin(
+    ask(
         view,
+        (query, _) -> new Administrator.DescribeLosses(query, administrator),
+        Administrator.LossReport.class,
+        reports -> {
+          List<NodeId> answered = reports.stream().map(Answer::from).toList();
+          whenDone.accept(
+              new Status.Losses(
+                  reports.stream().map(Administrator.LossReport::losses).toList(),
+                  view.nodes().stream()
+                      .map(ClusterView.Node::id)
+                      .filter(id -> !answered.contains(id))
+                      .toList()));
+        });
+  }
+
+  /** Collects the memory and disk use of all nodes that answer. */
+  void usage(ClusterView view, Consumer<List<NodeUsage>> whenDone) {
+    ask(
+        view,
+        (query, _) -> new Administrator.DescribeUsage(query, administrator),
+        Administrator.UsageReport.class,
         reports ->
-            whenDone.accept(
-                new Status.Losses(
-                    List.copyOf(reports.values()),
-                    view.nodes().stream()
-                        .map(ClusterView.Node::id)
-                        .filter(id -> !reports.containsKey(id))
-                        .toList())));
+            whenDone.accept(reports.stream().map(Administrator.UsageReport::usage).toList()));
   }
 
   /**
-   * Collects what the nodes have on disk, by their names. Nodes of earlier releases are not asked.
+   * Collects the keyspaces on each node's disk, by node name. Skips nodes of earlier releases.
    *
-   * @param drop a keyspace whose unused data they have to delete, or empty
+   * @param drop a keyspace whose unused data the nodes have to delete, or empty
    */
   void stored(ClusterView view, String drop, Consumer<Map<String, StoredData>> whenDone) {
-    ownStored.dropUnused(drop);
-    stored.begin(
-        new ClusterView(
-            view.nodes().stream()
-                .filter(each -> each.level() >= ClusterView.Node.UNUSED_DATA)
-                .toList()),
-        (number, _) -> new Administrator.DescribeStored(number, replyTo, drop),
+    List<ClusterView.Node> recent =
+        view.nodes().stream().filter(node -> node.level() >= ClusterView.Node.UNUSED_DATA).toList();
+    ask(
+        new ClusterView(recent),
+        (query, _) -> new Administrator.DescribeStored(query, administrator, drop),
+        Administrator.StoredReport.class,
         reports -> {
           Map<String, StoredData> byName = new TreeMap<>();
-          reports.forEach((id, data) -> byName.put(id.name(), data));
+          reports.forEach(report -> byName.put(report.from().name(), report.data()));
           whenDone.accept(byName);
         });
   }
 
-  /** Collects what the data of all nodes that answer takes. */
-  void usage(ClusterView view, Consumer<List<NodeUsage>> whenDone) {
-    usage.begin(view, reports -> whenDone.accept(List.copyOf(reports.values())));
+  private <A extends Answer> void ask(
+      ClusterView view, Question question, Class<A> type, Consumer<List<A>> whenDone) {
+    long query = ++last;
+    Set<NodeId> awaited = new TreeSet<>();
+    for (ClusterView.Node node : view.nodes()) {
+      if (!node.id().equals(parts.self().id())) {
+        parts
+            .refs()
+            .administrator(node.address())
+            .tell(question.of(query, node.level() >= ClusterView.Node.FINDINGS));
+        if (node.reachable()) {
+          awaited.add(node.id());
+        }
+      }
+    }
+    open.put(
+        query,
+        new Open(
+            awaited,
+            new TreeMap<>(),
+            answers ->
+                whenDone.accept(
+                    answers.stream().filter(type::isInstance).map(type::cast).toList())));
+    Command timeout = new Administrator.QueryTimeout(query);
+    timers.startSingleTimer(timeout, timeout, TIMEOUT);
+    answered(ownAnswer(question.of(query, true)));
+  }
+
+  void answered(Answer answer) {
+    Open query = open.get(answer.query());
+    if (query != null) {
+      query.answers.put(answer.from(), answer);
+      query.awaited.remove(answer.from());
+      if (query.awaited.isEmpty()) {
+        close(answer.query());
+      }
+    }
+  }
+
+  /** Ends a query with the answers that have arrived. Has no effect if it has ended. */
+  void close(long number) {
+    timers.cancel(new Administrator.QueryTimeout(number));
+    Open query = open.remove(number);
+    if (query != null) {
+      query.whenDone.accept(query.answers.values());
+    }
+  }
+
+  /** Answers another node's query. */
+  void reply(Query query) {
+    Answer answer = ownAnswer(query);
+    sender.send(query.replyTo(), answer, AdministratorSerializer.sizeEstimate(answer));
+  }
+
+  private Answer ownAnswer(Query query) {
+    long number = query.query();
+    return switch (query) {
+      case Administrator.Describe describe ->
+          new Administrator.Report(
+              number,
+              ownState.get(),
+              describe.findings() ? parts.board().findings().current() : List.of());
+      case Administrator.DescribeLosses _ ->
+          new Administrator.LossReport(number, parts.losses().get());
+      case Administrator.DescribeUsage _ ->
+          new Administrator.UsageReport(number, parts.board().usage());
+      case Administrator.DescribeStored describe -> {
+        parts.stored().dropUnused(describe.drop());
+        yield new Administrator.StoredReport(number, parts.self().id(), parts.stored().stored());
+      }
+    };
   }
 }

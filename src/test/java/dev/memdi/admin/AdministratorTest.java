@@ -157,7 +157,7 @@ class AdministratorTest {
   /** The colleague is asked how its node is, and says this. */
   private void answer(String name, Status.Replica... replicas) {
     Administrator.Describe asked = colleague(name).expectMessageClass(Administrator.Describe.class);
-    asked.replyTo().tell(new Administrator.Report(asked.survey(), node(name, replicas), List.of()));
+    asked.replyTo().tell(new Administrator.Report(asked.query(), node(name, replicas), List.of()));
   }
 
   private static <T> T result(CompletionStage<T> stage) throws Exception {
@@ -256,8 +256,8 @@ class AdministratorTest {
     Status.Node ofB = node("b", follower(0, 1, "a", "a", "b", "c"), leader(1, 1, "a", "b", "c"));
     Status.Node ofC =
         node("c", follower(0, 1, "a", "a", "b", "c"), follower(1, 1, "b", "a", "b", "c"));
-    administrator.tell(new Administrator.Report(later.survey(), ofB, List.of(unused, failed)));
-    administrator.tell(new Administrator.Report(earlier.survey(), ofC, List.of()));
+    administrator.tell(new Administrator.Report(later.query(), ofB, List.of(unused, failed)));
+    administrator.tell(new Administrator.Report(earlier.query(), ofC, List.of()));
 
     assertThat(later.findings()).isTrue();
     assertThat(earlier.findings()).isFalse();
@@ -282,7 +282,7 @@ class AdministratorTest {
     CompletionStage<List<NodeUsage>> stage = desk.usage();
     Administrator.DescribeUsage asked =
         colleague("b").expectMessageClass(Administrator.DescribeUsage.class);
-    asked.replyTo().tell(new Administrator.UsageReport(asked.survey(), usage("b")));
+    asked.replyTo().tell(new Administrator.UsageReport(asked.query(), usage("b")));
 
     assertThat(result(stage))
         .containsExactly(new NodeUsage(id("a"), Status.Memory.UNKNOWN, 0, List.of()), usage("b"));
@@ -296,12 +296,12 @@ class AdministratorTest {
     CompletionStage<Status.Losses> stage = desk.losses();
     Administrator.DescribeLosses asked =
         colleague("b").expectMessageClass(Administrator.DescribeLosses.class);
-    asked.replyTo().tell(new Administrator.LossReport(asked.survey(), losses("b")));
+    asked.replyTo().tell(new Administrator.LossReport(asked.query(), losses("b")));
     colleague("c").expectMessageClass(Administrator.DescribeLosses.class);
     awaitAdministrator();
     assertThat(stage.toCompletableFuture()).isNotDone();
 
-    time.timePasses(ScatterGather.PATIENCE);
+    time.timePasses(StatusQueries.TIMEOUT);
 
     assertThat(result(stage))
         .isEqualTo(new Status.Losses(List.of(losses("a"), losses("b")), List.of(id("c"))));
@@ -313,7 +313,7 @@ class AdministratorTest {
     CompletionStage<Status.Losses> stage = desk.losses();
     Administrator.DescribeLosses asked =
         colleague("b").expectMessageClass(Administrator.DescribeLosses.class);
-    asked.replyTo().tell(new Administrator.LossReport(asked.survey(), losses("b")));
+    asked.replyTo().tell(new Administrator.LossReport(asked.query(), losses("b")));
 
     assertThat(result(stage).silent()).isEmpty();
   }
@@ -344,7 +344,7 @@ class AdministratorTest {
     administrator.tell(new Administrator.Describe(17, asking.getRef(), false));
 
     Administrator.Report report = asking.expectMessageClass(Administrator.Report.class);
-    assertThat(report.survey()).isEqualTo(17);
+    assertThat(report.query()).isEqualTo(17);
     assertThat(report.node().id()).isEqualTo(id("a"));
   }
 
@@ -373,7 +373,7 @@ class AdministratorTest {
     awaitAdministrator();
     assertThat(stage.toCompletableFuture()).isNotDone();
 
-    time.timePasses(ScatterGather.PATIENCE);
+    time.timePasses(StatusQueries.TIMEOUT);
 
     assertThat(result(stage).shards().get(1).leader()).isEmpty();
   }
@@ -386,7 +386,7 @@ class AdministratorTest {
     colleague("c").expectMessageClass(Administrator.Describe.class);
     awaitAdministrator();
 
-    time.timePasses(ScatterGather.PATIENCE);
+    time.timePasses(StatusQueries.TIMEOUT);
 
     assertThat(result(health).summary()).startsWith("Not well: c does not answer");
   }
