@@ -12,6 +12,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Status;
+import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.routing.Administration;
 import dev.memdi.testing.Await;
@@ -21,6 +22,8 @@ import java.io.Reader;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletionStage;
@@ -88,7 +91,12 @@ class InterruptedDropTest {
       cluster.stop(0);
 
       Properties stored = stored();
-      stored.setProperty(CREATED, created(stored).with(before.inOrder().getFirst()).toString());
+      CreatedKeyspaces after = created(stored);
+      List<CreatedKeyspace> both = new ArrayList<>(after.inOrder());
+      both.add(before.inOrder().getFirst());
+      stored.setProperty(
+          CREATED,
+          new CreatedKeyspaces(after.origin(), after.next(), both, after.unsure()).toString());
       try (Writer file = Files.newBufferedWriter(data.resolve("memdi.properties"))) {
         stored.store(file, null);
       }

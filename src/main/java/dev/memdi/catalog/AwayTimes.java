@@ -48,8 +48,7 @@ final class AwayTimes {
   Set<String> lost(ClusterCatalog catalog, long now) {
     Set<String> lost = new TreeSet<>();
     absences.forEach((name, absence) -> {
-      if (now - absence.seenAt >= RESTART_NANOS
-          && NodeEntries.isDrained(catalog.entry(ClusterCatalog.keyOfNode(name)))) {
+      if (now - absence.seenAt >= RESTART_NANOS && NodeEntries.isDrained(catalog.node(name))) {
         lost.add(name);
       }
     });

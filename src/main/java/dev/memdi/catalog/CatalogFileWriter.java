@@ -1,14 +1,11 @@
 package dev.memdi.catalog;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
 import dev.memdi.catalog.entry.CatalogCodec;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.CatalogFile;
@@ -129,11 +126,9 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
         CatalogEntry.EMPTY.with(
             "id", self.name() + "/" + Long.toHexString(self.incarnation())); // unique
     router.submit(
-        new Request(
+        ClusterCatalog.request(
             new Operation.Set(
                 ClusterCatalog.CLUSTER, entry.toBytes(), Expiry.NEVER, Condition.ABSENT),
-            Ack.QUORUM,
-            Consistency.LINEARIZABLE,
             TIMEOUT),
         outcome -> actor.tell(new Named(outcome)));
   }

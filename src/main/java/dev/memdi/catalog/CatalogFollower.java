@@ -1,13 +1,10 @@
 package dev.memdi.catalog;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -113,8 +110,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
 
   private void submit(Operation read, Function<Outcome, Command> answer) {
     router.submit(
-        new Request(read, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT),
-        outcome -> self.tell(answer.apply(outcome)));
+        ClusterCatalog.request(read, TIMEOUT), outcome -> self.tell(answer.apply(outcome)));
   }
 
   /** Goes on from the copy that was kept, if it is of this life of the shard. */

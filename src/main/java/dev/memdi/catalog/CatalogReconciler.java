@@ -112,12 +112,7 @@ final class CatalogReconciler {
   /** A change of a node's entry, together with the operation that tells of it. */
   private static Operation.Write recorded(
       ClusterCatalog catalog, Key key, CatalogEntry changed, ClusterOperation operation) {
-    return new Operation.Batch(
-        List.of(new Operation.Check(key, catalog.unchanged(key))),
-        List.of(
-            Operation.Set.of(key, changed.toBytes()),
-            Operation.Set.of(
-                ClusterCatalog.key(operation), ClusterCatalog.entry(operation).toBytes())));
+    return catalog.setIfUnchanged(key, changed, List.of(ClusterCatalog.recording(operation)));
   }
 
   private static Optional<Operation.Write> outdated(ClusterCatalog catalog) {

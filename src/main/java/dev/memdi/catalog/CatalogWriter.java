@@ -1,15 +1,12 @@
 package dev.memdi.catalog;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterView;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -207,8 +204,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
     isWriting = true;
     var self = getContext().getSelf();
     router.submit(
-        new Request(write, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT),
-        outcome -> self.tell(new Answered(outcome)));
+        ClusterCatalog.request(write, TIMEOUT), outcome -> self.tell(new Answered(outcome)));
   }
 
   private void answered(Outcome outcome) {

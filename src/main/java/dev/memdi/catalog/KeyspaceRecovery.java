@@ -1,7 +1,6 @@
 package dev.memdi.catalog;
 
 import dev.memdi.api.ClusterOperation;
-import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Revision;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -38,17 +37,12 @@ final class KeyspaceRecovery {
           String name = freeName(listed, found);
           ClusterOperation operation =
               new ClusterOperation(Revision.NONE, epochMillis, recorder, "", ACTION, name);
-          return new Operation.Batch(
+          return catalog.setIfUnchanged(
+              ClusterCatalog.KEYSPACES,
+              listed.withFound(found).toCounter(),
               List.of(
-                  new Operation.Check(
-                      ClusterCatalog.KEYSPACES, catalog.unchanged(ClusterCatalog.KEYSPACES))),
-              List.of(
-                  Operation.Set.of(
-                      ClusterCatalog.KEYSPACES, listed.withFound(found).toCounter().toBytes()),
-                  Operation.Set.of(
-                      Key.utf8(ClusterCatalog.KEYSPACE + name), found.toEntry().toBytes()),
-                  Operation.Set.of(
-                      ClusterCatalog.key(operation), ClusterCatalog.entry(operation).toBytes())));
+                  Operation.Set.of(ClusterCatalog.keyOfKeyspace(name), found.toEntry().toBytes()),
+                  ClusterCatalog.recording(operation)));
         });
   }
 

@@ -1,12 +1,9 @@
 package dev.memdi.catalog;
 
-import dev.memdi.api.Ack;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
@@ -120,12 +117,10 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
       isWriting = true;
       var self = getContext().getSelf();
       router.submit(
-          new Request(
+          ClusterCatalog.request(
               differing.isEmpty()
                   ? Operation.Delete.of(own)
                   : Operation.Set.of(own, new CatalogEntry(differing).toBytes()),
-              Ack.QUORUM,
-              Consistency.LINEARIZABLE,
               TIMEOUT),
           outcome -> self.tell(new Answered(outcome)));
     }

@@ -1,12 +1,9 @@
 package dev.memdi.placement;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.cluster.transport.ActorLocator;
@@ -209,7 +206,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
     parts
         .router()
         .submit(
-            new Request(planned.write(), Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT),
+            ClusterCatalog.request(planned.write(), TIMEOUT),
             outcome -> self.tell(new Written(planned, outcome)));
   }
 }

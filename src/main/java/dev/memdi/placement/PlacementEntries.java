@@ -1,7 +1,6 @@
 package dev.memdi.placement;
 
 import dev.memdi.api.ClusterOperation;
-import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
@@ -79,12 +78,10 @@ final class PlacementEntries {
   static Operation.Write seats(
       ClusterCatalog catalog, Decision.NewSeats decision, Optional<ClusterOperation> operation) {
     Key key = ClusterCatalog.keyOfShard(decision.shard());
-    List<Operation.Change> changes = new ArrayList<>();
-    changes.add(Operation.Set.of(key, entry(catalog.entry(key), decision.after()).toBytes()));
-    operation.ifPresent(what ->
-        changes.add(
-            Operation.Set.of(ClusterCatalog.key(what), ClusterCatalog.entry(what).toBytes())));
-    return new Operation.Batch(List.of(new Operation.Check(key, catalog.unchanged(key))), changes);
+    return catalog.setIfUnchanged(
+        key,
+        entry(catalog.entry(key), decision.after()),
+        operation.stream().map(ClusterCatalog::recording).toList());
   }
 
   /** The latest time in the entries of nodes and seats. */
@@ -107,8 +104,7 @@ final class PlacementEntries {
     return isKnown || !NodeEntries.isIn(before)
         ? Optional.empty()
         : Optional.of(
-            set(
-                catalog,
+            catalog.setIfUnchanged(
                 key,
                 before
                     .with(ZONE, zone)
@@ -139,7 +135,7 @@ final class PlacementEntries {
   /** Notes that nothing more can move away from a node. */
   static Operation.Write drained(ClusterCatalog catalog, String node) {
     Key key = ClusterCatalog.keyOfNode(node);
-    return set(catalog, key, NodeEntries.drained(catalog.entry(key)));
+    return catalog.setIfUnchanged(key, NodeEntries.drained(catalog.entry(key)));
   }
 
   private static boolean isNear(long one, long other) {
@@ -157,11 +153,9 @@ final class PlacementEntries {
             .with(
                 "obstacles",
                 hold.obstacles().stream().map(Object::toString).collect(Collectors.joining(";")));
-    return after.equals(before) ? Optional.empty() : Optional.of(set(catalog, BALANCER, after));
-  }
-
-  private static Operation.Write set(ClusterCatalog catalog, Key key, CatalogEntry entry) {
-    return new Operation.Set(key, entry.toBytes(), Expiry.NEVER, catalog.unchanged(key));
+    return after.equals(before)
+        ? Optional.empty()
+        : Optional.of(catalog.setIfUnchanged(BALANCER, after));
   }
 
   /** The nodes that have seats or may get some. */

@@ -1,21 +1,26 @@
 package dev.memdi.catalog.command;
 
+import static dev.memdi.catalog.command.CatalogClient.answer;
+import static dev.memdi.catalog.command.CatalogClient.impossible;
+
 import dev.memdi.admin.CommandExecutor;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
+import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeUsage;
-import dev.memdi.api.Outcome;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Quota;
-import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplicaMove;
+import dev.memdi.api.Result;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.catalog.CatalogWriter;
+import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.CachedCatalog;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
@@ -24,6 +29,7 @@ import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Probe;
 import dev.memdi.routing.Router;
@@ -38,7 +44,6 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** An administration that records operations in the catalog and reads them there. */
@@ -66,7 +71,7 @@ public final class CatalogAdministration implements CommandExecutor {
 
   private final Administration administration;
   private final Parts parts;
-  private final Supplier<ClusterCatalog> catalog;
+
   private final Clock clock;
   private final RepeatedCommands orders;
   private final Duration timeout;
@@ -79,7 +84,7 @@ public final class CatalogAdministration implements CommandExecutor {
       Administration administration, Parts parts, RepeatedCommands orders, Duration timeout) {
     this.administration = administration;
     this.parts = parts;
-    this.catalog = parts.copy();
+
     this.clock = parts.clock();
     this.orders = orders;
     this.timeout = timeout;
@@ -99,13 +104,13 @@ public final class CatalogAdministration implements CommandExecutor {
           new NodeRemovals(administration, begin(), clock, orders).remove(node);
       case AdminCommand.RemoveGoneNode gone -> removeGone(gone);
       case AdminCommand.MoveReplica(int shard, String from, String to) ->
-          write((current, cluster) ->
+          move((current, cluster) ->
               ReplicaMoves.move(current, cluster, shard, from, to, clock.epochMillis()));
       case AdminCommand.CancelMove(int shard) ->
-          write((current, cluster) ->
+          move((current, cluster) ->
               ReplicaMoves.takeBack(current, cluster, shard, clock.epochMillis()));
       case AdminCommand.ChangeSetting(String key, Optional<String> value) ->
-          new SettingChanges(parts.live(), begin()).change(key, value);
+          writeSetting(key, value);
       case AdminCommand.CreateKeyspace(Keyspace wanted) -> keyspaces().create(wanted);
       case AdminCommand.CreateLeaderlessKeyspace(LeaderlessKeyspace wanted) ->
           keyspaces().create(wanted);
@@ -122,9 +127,43 @@ public final class CatalogAdministration implements CommandExecutor {
     return administration
         .execute(command)
         .thenCompose(verdict ->
-            verdict instanceof Verdict.NotFound
-                ? removeNode(command.target())
-                : CompletableFuture.completedFuture(verdict));
+            verdict instanceof Verdict.NotFound ? removeNode(command.target()) : answer(verdict));
+  }
+
+  private CompletionStage<Verdict> move(BiFunction<ClusterCatalog, Status.Cluster, Plan> planner) {
+    return begin()
+        .decide(
+            "",
+            current ->
+                administration.cluster().thenApply(cluster -> planner.apply(current, cluster)),
+            () -> impossible("another command moved a replica of this shard: try again"),
+            "look at the moves before you try again");
+  }
+
+  /** This node checks the value. All nodes then follow the catalog. */
+  private CompletionStage<Verdict> writeSetting(String key, Optional<String> value) {
+    Optional<String> problem = value.flatMap(given -> parts.live().problem(key, given));
+    if (problem.isPresent()) {
+      return impossible(problem.get());
+    }
+    Key entry = SettingEntries.keyOf(key);
+    Verdict done =
+        new Verdict.Accepted(
+            value
+                .map(given -> "%s = %s for the cluster".formatted(key, given))
+                .orElse(key + " follows each node's own configuration again"));
+    return begin()
+        .write(
+            value.isPresent()
+                ? Operation.Set.of(entry, SettingEntries.entry(value.get()).toBytes())
+                : Operation.Delete.of(entry),
+            result ->
+                answer(
+                    result instanceof Result.Deleted deleted && !deleted.existed()
+                        ? new Verdict.NotFound(key + " is not set for the cluster")
+                        : done),
+            () -> impossible(key + " has just changed: try again"),
+            "look at the settings before you try again");
   }
 
   private <T> CompletionStage<T> askGenerations(
@@ -155,7 +194,7 @@ public final class CatalogAdministration implements CommandExecutor {
 
   /** This node's copy. A node that has just started has none yet, and reads the catalog itself. */
   private CompletionStage<ClusterCatalog> known() {
-    ClusterCatalog copy = catalog.get();
+    ClusterCatalog copy = parts.copy().get();
     return copy.isKnown() ? CompletableFuture.completedFuture(copy) : begin().read("");
   }
 
@@ -175,7 +214,7 @@ public final class CatalogAdministration implements CommandExecutor {
         .cluster()
         .thenCombine(
             administration.usage(),
-            (cluster, usage) -> PlacementView.of(catalog.get(), cluster, usage));
+            (cluster, usage) -> PlacementView.of(parts.copy().get(), cluster, usage));
   }
 
   /**
@@ -188,7 +227,7 @@ public final class CatalogAdministration implements CommandExecutor {
         .read(ClusterCatalog.SHARD)
         .thenCompose(this::openMoves)
         .exceptionallyCompose(failure ->
-            openMoves(catalog.get())
+            openMoves(parts.copy().get())
                 .thenCompose(moves ->
                     moves.isEmpty()
                         ? CompletableFuture.failedFuture(failure)
@@ -200,47 +239,6 @@ public final class CatalogAdministration implements CommandExecutor {
         .cluster()
         .thenCombine(
             administration.usage(), (cluster, usage) -> ReplicaMoves.open(known, cluster, usage));
-  }
-
-  /** Fails if nobody can tell whether it was done. */
-  private CompletionStage<Verdict> write(
-      BiFunction<ClusterCatalog, Status.Cluster, ReplicaMoves.Plan> planner) {
-    CatalogClient router = begin();
-    return router
-        .read("")
-        .thenCompose(
-            seats -> administration.cluster().thenApply(cluster -> planner.apply(seats, cluster)))
-        .exceptionally(CatalogAdministration::notWritten)
-        .thenCompose(plan -> {
-          CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-          if (plan.write().isEmpty()) {
-            verdict.complete(plan.verdict());
-          } else {
-            router.write(plan.write().get(), outcome -> answer(plan, outcome, verdict));
-          }
-          return verdict;
-        });
-  }
-
-  private static ReplicaMoves.Plan notWritten(Throwable failure) {
-    Throwable cause = Optional.ofNullable(failure.getCause()).orElse(failure);
-    return ReplicaMoves.Plan.impossible(String.valueOf(cause.getMessage()));
-  }
-
-  private static void answer(
-      ReplicaMoves.Plan plan, Outcome outcome, CompletableFuture<Verdict> verdict) {
-    switch (outcome) {
-      case Outcome.Done done -> verdict.complete(plan.verdict());
-      case Outcome.Refused(Refusal.ConditionFailed failed) ->
-          verdict.complete(
-              new Verdict.Impossible("another command moved a replica of this shard: try again"));
-      case Outcome.Refused(Refusal refusal) ->
-          verdict.complete(
-              new Verdict.Impossible("the catalog can't be written: " + refusal.message()));
-      case Outcome.Unknown(String why) ->
-          verdict.completeExceptionally(
-              new IllegalStateException(why + "; look at the moves before you try again"));
-    }
   }
 
   @Override
@@ -282,13 +280,11 @@ public final class CatalogAdministration implements CommandExecutor {
 
   /** The other nodes hear of a removal only when nothing more can move away from the node. */
   private Status.Cluster withRemovals(Status.Cluster cluster) {
-    ClusterCatalog copy = catalog.get();
+    ClusterCatalog copy = parts.copy().get();
     return new Status.Cluster(
         cluster.nodes().stream()
             .map(node ->
-                node.state().equals("up")
-                        && NodeEntries.isLeaving(
-                            copy.entry(ClusterCatalog.keyOfNode(node.id().name())))
+                node.state().equals("up") && NodeEntries.isLeaving(copy.node(node.id().name()))
                     ? new Status.Member(
                         node.id(), node.address(), node.http(), "removing", node.reachable())
                     : node)

@@ -1,24 +1,29 @@
 package dev.memdi.catalog.command;
 
-import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
-import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.catalog.entry.CachedCatalog;
+import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
-import dev.memdi.catalog.entry.CurrentEntries;
 import dev.memdi.config.RequestDefaults;
+import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.CreatedRouter;
 import dev.memdi.routing.Router;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /**
  * Reads and writes the catalog for one order of an operator. It waits for the catalog's leader
@@ -28,9 +33,67 @@ import java.util.function.Consumer;
  * @param router of the catalog's keyspace
  */
 record CatalogClient(Router router, CachedCatalog copy, Deadline deadline) {
-  /** See {@link CurrentEntries#in}. */
+  private static final int PAGE = 1_000;
+
+  /**
+   * The decision on a command.
+   *
+   * @param write must succeed before the verdict holds; empty if nothing changes
+   */
+  record Plan(Verdict verdict, Optional<Operation.Write> write) {
+    static Plan accepted(String message, Operation.Write write) {
+      return new Plan(new Verdict.Accepted(message), Optional.of(write));
+    }
+
+    static Plan notFound(String message) {
+      return new Plan(new Verdict.NotFound(message), Optional.empty());
+    }
+
+    static Plan impossible(String message) {
+      return new Plan(new Verdict.Impossible(message), Optional.empty());
+    }
+  }
+
+  /**
+   * Returns the cached catalog with the current entries whose keys start with {@code prefix}. The
+   * cache alone may lack the last commands, so a client that waits for a move would not see it
+   * begin. Fails if the catalog can't be read.
+   */
   CompletionStage<ClusterCatalog> read(String prefix) {
-    return CurrentEntries.in(copy.get(), prefix, this::submit);
+    ClusterCatalog cached = copy.get();
+    SortedMap<Key, ClusterCatalog.Stored> entries = new TreeMap<>(cached.entries());
+    entries.keySet().removeAll(cached.startingWith(prefix).keySet());
+    return scan(prefix, Optional.empty(), entries)
+        .thenApply(all -> new ClusterCatalog(cached.epoch(), all));
+  }
+
+  private CompletionStage<SortedMap<Key, ClusterCatalog.Stored>> scan(
+      String prefix, Optional<Key> after, SortedMap<Key, ClusterCatalog.Stored> entries) {
+    return submit(new Operation.Scan(Bytes.utf8(prefix), after, PAGE))
+        .thenApply(CatalogClient::page)
+        .thenCompose(page -> {
+          for (var entry : page.entries()) {
+            entries.put(
+                entry.key(),
+                new ClusterCatalog.Stored(CatalogEntry.parse(entry.value()), entry.revision()));
+          }
+          return page.more() && !page.entries().isEmpty()
+              ? scan(prefix, Optional.of(page.entries().getLast().key()), entries)
+              : CompletableFuture.completedFuture(entries);
+        });
+  }
+
+  private static Result.Page page(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Done(Result.Page page, var _) -> page;
+      case Outcome.Done other -> throw unreadable(other.toString());
+      case Outcome.Refused(Refusal refusal) -> throw unreadable(refusal.message());
+      case Outcome.Unknown(String why) -> throw unreadable(why);
+    };
+  }
+
+  private static IllegalStateException unreadable(String why) {
+    return new IllegalStateException("the catalog can't be read: " + why);
   }
 
   /** For an order that can go on without the catalog after {@code most}. */
@@ -39,24 +102,88 @@ record CatalogClient(Router router, CachedCatalog copy, Deadline deadline) {
         router, copy, Deadline.after(deadline.leftUpTo(most), deadline.clock()));
   }
 
-  void write(Operation.Write write, Consumer<Outcome> whenDone) {
-    var _ =
-        submit(write)
-            .thenAccept(outcome -> {
-              if (outcome instanceof Outcome.Done(Result result, var _)) {
-                copy.await(revision(result), deadline.left(), () -> whenDone.accept(outcome));
-              } else {
-                whenDone.accept(outcome);
-              }
+  /**
+   * Reads the entries with a prefix, lets {@code planner} decide, and writes its decision. A
+   * catalog that can't be read makes the command impossible. See {@link #write} for the other
+   * parameters.
+   */
+  CompletionStage<Verdict> decide(
+      String prefix,
+      Function<ClusterCatalog, CompletionStage<Plan>> planner,
+      Supplier<CompletionStage<Verdict>> onConflict,
+      String advice) {
+    return read(prefix)
+        .thenCompose(planner)
+        .exceptionally(failure ->
+            Plan.impossible(
+                String.valueOf(
+                    Optional.ofNullable(failure.getCause()).orElse(failure).getMessage())))
+        .thenCompose(plan ->
+            plan.write()
+                .map(write -> write(write, _ -> answer(plan.verdict()), onConflict, advice))
+                .orElseGet(() -> answer(plan.verdict())));
+  }
+
+  /**
+   * Writes a node's entry, unless it has changed since {@code catalog}.
+   *
+   * @param whenDone gets the revision of the write
+   * @param again repeats the command after a conflict, which is common: nodes report their capacity
+   */
+  CompletionStage<Verdict> writeNode(
+      String node,
+      ClusterCatalog catalog,
+      CatalogEntry entry,
+      LongFunction<CompletionStage<Verdict>> whenDone,
+      Supplier<CompletionStage<Verdict>> again) {
+    return write(
+        catalog.setIfUnchanged(ClusterCatalog.keyOfNode(node), entry),
+        result -> whenDone.apply(revision(result)),
+        () ->
+            deadline.isNear()
+                ? impossible("the state of %s has just changed: try again".formatted(node))
+                : again.get(),
+        "the command can be repeated");
+  }
+
+  /**
+   * Writes to the catalog. The stage fails if it is unknown whether the write took effect.
+   *
+   * @param onConflict runs if the write's condition fails
+   * @param advice for the operator, if the outcome is unknown
+   */
+  CompletionStage<Verdict> write(
+      Operation.Write write,
+      Function<Result, CompletionStage<Verdict>> whenDone,
+      Supplier<CompletionStage<Verdict>> onConflict,
+      String advice) {
+    return submit(write)
+        .thenCompose(outcome ->
+            switch (outcome) {
+              case Outcome.Done(Result result, var _) ->
+                  copy.await(revision(result), deadline.left())
+                      .thenCompose(_ -> whenDone.apply(result));
+              case Outcome.Refused(Refusal.ConditionFailed _) -> onConflict.get();
+              case Outcome.Refused(Refusal refusal) ->
+                  impossible("the catalog can't be written: " + refusal.message());
+              case Outcome.Unknown(String why) ->
+                  CompletableFuture.failedFuture(new IllegalStateException(why + "; " + advice));
             });
+  }
+
+  static CompletionStage<Verdict> answer(Verdict verdict) {
+    return CompletableFuture.completedFuture(verdict);
+  }
+
+  static CompletionStage<Verdict> impossible(String why) {
+    return answer(new Verdict.Impossible(why));
   }
 
   /** A session waits for a leader itself, but a node has none while it joins a rebuilt catalog. */
   private CompletionStage<Outcome> submit(Operation operation) {
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     Duration timeout = deadline.leftUpTo(RequestDefaults.LONGEST);
-    router.submit(
-        new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout), answer::complete);
+    router.submit(ClusterCatalog.request(operation, timeout), answer::complete);
     return answer.thenCompose(outcome ->
         isBetweenCatalogs(outcome) && suitsAnyCatalog(operation) && !deadline.isNear()
             ? Deadline.again(() -> submit(operation))

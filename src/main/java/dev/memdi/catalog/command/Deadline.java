@@ -38,4 +38,14 @@ record Deadline(Clock clock, long nanos) {
             () -> {}, CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS))
         .thenCompose(_ -> attempt.get());
   }
+
+  /** Repeats a check until it passes. Returns false if the time is up before. */
+  CompletionStage<Boolean> poll(Supplier<CompletionStage<Boolean>> check) {
+    return check
+        .get()
+        .thenCompose(passed ->
+            passed || isNear()
+                ? CompletableFuture.completedFuture(passed)
+                : again(() -> poll(check)));
+  }
 }

@@ -1,21 +1,30 @@
 package dev.memdi.catalog.command;
 
+import static dev.memdi.catalog.command.CatalogClient.answer;
+import static dev.memdi.catalog.command.CatalogClient.impossible;
+
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
-import dev.memdi.api.Outcome;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Status;
+import dev.memdi.catalog.command.CatalogClient.Plan;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +37,11 @@ final class KeyspaceChanges {
 
   /** So many orders may come in between. */
   private static final int ATTEMPTS = 20;
+
+  /**
+   * The catalog state is then queried again: a node that has just failed may be unreachable by now.
+   */
+  private static final Duration NODES_ANSWER_IN = Duration.ofSeconds(1);
 
   private final Administration administration;
   private final Supplier<CompletionStage<CatalogState>> copies;
@@ -55,7 +69,7 @@ final class KeyspaceChanges {
   /** See {@link Administration#createKeyspace}. */
   CompletionStage<Verdict> create(Keyspace wanted) {
     return whyNot(wanted)
-        .map(KeyspaceChanges::impossible)
+        .map(CatalogClient::impossible)
         .orElseGet(() ->
             create(
                 wanted.name(), (plan, cluster) -> plan.create(wanted, cluster, settings.expect())));
@@ -83,7 +97,7 @@ final class KeyspaceChanges {
   }
 
   private CompletionStage<Verdict> create(
-      String name, BiFunction<KeyspacePlan, Status.Cluster, KeyspacePlan.Step> planner) {
+      String name, BiFunction<KeyspacePlan, Status.Cluster, Plan> planner) {
     return settings.hasKeyspace(name)
         ? impossible("keyspace %s is in memdi.keyspaces already".formatted(name))
         : decide(
@@ -92,7 +106,7 @@ final class KeyspaceChanges {
             .thenCompose(verdict ->
                 verdict instanceof Verdict.Accepted accepted
                     ? untilUsable(name, accepted)
-                    : CompletableFuture.completedFuture(verdict));
+                    : answer(verdict));
   }
 
   /** See {@link Administration#dropKeyspace}. */
@@ -106,7 +120,7 @@ final class KeyspaceChanges {
             : decide(plan -> plan.drop(name));
     return created.thenCompose(verdict ->
         verdict instanceof Verdict.Accepted
-            ? CompletableFuture.completedFuture(verdict)
+            ? answer(verdict)
             : new UnusedDataDrop(administration, router, settings.expect(), name).run(verdict));
   }
 
@@ -124,63 +138,66 @@ final class KeyspaceChanges {
     return settings.leaderless().stream().anyMatch(keyspace -> keyspace.name().equals(name));
   }
 
-  private static CompletionStage<Verdict> impossible(String why) {
-    return CompletableFuture.completedFuture(new Verdict.Impossible(why));
-  }
-
-  private CompletionStage<Verdict> decide(Function<KeyspacePlan, KeyspacePlan.Step> planner) {
+  private CompletionStage<Verdict> decide(Function<KeyspacePlan, Plan> planner) {
     return decide(planner.andThen(CompletableFuture::completedFuture), ATTEMPTS);
   }
 
   /** Fails if nobody can tell whether it was done. */
   private CompletionStage<Verdict> decide(
-      Function<KeyspacePlan, CompletionStage<KeyspacePlan.Step>> planner, int attempts) {
-    return router
-        .read(ENTRIES)
-        .thenCompose(catalog -> planner.apply(new KeyspacePlan(catalog, settings.keyspaces())))
-        .exceptionally(KeyspaceChanges::notRead)
-        .thenCompose(step -> write(step, () -> decide(planner, attempts - 1), attempts));
-  }
-
-  private static KeyspacePlan.Step notRead(Throwable failure) {
-    Throwable cause = Optional.ofNullable(failure.getCause()).orElse(failure);
-    return KeyspacePlan.Step.impossible(String.valueOf(cause.getMessage()));
-  }
-
-  private CompletionStage<Verdict> write(
-      KeyspacePlan.Step step, Supplier<CompletionStage<Verdict>> again, int attempts) {
-    if (step.write().isEmpty()) {
-      return CompletableFuture.completedFuture(step.verdict());
-    }
-    CompletableFuture<Outcome> written = new CompletableFuture<>();
-    router.write(step.write().get(), written::complete);
-    return written.thenCompose(outcome ->
-        switch (outcome) {
-          case Outcome.Done done -> CompletableFuture.completedFuture(step.verdict());
-          case Outcome.Refused(Refusal.ConditionFailed failed) when attempts > 1 -> again.get();
-          case Outcome.Refused(Refusal refusal) ->
-              CompletableFuture.completedFuture(
-                  new Verdict.Impossible("the catalog can't be written: " + refusal.message()));
-          case Outcome.Unknown(String why) ->
-              CompletableFuture.failedFuture(
-                  new IllegalStateException(
-                      why + "; look at the list of keyspaces before you try again"));
-        });
+      Function<KeyspacePlan, CompletionStage<Plan>> planner, int attempts) {
+    return router.decide(
+        ENTRIES,
+        catalog -> planner.apply(new KeyspacePlan(catalog, settings.keyspaces())),
+        () ->
+            attempts > 1
+                ? decide(planner, attempts - 1)
+                : impossible("other commands keep changing the keyspaces: try again"),
+        "look at the list of keyspaces before you try again");
   }
 
   /**
-   * It reads the catalog again, since this node's copy may have an earlier keyspace of the name.
+   * Delays the answer until every reachable node has the keyspace, so that none refuses a request
+   * for it. Reads the catalog again, since the cache may have an earlier keyspace of that name.
    */
   private CompletionStage<Verdict> untilUsable(String name, Verdict.Accepted accepted) {
+    // the keyspace exists, so the command must not fail because a node has just died
+    Verdict late =
+        new Verdict.Accepted(accepted.message() + "; not all nodes can use all of it yet");
     return router
         .read(ENTRIES)
-        .thenCompose(catalog ->
-            catalog
-                .keyspaces()
-                .named(name)
-                .map(created ->
-                    new KeyspaceArrival(administration, copies, router.deadline(), catalog, created)
-                        .await(accepted))
-                .orElseGet(() -> CompletableFuture.completedFuture(accepted))); // dropped since
+        .thenCompose(catalog -> awaitKeyspace(catalog, name))
+        .thenApply(usable -> usable ? accepted : late);
+  }
+
+  private CompletionStage<Boolean> awaitKeyspace(ClusterCatalog catalog, String name) {
+    Optional<CreatedKeyspace> created = catalog.keyspaces().named(name);
+    if (created.isEmpty()) { // dropped since
+      return CompletableFuture.completedFuture(true);
+    }
+    Deadline deadline = router.deadline();
+    return deadline
+        .poll(() -> isCachedEverywhere(catalog, name))
+        .thenCompose(cached ->
+            cached && created.get().leaderless().isEmpty()
+                ? deadline.poll(() -> administration.isServing(created.get().keyspace()))
+                : CompletableFuture.completedFuture(cached));
+  }
+
+  private CompletionStage<Boolean> isCachedEverywhere(ClusterCatalog catalog, String name) {
+    long written =
+        Objects.requireNonNull(catalog.entries().get(ClusterCatalog.keyOfKeyspace(name)))
+            .revision()
+            .index();
+    // a node reports the revision that it will read next
+    Predicate<CatalogState.Copy> hasIt =
+        cached ->
+            cached.generation() > catalog.generation()
+                || (cached.generation() == catalog.generation() && cached.revision() > written);
+    return copies
+        .get()
+        .thenApply(state -> state.copies().stream().allMatch(hasIt))
+        .toCompletableFuture()
+        .completeOnTimeout(
+            false, router.deadline().leftUpTo(NODES_ANSWER_IN).toMillis(), TimeUnit.MILLISECONDS);
   }
 }

@@ -6,21 +6,27 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Status;
+import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
+import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.catalog.entry.PartitionEntries;
 import dev.memdi.catalog.entry.QuotaEntries;
 import dev.memdi.catalog.entry.SettingEntries;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -46,28 +52,13 @@ final class KeyspacePlan {
   }
 
   /**
-   * The answer to the operator.
-   *
-   * @param write what has to be written first; empty if nothing changes
-   */
-  record Step(Verdict verdict, Optional<Operation.Write> write) {
-    static Step impossible(String message) {
-      return new Step(new Verdict.Impossible(message), Optional.empty());
-    }
-
-    private static Step accepted(String message, Optional<Operation.Write> write) {
-      return new Step(new Verdict.Accepted(message), write);
-    }
-  }
-
-  /**
    * @param wanted the numbers of its shards are chosen here
    * @param expect the number of nodes that found its shards. A majority of them is enough: the
    *     shards add the others when these return.
    */
-  Step create(Keyspace wanted, Status.Cluster cluster, int expect) {
+  Plan create(Keyspace wanted, Status.Cluster cluster, int expect) {
     String name = wanted.name();
-    Optional<Step> same =
+    Optional<Plan> same =
         same(
             name,
             there ->
@@ -78,17 +69,17 @@ final class KeyspacePlan {
     }
     int shards = configured.shards() + present.shards() + wanted.shards();
     if (shards > Keyspaces.MOST_SHARDS || present.next() + wanted.shards() > END) {
-      return Step.impossible(
+      return Plan.impossible(
           "the cluster would have %d shards; the maximum is %d"
               .formatted(shards, Keyspaces.MOST_SHARDS));
     }
     if (wanted.isOnDisk() && !configured.areOnDisk()) {
       return onlyInMemory(name);
     }
-    List<CreatedKeyspace.InitialVoter> initialVoters = InitialVoters.of(catalog, cluster, expect);
+    List<CreatedKeyspace.InitialVoter> initialVoters = initialVoters(cluster, expect);
     int least = expect / 2 + 1;
     if (initialVoters.size() < least) {
-      return Step.impossible(
+      return Plan.impossible(
           "a keyspace needs %d nodes that answer (a majority of memdi.cluster.expect), not %d"
               .formatted(least, initialVoters.size()));
     }
@@ -96,29 +87,31 @@ final class KeyspacePlan {
   }
 
   /** What to answer if there is a keyspace of that name. */
-  private Optional<Step> same(String name, Predicate<CreatedKeyspace> isWanted) {
+  private Optional<Plan> same(String name, Predicate<CreatedKeyspace> isWanted) {
     if (configured.named(name).isPresent()) {
       return Optional.of(
-          Step.impossible("keyspace %s is in memdi.keyspaces already".formatted(name)));
+          Plan.impossible("keyspace %s is in memdi.keyspaces already".formatted(name)));
     }
     return present
         .named(name)
         .map(there ->
             isWanted.test(there)
-                ? Step.accepted("keyspace %s exists already".formatted(name), Optional.empty())
-                : Step.impossible(
+                ? new Plan(
+                    new Verdict.Accepted("keyspace %s exists already".formatted(name)),
+                    Optional.empty())
+                : Plan.impossible(
                     "keyspace %s exists already with other settings: drop it first, or choose another"
                             .formatted(name)
                         + " name"));
   }
 
-  private static Step onlyInMemory(String name) {
-    return Step.impossible(
+  private static Plan onlyInMemory(String name) {
+    return Plan.impossible(
         "keyspace %s can only be in memory, because no keyspace with leaders in memdi.keyspaces is on disk"
             .formatted(name));
   }
 
-  private Step created(CreatedKeyspace created) {
+  private Plan created(CreatedKeyspace created) {
     String name = created.name();
     CreatedKeyspaces after =
         new CreatedKeyspaces(
@@ -135,8 +128,7 @@ final class KeyspacePlan {
             created.toEntry().toBytes(),
             Expiry.NEVER,
             Condition.ABSENT));
-    return Step.accepted(
-        "keyspace %s is created".formatted(name), Optional.of(counted(after, changes)));
+    return Plan.accepted("keyspace %s is created".formatted(name), counted(after, changes));
   }
 
   /**
@@ -145,23 +137,23 @@ final class KeyspacePlan {
    *
    * @param wanted its number is chosen here
    */
-  Step create(LeaderlessKeyspace wanted, Status.Cluster cluster) {
+  Plan create(LeaderlessKeyspace wanted, Status.Cluster cluster) {
     String name = wanted.name();
-    Optional<Step> same =
+    Optional<Plan> same =
         same(name, there -> there.leaderless().equals(Optional.of(wanted.from(there.number()))));
     if (same.isPresent()) {
       return same.get();
     }
     if (present.next() >= END) {
-      return Step.impossible("there were too many keyspaces: the numbers are used up");
+      return Plan.impossible("there were too many keyspaces: the numbers are used up");
     }
     if (wanted.isOnDisk() && !configured.areOnDisk()) {
       return onlyInMemory(name);
     }
     List<CreatedKeyspace.InitialVoter> initialVoters =
-        InitialVoters.of(catalog, cluster, cluster.nodes().size());
+        initialVoters(cluster, cluster.nodes().size());
     return initialVoters.isEmpty()
-        ? Step.impossible("no node answers")
+        ? Plan.impossible("no node answers")
         : created(new CreatedKeyspace(wanted.from(present.next()), initialVoters));
   }
 
@@ -174,12 +166,12 @@ final class KeyspacePlan {
   }
 
   /** Also drops a created keyspace whose name this node has in its configuration too. */
-  Step drop(String name) {
+  Plan drop(String name) {
     Optional<CreatedKeyspace> found = present.named(name);
     if (found.isEmpty()) {
       return configured.named(name).isEmpty()
-          ? notFound(name)
-          : Step.impossible(
+          ? Plan.notFound("there is no keyspace " + name)
+          : Plan.impossible(
               "keyspace %s is in memdi.keyspaces: only keyspaces that were created at run time can"
                       .formatted(name)
                   + " be dropped");
@@ -191,8 +183,7 @@ final class KeyspacePlan {
         changes.add(new Operation.Delete(seats, Condition.ALWAYS));
       }
     }
-    return Step.accepted(
-        "keyspace %s is dropped".formatted(name), Optional.of(counted(present, changes)));
+    return Plan.accepted("keyspace %s is dropped".formatted(name), counted(present, changes));
   }
 
   private static List<Key> seatsOf(CreatedKeyspace keyspace) {
@@ -206,7 +197,7 @@ final class KeyspacePlan {
                 .toList());
   }
 
-  Step limit(String name, Quota quota) {
+  Plan limit(String name, Quota quota) {
     if (configured.named(name).isPresent()) {
       return limited(
           name,
@@ -217,7 +208,7 @@ final class KeyspacePlan {
     }
     Optional<CreatedKeyspace> created = present.named(name);
     if (created.flatMap(CreatedKeyspace::leaderless).isPresent()) {
-      return Step.impossible("keyspace %s has no leaders, and so no quota".formatted(name));
+      return Plan.impossible("keyspace %s has no leaders, and so no quota".formatted(name));
     }
     return created
         .map(found ->
@@ -232,11 +223,11 @@ final class KeyspacePlan {
                             found.with(quota).toEntry().toBytes(),
                             Expiry.NEVER,
                             Condition.PRESENT)))))
-        .orElseGet(() -> notFound(name));
+        .orElseGet(() -> Plan.notFound("there is no keyspace " + name));
   }
 
-  private static Step limited(String name, Quota quota, Operation.Write write) {
-    return Step.accepted("keyspace %s has %s".formatted(name, text(quota)), Optional.of(write));
+  private static Plan limited(String name, Quota quota, Operation.Write write) {
+    return Plan.accepted("keyspace %s has %s".formatted(name, text(quota)), write);
   }
 
   private static String text(Quota quota) {
@@ -253,20 +244,54 @@ final class KeyspacePlan {
     return limits.isEmpty() ? "no quota" : "a quota of " + String.join(", ", limits);
   }
 
-  private static Step notFound(String name) {
-    return new Step(new Verdict.NotFound("there is no keyspace " + name), Optional.empty());
-  }
-
   /** Makes these changes and writes the counter, unless somebody else has written it since. */
   private Operation.Write counted(CreatedKeyspaces after, List<Operation.Change> changes) {
-    ClusterCatalog.Stored counter = catalog.entries().get(ClusterCatalog.KEYSPACES);
     List<Operation.Change> all = new ArrayList<>(changes);
     all.add(
         new Operation.Set(
             ClusterCatalog.KEYSPACES,
             after.toCounter().toBytes(),
             Expiry.NEVER,
-            counter == null ? Condition.ABSENT : new Condition.AtRevision(counter.revision())));
+            catalog.unchanged(ClusterCatalog.KEYSPACES)));
     return new Operation.Batch(List.of(), all);
+  }
+
+  /**
+   * Nodes in different zones, if there are enough; of each zone those with the fewest replicas, and
+   * of these the first by name. Nodes that an operator empties come last.
+   */
+  private List<CreatedKeyspace.InitialVoter> initialVoters(Status.Cluster cluster, int expect) {
+    List<Status.Member> others =
+        cluster.nodes().stream()
+            .filter(node -> node.reachable() && node.state().equals("up"))
+            .sorted(
+                Comparator.<Status.Member>comparingLong(node -> replicas(cluster, node.id()))
+                    .thenComparing(Status.Member::id))
+            .collect(Collectors.toCollection(ArrayList::new));
+    List<String> zones = new ArrayList<>();
+    List<CreatedKeyspace.InitialVoter> initialVoters = new ArrayList<>();
+    while (initialVoters.size() < expect && !others.isEmpty()) {
+      Status.Member next =
+          Collections.min(
+              others,
+              Comparator.<Status.Member, Boolean>comparing(
+                      node -> NodeEntries.isDraining(catalog.node(node.id().name())))
+                  .thenComparingInt(node -> Collections.frequency(zones, zone(node.id()))));
+      others.remove(next);
+      zones.add(zone(next.id()));
+      initialVoters.add(new CreatedKeyspace.InitialVoter(next.id(), next.address()));
+    }
+    return initialVoters;
+  }
+
+  private String zone(NodeId node) {
+    return catalog.node(node.name()).field("zone");
+  }
+
+  private static long replicas(Status.Cluster cluster, NodeId node) {
+    return cluster.shards().stream()
+        .flatMap(shard -> shard.replicas().stream())
+        .filter(replica -> replica.node().name().equals(node.name()))
+        .count();
   }
 }

@@ -79,7 +79,7 @@ final class MoveProgress {
       return String.join(", ", from) + " to be removed";
     }
     String receiver = learner.map(peer -> peer.node().name()).orElse(to.getFirst());
-    if (!answers(receiver)) {
+    if (!NodeHoldings.isReachable(receiver, cluster)) {
       return "an answer from " + receiver;
     }
     if (learner.isEmpty()) {
@@ -90,10 +90,5 @@ final class MoveProgress {
     }
     long lag = learner.get().lag().orElse(0L);
     return lag > 0 ? lag + " log entries" : receiver + " to become a voter";
-  }
-
-  private boolean answers(String node) {
-    return cluster.nodes().stream()
-        .anyMatch(member -> member.id().name().equals(node) && member.reachable());
   }
 }

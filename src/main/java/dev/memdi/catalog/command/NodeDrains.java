@@ -1,9 +1,12 @@
 package dev.memdi.catalog.command;
 
+import static dev.memdi.catalog.command.CatalogClient.answer;
+import static dev.memdi.catalog.command.CatalogClient.impossible;
+
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
@@ -21,8 +24,6 @@ import java.util.function.Supplier;
  * to other nodes.
  */
 final class NodeDrains {
-  /** What is recorded of an order. */
-  static final String ACTION = "drain-node";
 
   /** Less than what requests usually wait. */
   private static final Duration BALANCER_ANSWERS_IN = Duration.ofSeconds(3);
@@ -30,7 +31,7 @@ final class NodeDrains {
   private final Supplier<CompletionStage<Status.Cluster>> cluster;
   private final CatalogClient router;
   private final Clock clock;
-  private final NodeWrites writes;
+
   private final RepeatedCommands orders;
 
   /**
@@ -44,7 +45,7 @@ final class NodeDrains {
     this.cluster = cluster;
     this.router = router;
     this.clock = clock;
-    this.writes = new NodeWrites(router);
+
     this.orders = orders;
   }
 
@@ -66,9 +67,9 @@ final class NodeDrains {
             cluster
                 .get()
                 .thenCompose(state -> {
-                  CatalogEntry entry = catalog.entry(ClusterCatalog.keyOfNode(node));
+                  CatalogEntry entry = catalog.node(node);
                   return entry.fields().isEmpty() || NodeEntries.isGone(entry)
-                      ? NodeWrites.verdict(new Verdict.NotFound("there is no node " + node))
+                      ? answer(new Verdict.NotFound("there is no node " + node))
                       : decision.apply(catalog, state);
                 }));
   }
@@ -84,44 +85,41 @@ final class NodeDrains {
         replicas == 0
             ? node + " has no replicas, and gets none"
             : "%d of %d shards still have %s".formatted(replicas, state.shards().size(), node);
-    CatalogEntry before = catalog.entry(ClusterCatalog.keyOfNode(node));
+    CatalogEntry before = catalog.node(node);
     if (NodeEntries.isDraining(before)) {
-      return NodeWrites.verdict(
-          new Verdict.Accepted(message, PlacementView.obstacles(router.copy().get())));
+      return answer(new Verdict.Accepted(message, PlacementView.obstacles(router.copy().get())));
     }
-    return writes.write(
+    return router.writeNode(
         node,
         catalog,
         NodeEntries.draining(before, clock.epochMillis()),
         revision -> {
-          orders.add(ACTION, node);
+          orders.add(new AdminCommand.DrainNode(node));
           return replicas == 0
-              ? NodeWrites.verdict(new Verdict.Accepted(message))
+              ? answer(new Verdict.Accepted(message))
               : obstacles(revision)
                   .thenApply(obstacles -> new Verdict.Accepted(message, obstacles));
         },
-        () -> drain(node)); // a node reports its memory now and then
+        () -> drain(node));
   }
 
   private CompletionStage<Verdict> takeBack(
       String node, ClusterCatalog catalog, Status.Cluster state) {
-    CatalogEntry before = catalog.entry(ClusterCatalog.keyOfNode(node));
+    CatalogEntry before = catalog.node(node);
     if (!NodeEntries.isDraining(before)) {
-      return NodeWrites.verdict(new Verdict.NotFound(node + " is not draining"));
+      return answer(new Verdict.NotFound(node + " is not draining"));
     }
     boolean stays =
         state.nodes().stream()
             .noneMatch(member -> member.id().name().equals(node) && !member.state().equals("up"));
     if (!stays) {
-      return NodeWrites.verdict(new Verdict.Impossible(node + " is leaving the cluster already"));
+      return impossible(node + " is leaving the cluster already");
     }
-    return writes.write(
+    return router.writeNode(
         node,
         catalog,
         NodeEntries.kept(before, clock.epochMillis()),
-        _ ->
-            NodeWrites.verdict(
-                new Verdict.Accepted(node + " keeps its replicas, and may get others")),
+        _ -> answer(new Verdict.Accepted(node + " keeps its replicas, and may get others")),
         () -> takeBack(node));
   }
 
@@ -134,14 +132,11 @@ final class NodeDrains {
             0,
             Bytes.utf8(PlacementView.BALANCER),
             revision + 1,
-            changes -> obstacles.complete(obstacles(changes)));
+            changes ->
+                obstacles.complete(PlacementView.obstacles(ClusterCatalog.NONE.after(changes))));
     return obstacles.completeOnTimeout(
         List.of(),
         router.deadline().leftUpTo(BALANCER_ANSWERS_IN).toMillis(),
         TimeUnit.MILLISECONDS);
-  }
-
-  private static List<String> obstacles(Changes changes) {
-    return PlacementView.obstacles(ClusterCatalog.NONE.after(changes));
   }
 }

@@ -1,7 +1,11 @@
 package dev.memdi.catalog.command;
 
+import static dev.memdi.catalog.command.CatalogClient.answer;
+import static dev.memdi.catalog.command.CatalogClient.impossible;
+
 import dev.memdi.api.Clock;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.Departures;
@@ -21,8 +25,6 @@ import java.util.concurrent.CompletionStage;
  * copies, or if it does not answer.
  */
 final class NodeRemovals {
-  /** What is recorded of an order. */
-  static final String ACTION = "remove-node";
 
   /** In a cluster whose nodes are of a version without a catalog, each order waits for so long. */
   private static final Duration CATALOG_ANSWERS_IN = Duration.ofSeconds(3);
@@ -33,7 +35,7 @@ final class NodeRemovals {
   private final Administration administration;
   private final CatalogClient router;
   private final Clock clock;
-  private final NodeWrites writes;
+
   private final RepeatedCommands orders;
 
   /**
@@ -44,7 +46,7 @@ final class NodeRemovals {
     this.administration = administration;
     this.router = router;
     this.clock = clock;
-    this.writes = new NodeWrites(router);
+
     this.orders = orders;
   }
 
@@ -70,11 +72,10 @@ final class NodeRemovals {
       return Deadline.again(() -> remove(node));
     }
     return canMove
-        ? NodeWrites.verdict(
-            new Verdict.Impossible(
-                "the cluster's catalog does not answer, so the replicas of %s can't move to other nodes"
-                        .formatted(node)
-                    + " first: try again"))
+        ? impossible(
+            "the cluster's catalog does not answer, so the replicas of %s can't move to other nodes"
+                    .formatted(node)
+                + " first: try again")
         : withoutCatalog(node);
   }
 
@@ -83,7 +84,7 @@ final class NodeRemovals {
         .removeNode(node)
         .thenApply(verdict -> {
           if (verdict instanceof Verdict.Accepted) {
-            orders.add(ACTION, node);
+            orders.add(new AdminCommand.RemoveNode(node));
           }
           return verdict;
         });
@@ -91,7 +92,7 @@ final class NodeRemovals {
 
   private CompletionStage<Verdict> remove(
       String node, ClusterCatalog catalog, Status.Cluster state) {
-    CatalogEntry before = catalog.entry(ClusterCatalog.keyOfNode(node));
+    CatalogEntry before = catalog.node(node);
     NodeHoldings holdings = new NodeHoldings(node, catalog, state);
     if (before.fields().isEmpty() || NodeEntries.isGone(before)) {
       return withoutCatalog(node);
@@ -106,21 +107,20 @@ final class NodeRemovals {
             && clock.epochMillis() - before.number("since") > BALANCER_SAYS_SO_MILLIS;
     return NodeEntries.isDrained(before) || !holdings.isReachable() || isForgotten
         ? administration.removeNode(node).thenCompose(verdict -> forget(node, catalog, verdict))
-        : NodeWrites.verdict(new Verdict.Accepted(holdings.progress(), obstacles(node)));
+        : answer(new Verdict.Accepted(holdings.progress(), obstacles(node)));
   }
 
   private CompletionStage<Verdict> drain(
       String node, ClusterCatalog catalog, CatalogEntry before, NodeHoldings holdings) {
-    return writes.write(
+    return router.writeNode(
         node,
         catalog,
         NodeEntries.leaving(before, clock.epochMillis()),
         _ -> {
-          orders.add(ACTION, node);
-          return NodeWrites.verdict(
-              new Verdict.Accepted(holdings.progress(), holdings.obstacles()));
+          orders.add(new AdminCommand.RemoveNode(node));
+          return answer(new Verdict.Accepted(holdings.progress(), holdings.obstacles()));
         },
-        () -> remove(node)); // a node reports its memory now and then
+        () -> remove(node));
   }
 
   /** The removal has begun when the catalog gets it, so it goes on if that fails. */
@@ -132,13 +132,13 @@ final class NodeRemovals {
           if (!(verdict instanceof Verdict.Accepted accepted)) {
             return forget(node, catalog, verdict);
           }
-          orders.add(ACTION, node);
-          Verdict answer = new Verdict.Accepted(accepted.message(), holdings.obstacles());
+          orders.add(new AdminCommand.RemoveNode(node));
+          Verdict begun = new Verdict.Accepted(accepted.message(), holdings.obstacles());
           CatalogEntry leaving =
               NodeEntries.drained(NodeEntries.leaving(before, clock.epochMillis()));
-          return writes
-              .write(node, catalog, leaving, _ -> NodeWrites.verdict(answer), () -> remove(node))
-              .handle((_, _) -> answer);
+          return router
+              .writeNode(node, catalog, leaving, _ -> answer(begun), () -> remove(node))
+              .handle((_, _) -> begun);
         });
   }
 
@@ -147,15 +147,15 @@ final class NodeRemovals {
    * keyspaces on disk count it.
    */
   private CompletionStage<Verdict> forget(String node, ClusterCatalog catalog, Verdict verdict) {
-    CatalogEntry before = catalog.entry(ClusterCatalog.keyOfNode(node));
+    CatalogEntry before = catalog.node(node);
     if (!(verdict instanceof Verdict.NotFound) || NodeEntries.isIn(before)) {
-      return NodeWrites.verdict(verdict);
+      return answer(verdict);
     }
-    return writes.write(
+    return router.writeNode(
         node,
         catalog,
         NodeEntries.left(before, Departures.Departure.REMOVED, clock.epochMillis()),
-        _ -> NodeWrites.verdict(new Verdict.Accepted(node + " is removed", List.of())),
+        _ -> answer(new Verdict.Accepted(node + " is removed", List.of())),
         () -> remove(node));
   }
 

@@ -24,9 +24,6 @@ final class PlacementView {
   /** The key of the balancer's last word. */
   static final String BALANCER = "balancer";
 
-  private static final String STATE = "state";
-  private static final String GONE = "gone";
-
   private final ClusterCatalog catalog;
   private final Status.Cluster cluster;
   private final Map<String, NodeUsage> usage = new TreeMap<>();
@@ -52,27 +49,20 @@ final class PlacementView {
     TreeSet<String> names = new TreeSet<>();
     cluster.nodes().forEach(node -> names.add(node.id().name()));
     cluster.shards().forEach(shard -> names.addAll(members(shard)));
-    catalog
-        .startingWith(ClusterCatalog.NODE)
-        .forEach((key, stored) -> {
-          if (!stored.entry().field(STATE).equals(GONE)) {
-            names.add(key.bytes().utf8().substring(ClusterCatalog.NODE.length()));
-          }
-        });
+    catalog.nodes().keySet().stream().filter(name -> !catalog.isGone(name)).forEach(names::add);
     return names;
   }
 
   private ClusterPlacement.Node node(String name) {
-    CatalogEntry entry = entry(ClusterCatalog.NODE + name);
+    CatalogEntry entry = catalog.node(name);
     Optional<NodeUsage> report = Optional.ofNullable(usage.get(name));
     return new ClusterPlacement.Node(
         name,
         entry.field("zone"),
-        entry.field(STATE),
+        entry.field("state"),
         number(entry, "since"),
         report.isPresent() // the membership notices a crash only after many seconds
-            && cluster.nodes().stream()
-                .anyMatch(node -> node.id().name().equals(name) && node.reachable()),
+            && NodeHoldings.isReachable(name, cluster),
         new ClusterPlacement.Space(
             report.map(NodeUsage::memory).map(Status.Memory::used),
             report
@@ -89,7 +79,7 @@ final class PlacementView {
   }
 
   private ClusterPlacement.Shard shard(Status.Shard shard) {
-    CatalogEntry entry = entry(ClusterCatalog.SHARD + shard.shard());
+    CatalogEntry entry = catalog.entry(ClusterCatalog.keyOfShard(shard.shard()));
     return new ClusterPlacement.Shard(
         shard.shard(),
         texts(entry, "seats", ","),
@@ -104,7 +94,7 @@ final class PlacementView {
   }
 
   private Optional<ClusterPlacement.Balancer> balancer() {
-    CatalogEntry entry = entry(BALANCER);
+    CatalogEntry entry = catalog.entry(Key.utf8(BALANCER));
     return entry.fields().isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -118,10 +108,6 @@ final class PlacementView {
   /** What the balancer can't move, a sentence each. */
   static List<String> obstacles(ClusterCatalog catalog) {
     return texts(catalog.entry(Key.utf8(BALANCER)), "obstacles", ";");
-  }
-
-  private CatalogEntry entry(String key) {
-    return catalog.entry(Key.utf8(key));
   }
 
   private static List<String> members(Status.Shard shard) {

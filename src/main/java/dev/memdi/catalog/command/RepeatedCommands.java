@@ -1,5 +1,6 @@
 package dev.memdi.catalog.command;
 
+import dev.memdi.api.admin.AdminCommand;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -8,13 +9,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * recorded once.
  */
 final class RepeatedCommands {
-  private static final Set<String> REPEATABLE = Set.of(NodeDrains.ACTION, NodeRemovals.ACTION);
+  private static final Set<String> REPEATABLE =
+      Set.of(new AdminCommand.DrainNode("").action(), new AdminCommand.RemoveNode("").action());
 
   private final Set<String> unrecorded = ConcurrentHashMap.newKeySet();
 
   /** An order has changed something. */
-  void add(String action, String target) {
-    unrecorded.add(action + " " + target);
+  void add(AdminCommand command) {
+    unrecorded.add(command.action() + " " + command.target());
   }
 
   /** Whether an order is to be recorded, which happens once. */

@@ -1,17 +1,15 @@
 package dev.memdi.catalog.command;
 
-import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeUsage;
-import dev.memdi.api.Operation;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
+import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.AssignmentEntries;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
-import dev.memdi.routing.Administration.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,21 +23,6 @@ import java.util.TreeSet;
  */
 final class ReplicaMoves {
   private ReplicaMoves() {}
-
-  /**
-   * The answer to the operator.
-   *
-   * @param write what has to be written first; empty if nothing changes
-   */
-  record Plan(Verdict verdict, Optional<Operation.Write> write) {
-    private static Plan notFound(String message) {
-      return new Plan(new Verdict.NotFound(message), Optional.empty());
-    }
-
-    static Plan impossible(String message) {
-      return new Plan(new Verdict.Impossible(message), Optional.empty());
-    }
-  }
 
   /** The moves that have not ended yet. */
   static List<ReplicaMove> open(ClusterCatalog catalog, Status.Cluster cluster) {
@@ -57,7 +40,7 @@ final class ReplicaMoves {
     List<ReplicaMove> moves = new ArrayList<>();
     for (Map.Entry<Integer, CatalogEntry> entry : catalog.shards().entrySet()) {
       Status.Shard shard = cluster.shard(entry.getKey());
-      SortedSet<String> voters = members(shard, true);
+      SortedSet<String> voters = voters(shard);
       SortedSet<String> wanted = AssignmentEntries.assignment(entry.getValue()).nodes();
       if (!voters.isEmpty() && !voters.equals(wanted)) {
         moves.add(
@@ -86,7 +69,7 @@ final class ReplicaMoves {
     if (receiver.isEmpty()) {
       return Plan.notFound("there is no node " + to);
     }
-    SortedSet<String> voters = members(cluster.shard(number), true);
+    SortedSet<String> voters = voters(cluster.shard(number));
     Optional<ReplicaMove> open =
         open(catalog, cluster).stream().filter(move -> move.shard() == number).findFirst();
     if (voters.isEmpty()) {
@@ -109,7 +92,7 @@ final class ReplicaMoves {
     if (!catalog.nodes().containsKey(to)) { // the balancer would take the replica back
       return Plan.impossible(to + " has only just joined: try again in a few seconds");
     }
-    if (NodeEntries.isDraining(catalog.entry(ClusterCatalog.keyOfNode(to)))) {
+    if (NodeEntries.isDraining(catalog.node(to))) {
       return Plan.impossible(to + " gets no replicas, because it is being drained");
     }
     SortedSet<String> seats = new TreeSet<>(voters);
@@ -152,16 +135,12 @@ final class ReplicaMoves {
     CatalogEntry entry = catalog.entry(key);
     String lead = entry.field("lead");
     Seats chosen = new Seats(seats, seats.contains(lead) ? lead : newcomer(seats, before));
-    return new Plan(
-        new Verdict.Accepted(message),
-        Optional.of(
-            new Operation.Set(
-                key,
-                AssignmentEntries.with(
-                        entry, chosen, before, AssignmentEntries.OPERATOR, epochMillis)
-                    .toBytes(),
-                Expiry.NEVER,
-                catalog.unchanged(key))));
+    return Plan.accepted(
+        message,
+        catalog.setIfUnchanged(
+            key,
+            AssignmentEntries.with(
+                entry, chosen, before, AssignmentEntries.OPERATOR, epochMillis)));
   }
 
   /** Who takes over for a leader that leaves, so that leaders stay as even as they were. */
@@ -169,10 +148,10 @@ final class ReplicaMoves {
     return seats.stream().filter(seat -> !before.contains(seat)).findFirst().orElse(seats.first());
   }
 
-  private static SortedSet<String> members(Status.Shard shard, boolean voters) {
+  private static SortedSet<String> voters(Status.Shard shard) {
     SortedSet<String> names = new TreeSet<>();
     shard.replicas().stream()
-        .filter(replica -> replica.voter() == voters)
+        .filter(Status.Peer::voter)
         .forEach(replica -> names.add(replica.node().name()));
     return names;
   }

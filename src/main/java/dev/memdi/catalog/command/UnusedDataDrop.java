@@ -1,5 +1,8 @@
 package dev.memdi.catalog.command;
 
+import static dev.memdi.catalog.command.CatalogClient.answer;
+import static dev.memdi.catalog.command.CatalogClient.impossible;
+
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
@@ -30,13 +33,13 @@ record UnusedDataDrop(
         .thenCompose(stored ->
             StoredData.unusedAt(stored).containsKey(name)
                 ? router.read("").thenCompose(catalog -> begin(catalog, stored, otherwise))
-                : CompletableFuture.completedFuture(otherwise));
+                : answer(otherwise));
   }
 
   private CompletionStage<Verdict> begin(
       ClusterCatalog catalog, Map<String, StoredData> stored, Verdict otherwise) {
     if (catalog.keyspaces().named(name).isPresent()) { // the order was meant for that one
-      return CompletableFuture.completedFuture(otherwise);
+      return answer(otherwise);
     }
     return administration
         .cluster()
@@ -45,10 +48,8 @@ record UnusedDataDrop(
           nodes.removeIf(catalog::isGone);
           cluster.nodes().forEach(node -> nodes.add(node.id().name()));
           return obstacle(nodes, stored)
-              .<CompletionStage<Verdict>>map(why ->
-                  CompletableFuture.completedFuture(
-                      new Verdict.Impossible(
-                          "the data of keyspace %s stays on disk: %s".formatted(name, why))))
+              .map(why ->
+                  impossible("the data of keyspace %s stays on disk: %s".formatted(name, why)))
               .orElseGet(() -> delete(nodes));
         });
   }
@@ -83,7 +84,7 @@ record UnusedDataDrop(
         .thenCompose(stored -> {
           List<String> left = nodes.stream().filter(node -> !isEmpty(node, stored)).toList();
           if (left.isEmpty()) {
-            return CompletableFuture.completedFuture(
+            return answer(
                 new Verdict.Accepted(
                     "the unused data of keyspace %s is deleted from all disks".formatted(name)));
           }

@@ -1,7 +1,6 @@
 package dev.memdi.catalog.entry;
 
 import dev.memdi.api.Seats;
-import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -39,7 +38,7 @@ public final class AssignmentEntries {
 
   /** The seats, of which one leads in any case. */
   public static Seats assignment(CatalogEntry shard) {
-    SortedSet<String> nodes = names(shard, SEATS);
+    SortedSet<String> nodes = new TreeSet<>(shard.list(SEATS));
     String lead = shard.field("lead");
     return new Seats(nodes, nodes.isEmpty() || nodes.contains(lead) ? lead : nodes.first());
   }
@@ -51,12 +50,6 @@ public final class AssignmentEntries {
 
   /** The nodes that held the replicas before the last change. */
   public static SortedSet<String> before(CatalogEntry shard) {
-    return names(shard, WAS);
-  }
-
-  private static SortedSet<String> names(CatalogEntry entry, String field) {
-    SortedSet<String> names = new TreeSet<>(List.of(entry.field(field).split(",")));
-    names.remove("");
-    return names;
+    return new TreeSet<>(shard.list(WAS));
   }
 }

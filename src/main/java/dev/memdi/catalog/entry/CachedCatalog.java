@@ -1,18 +1,17 @@
 package dev.memdi.catalog.entry;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** This node's latest copy of the catalog, and who waits for a later one. Thread-safe. */
 public final class CachedCatalog implements Supplier<ClusterCatalog> {
-  private record Waiting(long revision, Runnable whenCopied) {}
-
-  private final List<Waiting> waiting = new ArrayList<>();
+  private final Map<CompletableFuture<Void>, Long> awaitedRevisions = new LinkedHashMap<>();
   private ClusterCatalog latest;
 
   public CachedCatalog(ClusterCatalog first) {
@@ -24,47 +23,33 @@ public final class CachedCatalog implements Supplier<ClusterCatalog> {
     return latest;
   }
 
-  /** The whole node knows of a later copy. */
+  /** Publishes a later catalog, after all parts of this node have applied it. */
   public void changed(ClusterCatalog catalog) {
-    List<Waiting> over = new ArrayList<>();
+    List<CompletableFuture<Void>> reached;
     synchronized (this) {
       latest = catalog;
-      for (Iterator<Waiting> each = waiting.iterator(); each.hasNext(); ) {
-        Waiting next = each.next();
-        if (next.revision() < catalog.epoch()) {
-          each.remove();
-          over.add(next);
-        }
-      }
+      reached =
+          awaitedRevisions.entrySet().stream()
+              .filter(waiting -> waiting.getValue() < catalog.epoch())
+              .map(Map.Entry::getKey)
+              .toList();
     }
-    over.forEach(each -> each.whenCopied().run());
+    reached.forEach(waiting -> waiting.complete(null)); // runs callbacks, so outside the lock
   }
 
-  /** Runs {@code whenCopied} when the copy has that revision, or after the patience. */
-  public void await(long revision, Duration patience, Runnable whenCopied) {
-    Waiting added = new Waiting(revision, whenCopied);
-    boolean hasIt;
-    synchronized (this) {
-      hasIt = revision < latest.epoch();
-      if (!hasIt) {
-        waiting.add(added);
-      }
+  /** Completes when the cached catalog includes that revision, or after the timeout. */
+  public synchronized CompletionStage<Void> await(long revision, Duration timeout) {
+    if (revision < latest.epoch()) {
+      return CompletableFuture.completedFuture(null);
     }
-    if (hasIt) {
-      whenCopied.run();
-    } else {
-      CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS)
-          .execute(() -> giveUp(added));
-    }
+    CompletableFuture<Void> waiting = new CompletableFuture<>();
+    awaitedRevisions.put(waiting, revision);
+    CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(() -> waiting.complete(null));
+    return waiting.thenRun(() -> forget(waiting));
   }
 
-  private void giveUp(Waiting late) {
-    boolean waits;
-    synchronized (this) {
-      waits = waiting.remove(late);
-    }
-    if (waits) {
-      late.whenCopied().run();
-    }
+  private synchronized void forget(CompletableFuture<Void> waiting) {
+    awaitedRevisions.remove(waiting);
   }
 }

@@ -1,7 +1,9 @@
 package dev.memdi.catalog.entry;
 
 import dev.memdi.api.Bytes;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -51,6 +53,11 @@ public record CatalogEntry(SortedMap<String, String> fields) {
     } catch (NumberFormatException e) {
       return 0;
     }
+  }
+
+  /** The items of a field that is a comma-separated list. */
+  public List<String> list(String name) {
+    return Arrays.stream(field(name).split(",")).filter(item -> !item.isEmpty()).toList();
   }
 
   public CatalogEntry without(String name) {

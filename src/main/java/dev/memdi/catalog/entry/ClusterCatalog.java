@@ -1,16 +1,23 @@
 package dev.memdi.catalog.entry;
 
+import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Condition;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Quota;
+import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Seats;
 import dev.memdi.cluster.discovery.FormerCluster;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -84,10 +91,8 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
 
   /** Whether that process of a node is in the cluster. */
   public boolean has(NodeId node) {
-    Stored stored = entries.get(keyOfNode(node.name()));
-    return stored != null
-        && NodeEntries.isIn(stored.entry())
-        && NodeEntries.isSameIncarnation(stored.entry(), node);
+    CatalogEntry entry = node(node.name());
+    return NodeEntries.isIn(entry) && NodeEntries.isSameIncarnation(entry, node);
   }
 
   /** Returns the recorded operations from that revision on, the oldest first. */
@@ -123,12 +128,8 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
         ? CreatedKeyspaces.NONE
         : CreatedKeyspaces.of(
             counter.entry(),
-            startingWith(KEYSPACE).entrySet().stream()
-                .flatMap(stored ->
-                    CreatedKeyspace.parse(
-                        stored.getKey().bytes().utf8().substring(KEYSPACE.length()),
-                        stored.getValue().entry())
-                        .stream())
+            named(KEYSPACE).entrySet().stream()
+                .flatMap(each -> CreatedKeyspace.parse(each.getKey(), each.getValue()).stream())
                 .toList());
   }
 
@@ -140,11 +141,10 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
   /** The entries of shards, by their numbers. */
   public SortedMap<Integer, CatalogEntry> shards() {
     TreeMap<Integer, CatalogEntry> shards = new TreeMap<>();
-    startingWith(SHARD)
-        .forEach((key, stored) -> {
-          String number = key.bytes().utf8().substring(SHARD.length());
+    named(SHARD)
+        .forEach((number, entry) -> {
           if (NUMBER.matcher(number).matches()) { // a later version may have others
-            shards.put(Integer.parseInt(number), stored.entry());
+            shards.put(Integer.parseInt(number), entry);
           }
         });
     return shards;
@@ -152,11 +152,21 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
 
   /** The entries of nodes, by their names. */
   public SortedMap<String, CatalogEntry> nodes() {
-    TreeMap<String, CatalogEntry> nodes = new TreeMap<>();
-    startingWith(NODE)
+    return named(NODE);
+  }
+
+  /** The entry of a node; an empty one if there is none. */
+  public CatalogEntry node(String name) {
+    return entry(keyOfNode(name));
+  }
+
+  /** The entries whose keys start with {@code prefix}, by the rest of their keys. */
+  SortedMap<String, CatalogEntry> named(String prefix) {
+    TreeMap<String, CatalogEntry> named = new TreeMap<>();
+    startingWith(prefix)
         .forEach((key, stored) ->
-            nodes.put(key.bytes().utf8().substring(NODE.length()), stored.entry()));
-    return nodes;
+            named.put(key.bytes().utf8().substring(prefix.length()), stored.entry()));
+    return named;
   }
 
   /** Grows with each change, also if the catalog is rebuilt. */
@@ -187,6 +197,29 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
   public Condition unchanged(Key key) {
     Stored stored = entries.get(key);
     return stored == null ? Condition.ABSENT : new Condition.AtRevision(stored.revision());
+  }
+
+  /** A write of an entry that fails if the entry has changed since this catalog. */
+  public Operation.Write setIfUnchanged(Key key, CatalogEntry entry) {
+    return new Operation.Set(key, entry.toBytes(), Expiry.NEVER, unchanged(key));
+  }
+
+  /** A batch that writes an entry and makes further changes, unless the entry has changed. */
+  public Operation.Write setIfUnchanged(
+      Key key, CatalogEntry entry, List<Operation.Change> further) {
+    List<Operation.Change> changes = new ArrayList<>(further);
+    changes.addFirst(Operation.Set.of(key, entry.toBytes()));
+    return new Operation.Batch(List.of(new Operation.Check(key, unchanged(key))), changes);
+  }
+
+  /** The change that adds an operation to the list of operations. */
+  public static Operation.Change recording(ClusterOperation operation) {
+    return Operation.Set.of(key(operation), entry(operation).toBytes());
+  }
+
+  /** A request to the catalog's keyspace: linearizable, and acknowledged by a quorum. */
+  public static Request request(Operation operation, Duration timeout) {
+    return new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
   }
 
   public static Key keyOfShard(int shard) {
@@ -233,7 +266,7 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
 
   /** Whether an operator has removed that node. */
   public boolean isGone(String node) {
-    return NodeEntries.isGone(entry(keyOfNode(node)));
+    return NodeEntries.isGone(node(node));
   }
 
   /** The entries whose keys start with {@code prefix}. */

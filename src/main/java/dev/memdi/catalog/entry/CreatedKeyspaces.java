@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The keyspaces that were created at run time and not dropped since.
@@ -125,15 +124,6 @@ public record CreatedKeyspaces(
     });
     less.entrySet().removeIf(range -> range.getKey() >= range.getValue());
     return new CreatedKeyspaces(origin, next, inOrder, less);
-  }
-
-  public CreatedKeyspaces with(CreatedKeyspace created) {
-    return new CreatedKeyspaces(
-        origin, next, Stream.concat(others(created), Stream.of(created)).toList(), unsure);
-  }
-
-  private Stream<CreatedKeyspace> others(CreatedKeyspace one) {
-    return inOrder.stream().filter(created -> created.keyspace().first() != one.keyspace().first());
   }
 
   /** The entry of the catalog that counts the shards. */

@@ -2,7 +2,6 @@ package dev.memdi.catalog.entry;
 
 import dev.memdi.api.Key;
 import dev.memdi.api.LeaderlessKeyspace;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,23 +48,19 @@ public final class PartitionEntries {
   }
 
   public static List<String> assigned(CatalogEntry partition) {
-    return names(partition, SEATS);
+    return partition.list(SEATS);
   }
 
   public static List<String> former(CatalogEntry partition) {
-    return names(partition, FORMER);
+    return partition.list(FORMER);
   }
 
   public static Map<String, Long> after(CatalogEntry partition) {
     Map<String, Long> after = new TreeMap<>();
-    for (String each : names(partition, AFTER)) {
+    for (String each : partition.list(AFTER)) {
       int end = each.lastIndexOf(':');
       after.put(each.substring(0, end), Long.parseLong(each.substring(end + 1)));
     }
     return after;
-  }
-
-  private static List<String> names(CatalogEntry entry, String field) {
-    return Arrays.stream(entry.field(field).split(",")).filter(name -> !name.isEmpty()).toList();
   }
 }

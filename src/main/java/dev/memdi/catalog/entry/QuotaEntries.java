@@ -50,10 +50,7 @@ public final class QuotaEntries {
   /** The quotas of configured keyspaces, by their names. */
   static Map<String, Quota> ofConfigured(ClusterCatalog catalog) {
     Map<String, Quota> quotas = new TreeMap<>();
-    catalog
-        .startingWith(QUOTA)
-        .forEach((key, stored) ->
-            quotas.put(key.bytes().utf8().substring(QUOTA.length()), quota(stored.entry())));
+    catalog.named(QUOTA).forEach((name, entry) -> quotas.put(name, quota(entry)));
     return quotas;
   }
 }

@@ -38,9 +38,7 @@ public final class SettingEntries {
   /** The settings of the cluster, by their full names. */
   public static SortedMap<String, String> values(ClusterCatalog catalog) {
     SortedMap<String, String> values = new TreeMap<>();
-    catalog
-        .startingWith(SETTING)
-        .forEach((key, stored) -> values.put(name(key, SETTING), stored.entry().field(VALUE)));
+    catalog.named(SETTING).forEach((name, entry) -> values.put(name, entry.field(VALUE)));
     return values;
   }
 
@@ -49,10 +47,9 @@ public final class SettingEntries {
     for (Map.Entry<String, String> setting : values(catalog).entrySet()) {
       SortedMap<String, String> differing = new TreeMap<>();
       catalog
-          .startingWith(OF_NODE)
-          .forEach((key, stored) -> {
-            String node = name(key, OF_NODE);
-            String own = stored.entry().fields().getOrDefault(setting.getKey(), setting.getValue());
+          .named(OF_NODE)
+          .forEach((node, entry) -> {
+            String own = entry.fields().getOrDefault(setting.getKey(), setting.getValue());
             if (!own.equals(setting.getValue()) && !catalog.isGone(node)) {
               differing.put(node, own);
             }
@@ -60,9 +57,5 @@ public final class SettingEntries {
       settings.add(new ClusterSetting(setting.getKey(), setting.getValue(), differing));
     }
     return settings;
-  }
-
-  private static String name(Key key, String prefix) {
-    return key.bytes().utf8().substring(prefix.length());
   }
 }

@@ -1,15 +1,13 @@
 package dev.memdi.catalog.rebuild;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.catalog.entry.CatalogCodec;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Router;
@@ -265,7 +263,7 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
     router
         .orElseThrow()
         .submit(
-            new Request(writes.getFirst(), Ack.QUORUM, Consistency.LINEARIZABLE, WRITE_TIMEOUT),
+            ClusterCatalog.request(writes.getFirst(), WRITE_TIMEOUT),
             outcome -> self.tell(new Written(outcome)));
     return this;
   }

@@ -1,14 +1,11 @@
 package dev.memdi.catalog.rebuild;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import java.time.Duration;
@@ -120,11 +117,7 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
     running
         .router()
         .submit(
-            new Request(
-                new Operation.Get(ClusterCatalog.CLUSTER),
-                Ack.QUORUM,
-                Consistency.LINEARIZABLE,
-                CATALOG_ANSWERS_IN),
+            ClusterCatalog.request(new Operation.Get(ClusterCatalog.CLUSTER), CATALOG_ANSWERS_IN),
             outcome -> self.tell(new Looked(outcome)));
   }
 

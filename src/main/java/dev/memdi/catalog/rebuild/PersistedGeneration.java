@@ -6,7 +6,6 @@ import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,10 +76,7 @@ public record PersistedGeneration(
   private static PersistedGeneration parse(CatalogEntry entry) {
     return new PersistedGeneration(
         Integer.parseInt(entry.field(GENERATION)),
-        Arrays.stream(entry.field(EARLIER).split(","))
-            .filter(number -> !number.isEmpty())
-            .map(Integer::valueOf)
-            .toList(),
+        entry.list(EARLIER).stream().map(Integer::valueOf).toList(),
         CreatedKeyspace.InitialVoter.list(entry.field(INITIAL_VOTERS)));
   }
 }

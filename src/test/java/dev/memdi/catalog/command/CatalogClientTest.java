@@ -8,9 +8,9 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Outcome;
 import dev.memdi.api.Revision;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.CreatedRouter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,18 +23,28 @@ import org.junit.jupiter.api.Test;
 class CatalogClientTest {
   private static final Key KEY = Key.utf8("node/a");
 
+  private static final Operation.Write SET = Operation.Set.of(KEY, Bytes.utf8("state=up"));
+  private static final Verdict DONE = new Verdict.Accepted("done");
+
   private final OneShardRouter router = new OneShardRouter();
-  private final List<Outcome> answers = new ArrayList<>();
+  private final List<Verdict> answers = new ArrayList<>();
 
   private static ClusterCatalog catalog(long epoch) {
     return new ClusterCatalog(epoch, new TreeMap<>());
+  }
+
+  private static CompletableFuture<Verdict> write(CatalogClient client, Operation.Write write) {
+    return client
+        .write(
+            write, _ -> CatalogClient.answer(DONE), () -> CatalogClient.impossible("conflict"), "")
+        .toCompletableFuture();
   }
 
   @Test
   void orderIsAnsweredWhenThisNodesCopyHasIt() {
     CatalogClient orders = CatalogClients.of(router, catalog(1), Duration.ofHours(1));
 
-    orders.write(Operation.Set.of(KEY, Bytes.utf8("state=up")), answers::add);
+    write(orders, SET).thenAccept(answers::add);
     assertThat(answers).isEmpty();
     assertThat(orders.read("")).isCompleted();
     long revision =
@@ -45,18 +55,15 @@ class CatalogClientTest {
     orders.copy().changed(catalog(revision + 1));
     assertThat(answers).hasSize(1);
 
-    orders.write(Operation.Delete.of(Key.utf8("none")), answers::add);
+    write(orders, Operation.Delete.of(Key.utf8("none"))).thenAccept(answers::add);
     assertThat(answers).as("nothing has changed").hasSize(2);
   }
 
   @Test
   void orderIsAnsweredAlsoIfTheCopyDoesNotFollow() throws Exception {
     CatalogClient orders = CatalogClients.of(router, catalog(1), Duration.ofMillis(1));
-    CompletableFuture<Outcome> answer = new CompletableFuture<>();
 
-    orders.write(Operation.Set.of(KEY, Bytes.utf8("state=up")), answer::complete);
-
-    assertThat(answer.get(30, TimeUnit.SECONDS)).isInstanceOf(Outcome.Done.class);
+    assertThat(write(orders, SET).get(30, TimeUnit.SECONDS)).isEqualTo(DONE);
   }
 
   @Test
@@ -65,20 +72,21 @@ class CatalogClientTest {
     changing.changed(Keyspaces.single(1, Durability.MEMORY).system());
     changing.drop();
     CatalogClient orders = CatalogClients.of(changing, CatalogClients.AHEAD, Duration.ofHours(1));
-    CompletableFuture<Outcome> written = new CompletableFuture<>();
 
     CompletableFuture<ClusterCatalog> read = orders.read("").toCompletableFuture();
-    orders.write(Operation.Set.of(KEY, Bytes.utf8("state=up")), written::complete);
-    orders.write(
-        new Operation.Delete(KEY, new Condition.AtRevision(new Revision(1))), answers::add);
+    CompletableFuture<Verdict> written = write(orders, SET);
+    write(orders, new Operation.Delete(KEY, new Condition.AtRevision(new Revision(1))))
+        .thenAccept(answers::add);
 
     assertThat(read).isNotDone();
     assertThat(written).isNotDone();
     assertThat(answers)
         .as("its revision is of the lost catalog")
-        .containsExactly(new Outcome.Refused(CreatedRouter.NO_CATALOG));
+        .containsExactly(
+            new Verdict.Impossible(
+                "the catalog can't be written: " + CreatedRouter.NO_CATALOG.message()));
     assertThat(changing.serve(router)).isTrue();
     assertThat(read).succeedsWithin(30, TimeUnit.SECONDS);
-    assertThat(written.get(30, TimeUnit.SECONDS)).isInstanceOf(Outcome.Done.class);
+    assertThat(written.get(30, TimeUnit.SECONDS)).isEqualTo(DONE);
   }
 }

@@ -225,7 +225,7 @@ class NodeRemovalsTest {
   void aRepeatedOrderTellsWhatCanNotMoveAndIsRecordedOnce() {
     join("a", "b", "c", "d");
     remove();
-    assertThat(orders.take(NodeRemovals.ACTION, "a")).isTrue();
+    assertThat(orders.take("remove-node", "a")).isTrue();
     String full = "shard 0 keeps its replica on a: no other node has enough room";
     TreeMap<Key, CatalogEntry> entries = new TreeMap<>();
     entries.put(
@@ -236,7 +236,7 @@ class NodeRemovalsTest {
 
     assertThat(remove())
         .isEqualTo(new Verdict.Accepted("1 of 1 shards still have a", List.of(full)));
-    assertThat(orders.take(NodeRemovals.ACTION, "a")).isFalse();
+    assertThat(orders.take("remove-node", "a")).isFalse();
   }
 
   @Test

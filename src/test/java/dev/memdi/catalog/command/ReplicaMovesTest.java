@@ -53,7 +53,7 @@ class ReplicaMovesTest {
   }
 
   /** Writes what the plan wants, as the catalog's shard would. */
-  private void accepted(ReplicaMoves.Plan plan) {
+  private void accepted(CatalogClient.Plan plan) {
     assertThat(plan.verdict()).isInstanceOf(Verdict.Accepted.class);
     Operation.Set set = (Operation.Set) plan.write().orElseThrow();
     Revision now = new Revision(catalog.epoch());
@@ -67,14 +67,14 @@ class ReplicaMovesTest {
                 List.of(new Changes.Event(set.key(), now, Optional.of(set.value()), List.of()))));
   }
 
-  private void isImpossible(String why, ReplicaMoves.Plan plan) {
+  private void isImpossible(String why, CatalogClient.Plan plan) {
     assertThat(plan.write()).isEmpty();
     assertThat(plan.verdict())
         .isInstanceOfSatisfying(
             Verdict.Impossible.class, verdict -> assertThat(verdict.message()).contains(why));
   }
 
-  private ReplicaMoves.Plan move(String from, String to) {
+  private CatalogClient.Plan move(String from, String to) {
     return ReplicaMoves.move(catalog, cluster, 0, from, to, 5);
   }
 
