@@ -11,6 +11,7 @@ import dev.memdi.placement.core.Space;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 
 /** Serializes {@link Balancer.Remote} messages. Registered in {@code reference.conf}. */
@@ -123,11 +124,6 @@ public final class BalancerSerializer extends ActorMessageSerializer<Balancer.Re
   }
 
   private static List<String> names(ByteReader in) {
-    int count = in.takeCount("names");
-    List<String> names = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      names.add(in.takeText());
-    }
-    return names;
+    return Stream.generate(in::takeText).limit(in.takeCount("names")).toList();
   }
 }

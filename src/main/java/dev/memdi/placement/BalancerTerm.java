@@ -132,11 +132,9 @@ final class BalancerTerm {
 
   /** Operators read what holds for a while, not each step on the way. */
   private Optional<Operation.Write> hold(ClusterCatalog catalog, Decision.Hold hold) {
-    isAtWork =
-        hold.cause() == Decision.Cause.BLIND
-            || hold.cause() == Decision.Cause.MOVING
-            || !last.equals(Optional.of(hold));
     boolean isSteady = last.equals(Optional.of(hold));
+    isAtWork =
+        !isSteady || hold.cause() == Decision.Cause.BLIND || hold.cause() == Decision.Cause.MOVING;
     last = Optional.of(hold);
     return isSteady ? PlacementEntries.hold(catalog, self, hold) : Optional.empty();
   }

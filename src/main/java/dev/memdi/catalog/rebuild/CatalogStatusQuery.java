@@ -102,7 +102,9 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
       around.nodes().apply(node.address()).tell(new GenerationMessage.Ask(0, replies));
     }
     ActorRef<Command> self = context.getSelf();
-    around.running().ifPresentOrElse(running -> askCatalog(running, self), this::hasNone);
+    around
+        .running()
+        .ifPresentOrElse(running -> askCatalog(running, self), () -> answers = Optional.of(false));
   }
 
   /** {@code whenDone} runs on this actor's thread. */
@@ -119,10 +121,6 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
         .submit(
             ClusterCatalog.request(new Operation.Get(ClusterCatalog.CLUSTER), CATALOG_ANSWERS_IN),
             outcome -> self.tell(new Looked(outcome)));
-  }
-
-  private void hasNone() {
-    answers = Optional.of(false);
   }
 
   @Override

@@ -44,24 +44,23 @@ final class GenerationFile {
     }
   }
 
-  /** The node has deleted all earlier generations. */
+  /** Records that the node has deleted all earlier generations. */
   void forgetEarlier() {
-    if (!note.earlier().isEmpty()) {
-      try {
-        write(note.cleared());
-      } catch (IOException e) {
-        LOG.warn("can't note that an earlier catalog is deleted", e);
-      }
-    }
+    forget(
+        new PersistedGeneration(number(), List.of(), note.initialVoters()), "deleted generations");
   }
 
-  /** The node is in a cluster, for the first time since it started. */
+  /** Records that the node is in a cluster again, which may agree on other initial voters. */
   void forgetInitialVoters() {
-    if (!note.initialVoters().isEmpty()) {
+    forget(new PersistedGeneration(number(), note.earlier(), List.of()), "initial voters");
+  }
+
+  private void forget(PersistedGeneration shorter, String what) {
+    if (!shorter.equals(note)) {
       try {
-        write(note.withoutInitialVoters());
+        write(shorter);
       } catch (IOException e) {
-        LOG.warn("can't note that the founders of the catalog may be others", e);
+        LOG.warn("can't remove the {} from the catalog's generation file", what, e);
       }
     }
   }

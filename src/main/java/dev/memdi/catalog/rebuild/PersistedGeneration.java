@@ -41,16 +41,6 @@ public record PersistedGeneration(
         itsVoters);
   }
 
-  /** The logs of all earlier generations are deleted. */
-  PersistedGeneration cleared() {
-    return new PersistedGeneration(generation, List.of(), initialVoters);
-  }
-
-  /** The nodes are in a cluster again, and may agree on other founders. */
-  PersistedGeneration withoutInitialVoters() {
-    return new PersistedGeneration(generation, earlier, List.of());
-  }
-
   Bytes toBytes() {
     return CatalogEntry.EMPTY
         .with(GENERATION, Integer.toString(generation))

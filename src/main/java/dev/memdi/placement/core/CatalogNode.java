@@ -38,11 +38,6 @@ public record CatalogNode(
     }
   }
 
-  /** A node that no balancer has missed. */
-  public CatalogNode(String name, String zone, Space capacity, State state, long since) {
-    this(name, zone, capacity, state, since, 0);
-  }
-
   public CatalogNode {
     if (name.isEmpty()) {
       throw new IllegalArgumentException("a node's name is not empty");

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the nodes that stay nearly full because none of their replicas has another place. What only
- * has to wait, such as a shard that was just moved, is no obstacle.
+ * Explains why replicas can't be spread over zones, or can't leave a nearly full node. A move that
+ * only has to wait, such as that of a shard that was just moved, is no obstacle.
  */
 final class FullNodeObstacles {
   private final Situation situation;
@@ -22,8 +22,8 @@ final class FullNodeObstacles {
             .toList();
   }
 
-  /** One for each such node. */
-  static List<Obstacle> of(Situation situation) {
+  /** One obstacle for each node that stays nearly full because none of its replicas can move. */
+  static List<Obstacle> ofFullNodes(Situation situation) {
     FullNodeObstacles full = new FullNodeObstacles(situation);
     List<Obstacle> obstacles = new ArrayList<>();
     for (PlacedNode node : situation.nodes.values()) {
@@ -72,5 +72,44 @@ final class FullNodeObstacles {
   private boolean isOneWithout(PlacedShard shard) {
     return situation.nodes.values().stream()
         .anyMatch(node -> node.isOpen() && !shard.seats().contains(node.name()));
+  }
+
+  /** One obstacle for each shard whose replicas share a zone because no other zone has room. */
+  static List<Obstacle> ofZones(Situation situation) {
+    List<Obstacle> obstacles = new ArrayList<>();
+    if (situation.nodes.values().stream().map(node -> node.node.zone()).distinct().count() < 2) {
+      return obstacles;
+    }
+    for (PlacedShard shard : situation.shards) {
+      for (String seat : shard.seats()) {
+        PlacedNode giver = situation.nodes.get(seat);
+        if (giver != null && isHeldUp(situation, shard, giver)) {
+          obstacles.addAll(situation.rules.reported(shard.number(), seat, Cause.ZONES_FULL));
+          break;
+        }
+      }
+    }
+    return obstacles;
+  }
+
+  /** Whether nodes in better zones could take the replica if one of them had room. */
+  private static boolean isHeldUp(Situation situation, PlacedShard shard, PlacedNode giver) {
+    int besideGiver = situation.inZone(giver.node.zone(), shard.seats()) - 1;
+    if (besideGiver == 0) {
+      return false;
+    }
+    boolean isOneThere = false;
+    for (PlacedNode node : situation.nodes.values()) {
+      if (node.isOpen()
+          && !node.node.zone().equals(giver.node.zone())
+          && situation.inZone(node.node.zone(), shard.seats()) < besideGiver
+          && !shard.seats().contains(node.name())) {
+        if (node.hasRoomFor(shard.size())) {
+          return false;
+        }
+        isOneThere = true;
+      }
+    }
+    return isOneThere;
   }
 }

@@ -57,17 +57,10 @@ record PlacedShard(
 
   /** Whether every seat is a voter that answers, and there are no other voters. */
   boolean isWhole() {
-    if (report.isEmpty()
-        || seats().size() < shard.copies()
-        || report.get().voters().size() != seats().size()) {
-      return false;
-    }
-    for (String seat : seats()) {
-      if (!isAnsweringVoter(seat)) {
-        return false;
-      }
-    }
-    return true;
+    return report.isPresent()
+        && seats().size() >= shard.copies()
+        && report.get().voters().size() == seats().size()
+        && seats().stream().allMatch(this::isAnsweringVoter);
   }
 
   /** Whether an empty seat has got no nearer to a voter. A late report speaks of earlier seats. */

@@ -7,7 +7,6 @@ import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Plans the next change of seats, one at a time. The order is: restore missing copies, empty nodes
@@ -23,23 +22,6 @@ public final class PlacementPlan {
   /** The next decision of a balancer that has heard {@code reports}. */
   public static Decision next(PlacementCatalog catalog, PlacementReports reports, long now) {
     return next(PlacementRules.SOUND, catalog, reports, now);
-  }
-
-  /**
-   * Everything that should move and can't, with the reason. It depends on nothing that the balancer
-   * still has to do, so that an operator who drains a node gets the answer at once.
-   */
-  public static List<Obstacle> obstacles(
-      PlacementCatalog catalog, PlacementReports reports, long now) {
-    Situation situation = new Situation(PlacementRules.SOUND, catalog, reports, now);
-    return Stream.of(
-            Replacements.ofCopies(situation).obstacles(),
-            Replacements.ofDrains(situation).obstacles(),
-            ZoneObstacles.of(situation),
-            // not what is full only once the nodes are drained
-            FullNodeObstacles.of(new Situation(PlacementRules.SOUND, catalog, reports, now)))
-        .flatMap(List::stream)
-        .toList();
   }
 
   static Decision next(
@@ -96,8 +78,8 @@ public final class PlacementPlan {
         return moving("replicas are being moved", obstacles);
       }
     }
-    obstacles.addAll(ZoneObstacles.of(situation));
-    obstacles.addAll(FullNodeObstacles.of(situation));
+    obstacles.addAll(FullNodeObstacles.ofZones(situation));
+    obstacles.addAll(FullNodeObstacles.ofFullNodes(situation));
     Optional<NewSeats> leader = wanted ? LeaderBalance.next(situation) : Optional.empty();
     if (leader.isPresent()) {
       return leader.get();

@@ -64,11 +64,4 @@ public record PlacementReports(long since, SortedMap<String, Heard> nodes) {
     long last = lastSign(node);
     return now - last >= settings.silentMillis() ? last : 0;
   }
-
-  /** Without a node that was taken out of the catalog. */
-  public PlacementReports without(String node) {
-    SortedMap<String, Heard> next = new TreeMap<>(nodes);
-    next.remove(node);
-    return new PlacementReports(since, Collections.unmodifiableSortedMap(next));
-  }
 }

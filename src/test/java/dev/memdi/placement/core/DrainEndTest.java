@@ -70,10 +70,10 @@ class DrainEndTest extends PlannedCluster {
     nodes("b", "c");
     leaving("a");
     shard(0, true, "a", "b", "c");
-    nodes.put("d", new CatalogNode("d", "", Space.NONE, State.IN, NOW - 29_000));
+    nodes.put("d", new CatalogNode("d", "", Space.NONE, State.IN, NOW - 29_000, 0));
     assertThat(next()).as("nobody knows yet how much room d has").isInstanceOf(Decision.Hold.class);
 
-    nodes.put("d", new CatalogNode("d", "", new Space(1, 0), State.IN, NOW - 30_000));
+    nodes.put("d", new CatalogNode("d", "", new Space(1, 0), State.IN, NOW - 30_000, 0));
     assertThat(next()).as("d has no room").isEqualTo(new Drained("a"));
   }
 
@@ -87,10 +87,10 @@ class DrainEndTest extends PlannedCluster {
     assertThat(next()).isInstanceOf(Decision.Hold.class);
 
     node("a", "", State.LEAVING, NOW - 6_000);
-    nodes.put("d", new CatalogNode("d", "", new Space(1, 0), State.IN, NOW - 5_999));
+    nodes.put("d", new CatalogNode("d", "", new Space(1, 0), State.IN, NOW - 5_999, 0));
     assertThat(next()).as("d is new").isInstanceOf(Decision.Hold.class);
 
-    nodes.put("d", new CatalogNode("d", "", new Space(1, 0), State.IN, NOW - 6_000));
+    nodes.put("d", new CatalogNode("d", "", new Space(1, 0), State.IN, NOW - 6_000, 0));
     assertThat(next()).as("d has no room").isEqualTo(new Drained("a"));
 
     silence("d", 5);

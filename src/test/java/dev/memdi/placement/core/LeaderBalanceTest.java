@@ -35,7 +35,7 @@ class LeaderBalanceTest extends PlannedCluster {
 
     NewSeats change = (NewSeats) next();
 
-    assertThat(change.isNewLeader()).isTrue();
+    assertThat(change.after().why().isOfLeader()).isTrue();
     assertThat(change.shard()).isEqualTo(1);
     assertThat(change.after().lead()).isEqualTo("c");
     assertThat(change.after().why()).isEqualTo(Reason.REQUESTS);

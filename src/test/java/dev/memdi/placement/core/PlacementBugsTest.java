@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,6 +26,10 @@ class PlacementBugsTest {
   }
 
   static List<Caught> bugs() {
+    return Stream.concat(bugsOfMoves().stream(), bugsOfFailuresAndLeaders().stream()).toList();
+  }
+
+  private static List<Caught> bugsOfMoves() {
     return List.of(
         new Caught(
             PlacementBugs.COUNTS_NO_MOVES,
@@ -61,7 +66,11 @@ class PlacementBugsTest {
         new Caught(
             PlacementBugs.KEEPS_OLD_LEARNERS,
             ArrangedPlacement.A_SECOND_ORDER_REPLACES_A_MOVE,
-            PlacementCheck.EACH_MOVE_ENDS),
+            PlacementCheck.EACH_MOVE_ENDS));
+  }
+
+  private static List<Caught> bugsOfFailuresAndLeaders() {
+    return List.of(
         new Caught(
             PlacementBugs.KNOWS_NO_PANIC,
             ArrangedPlacement.A_ZONE_DIES,

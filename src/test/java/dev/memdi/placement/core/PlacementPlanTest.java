@@ -74,7 +74,7 @@ class PlacementPlanTest extends PlannedCluster {
     }
     assertObstacle("every other node that could take it has a replica already or is away");
 
-    nodes.put("d", new CatalogNode("d", "", new Space(SIZE, 0), State.IN, 0));
+    nodes.put("d", new CatalogNode("d", "", new Space(SIZE, 0), State.IN, 0, 0));
     assertObstacle("no other node has enough room");
   }
 
@@ -212,7 +212,7 @@ class PlacementPlanTest extends PlannedCluster {
 
     NewSeats change = (NewSeats) next();
 
-    assertThat(change.isNewLeader()).isTrue();
+    assertThat(change.after().why().isOfLeader()).isTrue();
     assertThat(change.after().lead()).isNotEqualTo("a");
     assertThat(change.after().seats()).isEqualTo(change.before().seats());
   }

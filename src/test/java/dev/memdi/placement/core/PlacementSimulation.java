@@ -57,7 +57,7 @@ final class PlacementSimulation {
     ModelNode node = new ModelNode(name, nodes.size(), space);
     node.changedAt = now;
     nodes.put(name, node);
-    catalogNodes.put(name, new CatalogNode(name, zone, space, State.IN, now));
+    catalogNodes.put(name, new CatalogNode(name, zone, space, State.IN, now, 0));
     return node;
   }
 
@@ -129,7 +129,7 @@ final class PlacementSimulation {
 
   void set(String name, State state) {
     CatalogNode entry = catalogNodes.get(name);
-    catalogNodes.put(name, new CatalogNode(name, entry.zone(), entry.capacity(), state, now));
+    catalogNodes.put(name, new CatalogNode(name, entry.zone(), entry.capacity(), state, now, 0));
   }
 
   /**

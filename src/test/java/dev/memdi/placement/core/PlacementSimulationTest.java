@@ -102,7 +102,7 @@ class PlacementSimulationTest {
           Locale.ROOT,
           "%s: %d moves, %.2f copies of all data (%.2f is the least), %d s, %s%n",
           what,
-          world.decisions.stream().filter(change -> !change.isNewLeader()).count(),
+          world.decisions.stream().filter(change -> !change.after().why().isOfLeader()).count(),
           copies(world),
           leastCopies,
           seconds,

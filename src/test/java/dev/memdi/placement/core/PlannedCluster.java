@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A small cluster whose catalog and reports a test writes by hand. */
 class PlannedCluster {
@@ -33,7 +34,7 @@ class PlannedCluster {
   }
 
   void node(String name, String zone, State state, long since) {
-    nodes.put(name, new CatalogNode(name, zone, new Space(10 * SIZE, 0), state, since));
+    nodes.put(name, new CatalogNode(name, zone, new Space(10 * SIZE, 0), state, since, 0));
   }
 
   void shard(int number, boolean onDisk, String... seats) {
@@ -86,6 +87,19 @@ class PlannedCluster {
   PlacementCatalog catalog() {
     return new PlacementCatalog(
         settings, List.copyOf(nodes.values()), List.copyOf(shards.values()));
+  }
+
+  /** Everything that should move and can't, also while other moves come first. */
+  List<Obstacle> obstacles() {
+    Situation situation = new Situation(PlacementRules.SOUND, catalog(), reports(), NOW);
+    Situation undrained = new Situation(PlacementRules.SOUND, catalog(), reports(), NOW);
+    return Stream.of(
+            Replacements.ofCopies(situation).obstacles(),
+            Replacements.ofDrains(situation).obstacles(),
+            FullNodeObstacles.ofZones(situation),
+            FullNodeObstacles.ofFullNodes(undrained))
+        .flatMap(List::stream)
+        .toList();
   }
 
   Decision next() {

@@ -141,8 +141,7 @@ class ReplacementsTest extends PlannedCluster {
     assertHolds(next(), Cause.BALANCED);
 
     node("c", "", State.DRAINING, NOW);
-    assertThat(PlacementPlan.obstacles(catalog(), reports(), NOW))
-        .containsExactly(new Obstacle(0, "c", Obstacle.Cause.STALLED));
+    assertThat(obstacles()).containsExactly(new Obstacle(0, "c", Obstacle.Cause.STALLED));
   }
 
   @Test
@@ -188,7 +187,7 @@ class ReplacementsTest extends PlannedCluster {
       shard(i, true, "a", "b", "c");
     }
     // 80 % of d are 8 replicas, and it must stay below that.
-    List<Obstacle> obstacles = PlacementPlan.obstacles(catalog(), reports(), NOW);
+    List<Obstacle> obstacles = obstacles();
 
     assertThat(obstacles)
         .containsExactly(
@@ -207,8 +206,7 @@ class ReplacementsTest extends PlannedCluster {
     node("c", "", State.DRAINING, NOW);
     shard(0, true, "a", "b", "c");
 
-    assertThat(PlacementPlan.obstacles(catalog(), reports(), NOW))
-        .containsExactly(new Obstacle(0, "c", Obstacle.Cause.NO_OTHER_NODE));
+    assertThat(obstacles()).containsExactly(new Obstacle(0, "c", Obstacle.Cause.NO_OTHER_NODE));
   }
 
   @Test
@@ -218,11 +216,10 @@ class ReplacementsTest extends PlannedCluster {
     shard(0, true, "a", "b", "c");
     shards.put(0, new CatalogShard(0, 5, true, ShardAssignment.undecided(0)));
 
-    assertThat(PlacementPlan.obstacles(catalog(), reports(), NOW))
-        .containsExactly(new Obstacle(0, "a", Obstacle.Cause.NO_OTHER_NODE));
+    assertThat(obstacles()).containsExactly(new Obstacle(0, "a", Obstacle.Cause.NO_OTHER_NODE));
     assertHolds(next(), Cause.BLOCKED);
 
     nodes("d");
-    assertThat(PlacementPlan.obstacles(catalog(), reports(), NOW)).as("d can take it").isEmpty();
+    assertThat(obstacles()).as("d can take it").isEmpty();
   }
 }

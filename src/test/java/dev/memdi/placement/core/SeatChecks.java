@@ -33,7 +33,7 @@ final class SeatChecks {
       PlacementCheck.A_LIVING_NODE_IS_NOT_REPLACED.that(
           why != Reason.COPIES || !living || !voter, "%s", change);
     }
-    if (change.isNewLeader()) {
+    if (change.after().why().isOfLeader()) {
       ModelNode leader = world.nodes.get(change.after().lead());
       PlacementCheck.LEADERSHIP_GOES_TO_LIVING_NODES.that(
           leader.alive || world.now - leader.changedAt < 60_000,

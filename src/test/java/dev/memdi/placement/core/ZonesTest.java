@@ -50,21 +50,21 @@ class ZonesTest extends PlannedCluster {
     assertHolds(decision, Cause.BLOCKED);
     assertThat(((Hold) decision).obstacles())
         .hasToString("[a stays nearly full: one zone would get the majority of a shard's replicas]")
-        .isEqualTo(PlacementPlan.obstacles(catalog(), reports(), NOW));
+        .isEqualTo(obstacles());
 
     large("c", "2");
     assertMove(next(), 0, Reason.FULL, "b", "c", "d");
   }
 
   private void large(String name, String zone) {
-    nodes.put(name, new CatalogNode(name, zone, new Space(100 * SIZE, 0), State.IN, 0));
+    nodes.put(name, new CatalogNode(name, zone, new Space(100 * SIZE, 0), State.IN, 0, 0));
   }
 
   @Test
   void replicasStayTogetherInAZoneIfNoOtherHasRoomAndThatIsSaid() {
     zone("1", "a", "b");
     zone("2", "c");
-    nodes.put("d", new CatalogNode("d", "3", new Space(SIZE, 0), State.IN, 0));
+    nodes.put("d", new CatalogNode("d", "3", new Space(SIZE, 0), State.IN, 0, 0));
     shard(0, true, "a", "b", "c");
 
     Decision decision = next();
@@ -72,6 +72,6 @@ class ZonesTest extends PlannedCluster {
     assertHolds(decision, Cause.BLOCKED);
     assertThat(((Hold) decision).obstacles())
         .hasToString("[shard 0 keeps its replica on a: no other zone has enough room]")
-        .isEqualTo(PlacementPlan.obstacles(catalog(), reports(), NOW));
+        .isEqualTo(obstacles());
   }
 }
