@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.admin;
 
 import static dev.memdi.admin.Reports.follower;
 import static dev.memdi.admin.Reports.id;
@@ -7,13 +7,10 @@ import static dev.memdi.admin.Reports.unborn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.MachineClock;
-import dev.memdi.admin.ClusterReport;
-import dev.memdi.admin.NodeHealth;
-import dev.memdi.admin.NodeReport;
-import dev.memdi.admin.Reports;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;
+import dev.memdi.routing.Probe;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
