@@ -189,11 +189,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   }
 
   private static SortedSet<NodeId> readNodes(ByteReader in) {
-    int count = in.takeCount("nodes");
-    TreeSet<NodeId> nodes = new TreeSet<>();
-    for (int i = 0; i < count; i++) {
-      nodes.add(StatusCodec.readNodeId(in));
-    }
-    return nodes;
+    return new TreeSet<>(
+        Stream.generate(() -> StatusCodec.readNodeId(in)).limit(in.takeCount("nodes")).toList());
   }
 }

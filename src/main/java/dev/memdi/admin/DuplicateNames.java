@@ -12,14 +12,8 @@ import java.util.stream.Collectors;
  * Reports two live members of one name. Both must answer the same survey: after a restart at a new
  * address, the membership has the dead process as reachable for some time.
  */
-final class DuplicateNames {
+record DuplicateNames(NodeReport board) {
   private static final String KEY = "duplicate-names";
-
-  private final NodeReport board;
-
-  DuplicateNames(NodeReport board) {
-    this.board = board;
-  }
 
   boolean needsReports(ClusterView view) {
     return !duplicates(view, _ -> true).isEmpty();

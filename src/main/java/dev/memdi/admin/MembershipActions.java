@@ -5,15 +5,6 @@ package dev.memdi.admin;
  * complete.
  */
 public interface MembershipActions {
-  /** For a node that is in no cluster. */
-  MembershipActions NONE =
-      new MembershipActions() {
-        @Override
-        public void leave() {}
-
-        @Override
-        public void remove(String address) {}
-      };
 
   /** Makes this node leave the cluster and then stop; has no effect if it is leaving already. */
   void leave();

@@ -8,26 +8,16 @@ import java.util.SortedSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 
-/** Executes the {@link RemovalPlan} for the nodes that operators want removed. */
-final class RemovalExecutor {
-  private final RemovalPlan removalPlan;
-  private final Administrator.Parts parts;
-  private final ActorRef<Administrator.Command> administrator;
-  private final Logger log;
-
-  /**
-   * @param administrator the actor that this belongs to
-   */
-  RemovalExecutor(
-      RemovalPlan removalPlan,
-      Administrator.Parts parts,
-      ActorRef<Administrator.Command> administrator,
-      Logger log) {
-    this.removalPlan = removalPlan;
-    this.parts = parts;
-    this.administrator = administrator;
-    this.log = log;
-  }
+/**
+ * Executes the {@link RemovalPlan} for the nodes that operators want removed.
+ *
+ * @param administrator the actor that this belongs to
+ */
+record RemovalExecutor(
+    RemovalPlan removalPlan,
+    Administrator.Parts parts,
+    ActorRef<Administrator.Command> administrator,
+    Logger log) {
 
   /**
    * Starts the removal or continues it, or returns the reason why it is impossible.

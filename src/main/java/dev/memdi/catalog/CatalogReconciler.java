@@ -11,6 +11,8 @@ import dev.memdi.api.Revision;
 import dev.memdi.catalog.entry.AssignmentEntries;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.catalog.entry.Departures.Departure;
 import dev.memdi.catalog.entry.NodeEntries;
 import java.util.Comparator;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Decides what the node that leads the catalog's shard writes next, so that the catalog says which
@@ -30,6 +33,8 @@ final class CatalogReconciler {
 
   /** So many are deleted at once. */
   static final int DELETED_TOGETHER = 100;
+
+  private static final int LONGEST_NAME = 64;
 
   private CatalogReconciler() {}
 
@@ -137,5 +142,46 @@ final class CatalogReconciler {
         ClusterCatalog.entry(operation).toBytes(),
         Expiry.NEVER,
         Condition.ABSENT);
+  }
+
+  /**
+   * Lists a keyspace again that this node has and a rebuilt catalog lacks. If its name is taken by
+   * now, it gets one that ends with the number of its first shard.
+   *
+   * @param held the keyspaces that this node has
+   * @param recorder the name of this node
+   */
+  static Optional<Operation.Write> recoveredKeyspace(
+      ClusterCatalog catalog, List<CreatedKeyspace> held, String recorder, long epochMillis) {
+    CreatedKeyspaces listed = catalog.keyspaces();
+    return held.stream()
+        .filter(found -> listed.mayLack(found.number()))
+        .findFirst()
+        .map(found -> {
+          String name = freeName(listed, found);
+          ClusterOperation operation =
+              new ClusterOperation(
+                  Revision.NONE, epochMillis, recorder, "", "recover-keyspace", name);
+          return catalog.setIfUnchanged(
+              ClusterCatalog.KEYSPACES,
+              listed.withFound(found).toCounter(),
+              List.of(
+                  Operation.Set.of(ClusterCatalog.keyOfKeyspace(name), found.toEntry().toBytes()),
+                  ClusterCatalog.recording(operation)));
+        });
+  }
+
+  private static String freeName(CreatedKeyspaces listed, CreatedKeyspace found) {
+    return Stream.concat(
+            Stream.of(found.name()),
+            Stream.iterate(found.number(), number -> number + 1)
+                .map(number -> withNumber(found.name(), "-" + number)))
+        .filter(name -> listed.named(name).isEmpty())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static String withNumber(String name, String number) {
+    return name.substring(0, Math.min(name.length(), LONGEST_NAME - number.length())) + number;
   }
 }

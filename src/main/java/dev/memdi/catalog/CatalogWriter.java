@@ -184,7 +184,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
       return Optional.empty();
     }
     long now = clock.epochMillis();
-    return KeyspaceRecovery.next(catalog, held, node, now)
+    return CatalogReconciler.recoveredKeyspace(catalog, held, node, now)
         .or(() -> leads && !view.nodes().isEmpty() ? upkeepOfNodes(now) : Optional.empty());
   }
 

@@ -2,13 +2,12 @@ package dev.memdi.catalog;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
-import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -78,11 +77,11 @@ public final class RemovalStarter extends AbstractBehavior<RemovalStarter.Comman
       case LeaderChanged changed -> leads = changed.isThisNode();
       case Repeat _ -> {}
     }
-    SortedMap<String, CatalogEntry> leaving = leaving();
+    List<String> leaving = leads ? leaving() : List.of();
     if (!leaving.isEmpty() && !timers.isTimerActive(Repeat.class)) {
       timers.startSingleTimer(Repeat.class, new Repeat(), PAUSE);
       Set<String> lost = away.lost(catalog, clock.nanos());
-      for (String node : leaving.keySet()) {
+      for (String node : leaving) {
         if (view.named(node).isPresent() || lost.contains(node)) {
           removal.accept(node);
         }
@@ -91,14 +90,11 @@ public final class RemovalStarter extends AbstractBehavior<RemovalStarter.Comman
     return this;
   }
 
-  private SortedMap<String, CatalogEntry> leaving() {
-    TreeMap<String, CatalogEntry> leaving = new TreeMap<>();
-    if (leads) {
-      leaving.putAll(catalog.nodes());
-      leaving
-          .values()
-          .removeIf(entry -> !NodeEntries.isLeaving(entry) || !NodeEntries.isDrained(entry));
-    }
-    return leaving;
+  private List<String> leaving() {
+    return catalog.nodes().entrySet().stream()
+        .filter(node ->
+            NodeEntries.isLeaving(node.getValue()) && NodeEntries.isDrained(node.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

@@ -111,9 +111,7 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
   private void tellOwn() {
     SortedMap<String, String> differing = new TreeMap<>(settings.differing());
     differing.keySet().retainAll(SettingEntries.values(catalog).keySet());
-    ClusterCatalog.Stored stored = catalog.entries().get(own);
-    CatalogEntry known = stored == null ? CatalogEntry.EMPTY : stored.entry();
-    if (catalog.isKnown() && !known.fields().equals(differing)) {
+    if (catalog.isKnown() && !catalog.entry(own).fields().equals(differing)) {
       isWriting = true;
       var self = getContext().getSelf();
       router.submit(

@@ -3,6 +3,7 @@ package dev.memdi.placement;
 import dev.memdi.api.Key;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -21,18 +22,14 @@ final class ChangeTimes {
    * @param catalog the one that the balancer starts with
    */
   ChangeTimes(ClusterCatalog catalog) {
-    catalog
-        .nodes()
-        .forEach((node, entry) -> {
-          long noted = entry.number(PlacementEntries.SINCE);
-          changes.put(ClusterCatalog.keyOfNode(node), new Change(noted, noted));
-        });
-    catalog
-        .shards()
-        .forEach((shard, entry) -> {
-          long noted = entry.number(PlacementEntries.SINCE);
-          changes.put(ClusterCatalog.keyOfShard(shard), new Change(noted, noted));
-        });
+    for (String prefix : List.of(ClusterCatalog.NODE, ClusterCatalog.SHARD)) {
+      catalog
+          .startingWith(prefix)
+          .forEach((key, stored) -> {
+            long noted = stored.entry().number(PlacementEntries.SINCE);
+            changes.put(key, new Change(noted, noted));
+          });
+    }
   }
 
   /**

@@ -89,7 +89,7 @@ class KeyspaceRecoveryTest {
   }
 
   private static Optional<Operation.Write> next(ClusterCatalog catalog, CreatedKeyspace... held) {
-    return KeyspaceRecovery.next(catalog, List.of(held), "b", 1_000);
+    return CatalogReconciler.recoveredKeyspace(catalog, List.of(held), "b", 1_000);
   }
 
   @Test

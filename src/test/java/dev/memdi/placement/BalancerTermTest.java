@@ -12,8 +12,8 @@ import dev.memdi.catalog.entry.CatalogCopies;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.placement.core.DefaultPlacement;
 import dev.memdi.placement.core.PlacementReport;
-import dev.memdi.placement.core.PlacementSettings;
 import dev.memdi.placement.core.RequestOrigin;
 import dev.memdi.placement.core.ShardReport;
 import dev.memdi.placement.core.Space;
@@ -79,7 +79,7 @@ class BalancerTermTest {
         new BalancerTerm.Aims(
             any -> Keyspaces.single(1, Durability.MEMORY).inOrder(),
             copies,
-            () -> PlacementSettings.DEFAULT);
+            () -> DefaultPlacement.SETTINGS);
     return new BalancerTerm("a", aims, clock, catalog);
   }
 

@@ -4,7 +4,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.catalog.entry.ClusterCatalog;
-import dev.memdi.placement.core.PlacementSettings;
+import dev.memdi.placement.core.DefaultPlacement;
 import java.util.Optional;
 
 /** A balancer without its actor, for the simulation of whole clusters. */
@@ -17,7 +17,7 @@ public final class SimulatedBalancer {
   public SimulatedBalancer(
       String self, Keyspaces keyspaces, int copies, Clock clock, ClusterCatalog catalog) {
     BalancerTerm.Aims aims =
-        new BalancerTerm.Aims(_ -> keyspaces.inOrder(), copies, () -> PlacementSettings.DEFAULT);
+        new BalancerTerm.Aims(_ -> keyspaces.inOrder(), copies, () -> DefaultPlacement.SETTINGS);
     term = new BalancerTerm(self, aims, clock, catalog);
   }
 

@@ -176,7 +176,7 @@ final class Cluster {
             new DataMemory(Long.MAX_VALUE),
             ClusterLimits.none(),
             () -> 0,
-            MembershipActions.NONE,
+            new NoMembership(),
             DirectTransport.NONE,
             KeyspaceRecords.NONE,
             /* orderlyStart= */ hasCatalog, // otherwise all initial voters compete, which is harder
@@ -651,5 +651,14 @@ final class Cluster {
   /** The identity of a node's replica of a shard, as others know it. */
   Optional<NodeId> replicaOn(int shard, String node) {
     return watchers.replicaOn(shard, node);
+  }
+
+  /** Simulated nodes are in no Pekko cluster. */
+  private static final class NoMembership implements MembershipActions {
+    @Override
+    public void leave() {}
+
+    @Override
+    public void remove(String address) {}
   }
 }

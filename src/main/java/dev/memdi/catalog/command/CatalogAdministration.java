@@ -127,7 +127,7 @@ public final class CatalogAdministration implements CommandExecutor {
     return administration
         .execute(command)
         .thenCompose(verdict ->
-            verdict instanceof Verdict.NotFound ? removeNode(command.target()) : answer(verdict));
+            verdict instanceof Verdict.NotFound ? removeNode(command.node()) : answer(verdict));
   }
 
   private CompletionStage<Verdict> move(BiFunction<ClusterCatalog, Status.Cluster, Plan> planner) {

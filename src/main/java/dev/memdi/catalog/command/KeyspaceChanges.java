@@ -30,8 +30,16 @@ import java.util.function.Supplier;
 /**
  * Carries out the orders of operators to create and drop keyspaces. It reads the catalog's shard
  * itself, and decides again if somebody else has changed the keyspaces in between.
+ *
+ * @param copies asks the reachable nodes for their copies of the catalog
+ * @param createsLeaderless whether all nodes can have keyspaces without leaders that are created
  */
-final class KeyspaceChanges {
+record KeyspaceChanges(
+    Administration administration,
+    Supplier<CompletionStage<CatalogState>> copies,
+    CatalogClient router,
+    ClusterSettings settings,
+    BooleanSupplier createsLeaderless) {
   /** The start of the keys of all entries about keyspaces. */
   private static final String ENTRIES = "keyspace";
 
@@ -42,29 +50,6 @@ final class KeyspaceChanges {
    * The catalog state is then queried again: a node that has just failed may be unreachable by now.
    */
   private static final Duration NODES_ANSWER_IN = Duration.ofSeconds(1);
-
-  private final Administration administration;
-  private final Supplier<CompletionStage<CatalogState>> copies;
-  private final CatalogClient router;
-  private final ClusterSettings settings;
-  private final BooleanSupplier createsLeaderless;
-
-  /**
-   * @param copies asks the reachable nodes for their copies of the catalog
-   * @param createsLeaderless whether all nodes can have keyspaces without leaders that are created
-   */
-  KeyspaceChanges(
-      Administration administration,
-      Supplier<CompletionStage<CatalogState>> copies,
-      CatalogClient router,
-      ClusterSettings settings,
-      BooleanSupplier createsLeaderless) {
-    this.administration = administration;
-    this.copies = copies;
-    this.router = router;
-    this.settings = settings;
-    this.createsLeaderless = createsLeaderless;
-  }
 
   /** See {@link Administration#createKeyspace}. */
   CompletionStage<Verdict> create(Keyspace wanted) {

@@ -9,14 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Describes how far a move is, and what it waits for, from what the shard's leader reports. */
-final class MoveProgress {
-  private final Status.Cluster cluster;
-  private final List<NodeUsage> usage;
-
-  MoveProgress(Status.Cluster cluster, List<NodeUsage> usage) {
-    this.cluster = cluster;
-    this.usage = List.copyOf(usage);
-  }
+record MoveProgress(Status.Cluster cluster, List<NodeUsage> usage) {
 
   ReplicaMove of(Status.Shard shard, List<String> from, List<String> to, String why) {
     Optional<Status.Peer> learner =

@@ -22,32 +22,17 @@ import java.util.function.Supplier;
 /**
  * Changes the state of a node when an operator wants it empty. The balancer then moves its replicas
  * to other nodes.
+ *
+ * @param cluster asks for the state of the cluster
  */
-final class NodeDrains {
+record NodeDrains(
+    Supplier<CompletionStage<Status.Cluster>> cluster,
+    CatalogClient router,
+    Clock clock,
+    RepeatedCommands orders) {
 
   /** Less than what requests usually wait. */
   private static final Duration BALANCER_ANSWERS_IN = Duration.ofSeconds(3);
-
-  private final Supplier<CompletionStage<Status.Cluster>> cluster;
-  private final CatalogClient router;
-  private final Clock clock;
-
-  private final RepeatedCommands orders;
-
-  /**
-   * @param cluster asks for the state of the cluster
-   */
-  NodeDrains(
-      Supplier<CompletionStage<Status.Cluster>> cluster,
-      CatalogClient router,
-      Clock clock,
-      RepeatedCommands orders) {
-    this.cluster = cluster;
-    this.router = router;
-    this.clock = clock;
-
-    this.orders = orders;
-  }
 
   /** Also tells what can't move, if the balancer answers soon. */
   CompletionStage<Verdict> drain(String node) {
@@ -76,11 +61,7 @@ final class NodeDrains {
 
   private CompletionStage<Verdict> drain(
       String node, ClusterCatalog catalog, Status.Cluster state) {
-    long replicas =
-        state.shards().stream()
-            .filter(shard ->
-                shard.replicas().stream().anyMatch(member -> member.node().name().equals(node)))
-            .count();
+    long replicas = new NodeHoldings(node, catalog, state).replicas();
     String message =
         replicas == 0
             ? node + " has no replicas, and gets none"

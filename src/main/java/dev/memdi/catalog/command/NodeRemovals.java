@@ -23,32 +23,17 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>A node goes at once if its replicas have no other place, as in a cluster with as many nodes as
  * copies, or if it does not answer.
+ *
+ * @param administration removes nodes at once
  */
-final class NodeRemovals {
+record NodeRemovals(
+    Administration administration, CatalogClient router, Clock clock, RepeatedCommands orders) {
 
   /** In a cluster whose nodes are of a version without a catalog, each order waits for so long. */
   private static final Duration CATALOG_ANSWERS_IN = Duration.ofSeconds(3);
 
   /** A balancer of an earlier version never says that a node is empty. */
   private static final long BALANCER_SAYS_SO_MILLIS = 60_000;
-
-  private final Administration administration;
-  private final CatalogClient router;
-  private final Clock clock;
-
-  private final RepeatedCommands orders;
-
-  /**
-   * @param administration removes nodes at once
-   */
-  NodeRemovals(
-      Administration administration, CatalogClient router, Clock clock, RepeatedCommands orders) {
-    this.administration = administration;
-    this.router = router;
-    this.clock = clock;
-
-    this.orders = orders;
-  }
 
   CompletionStage<Verdict> remove(String node) {
     return router

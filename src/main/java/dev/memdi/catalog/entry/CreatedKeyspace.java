@@ -8,6 +8,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Quota;
+import dev.memdi.api.Siblings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,6 +24,10 @@ import java.util.stream.Stream;
 public record CreatedKeyspace(
     Keyspace keyspace, List<InitialVoter> initialVoters, Optional<LeaderlessKeyspace> leaderless) {
   private static final String INITIAL_VOTERS = "founders";
+  private static final String MODE = "mode";
+  private static final String LEADERLESS = "leaderless";
+  private static final String COPIES = "copies";
+  private static final String SIBLINGS = "siblings";
 
   /** A node's process, and where others reach it. */
   public record InitialVoter(NodeId id, String address) {
@@ -86,7 +91,7 @@ public record CreatedKeyspace(
 
   public CatalogEntry toEntry() {
     if (leaderless.isPresent()) {
-      return LeaderlessEntries.entry(leaderless.get())
+      return leaderlessEntry(leaderless.get())
           .with(INITIAL_VOTERS, InitialVoter.text(initialVoters));
     }
     return QuotaEntries.entry(keyspace.quota())
@@ -107,11 +112,10 @@ public record CreatedKeyspace(
   /** Empty if the entry is not that of a keyspace, as this version knows them. */
   static Optional<CreatedKeyspace> parse(String name, CatalogEntry entry) {
     try {
-      if (LeaderlessEntries.isOne(entry)) {
+      if (entry.field(MODE).equals(LEADERLESS)) {
         return Optional.of(
             new CreatedKeyspace(
-                LeaderlessEntries.keyspace(name, entry),
-                InitialVoter.list(entry.field(INITIAL_VOTERS))));
+                parseLeaderless(name, entry), InitialVoter.list(entry.field(INITIAL_VOTERS))));
       }
       Keyspace keyspace =
           new Keyspace(
@@ -136,11 +140,53 @@ public record CreatedKeyspace(
     }
   }
 
-  static String word(Enum<?> value) {
+  private static String word(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT);
   }
 
-  static <E extends Enum<E>> E value(Class<E> type, String word) {
+  private static <E extends Enum<E>> E value(Class<E> type, String word) {
     return Enum.valueOf(type, word.toUpperCase(Locale.ROOT));
+  }
+
+  /**
+   * The fields are named as in {@code memdi.keyspaces}; {@code copies} is missing if all nodes have
+   * all keys.
+   */
+  private static CatalogEntry leaderlessEntry(LeaderlessKeyspace keyspace) {
+    CatalogEntry entry =
+        CatalogEntry.EMPTY
+            .with(MODE, LEADERLESS)
+            .with("number", Integer.toString(keyspace.number()))
+            .with("durability", word(keyspace.durability()))
+            .with("ack", word(keyspace.ack()))
+            .with("read", word(keyspace.read()))
+            .with("merge", keyspace.siblings().shown() ? SIBLINGS : "last")
+            .with("blind", word(keyspace.siblings().blind()));
+    return keyspace.copies() == LeaderlessKeyspace.EVERYWHERE
+        ? entry
+        : entry.with(COPIES, Integer.toString(keyspace.copies()));
+  }
+
+  /**
+   * @throws IllegalArgumentException if a later version has written something else
+   */
+  private static LeaderlessKeyspace parseLeaderless(String name, CatalogEntry entry) {
+    LeaderlessKeyspace keyspace =
+        new LeaderlessKeyspace(
+            name,
+            Integer.parseInt(entry.field("number")),
+            value(Durability.class, entry.field("durability")),
+            value(Ack.class, entry.field("ack")),
+            value(Consistency.class, entry.field("read")),
+            new Siblings(
+                entry.field("merge").equals(SIBLINGS),
+                value(Siblings.Blind.class, entry.field("blind"))),
+            entry.field(COPIES).isEmpty()
+                ? LeaderlessKeyspace.EVERYWHERE
+                : Integer.parseInt(entry.field(COPIES)));
+    if (!keyspace.isCreated()) {
+      throw new IllegalArgumentException(name + " has the number of a configured keyspace");
+    }
+    return keyspace;
   }
 }

@@ -52,7 +52,7 @@ final class GenerationFile {
 
   /** Records that the node is in a cluster again, which may agree on other initial voters. */
   void forgetInitialVoters() {
-    forget(new PersistedGeneration(number(), note.earlier(), List.of()), "initial voters");
+    forget(note.withoutInitialVoters(), "initial voters");
   }
 
   private void forget(PersistedGeneration shorter, String what) {

@@ -89,7 +89,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
       Clock clock,
       GenerationRules rules,
       Optional<CatalogFile> file,
-      Consumer<ValidGeneration> valid) {}
+      Consumer<PersistedGeneration> valid) {}
 
   private final TimerScheduler<Command> timers;
   private final Parts parts;
@@ -229,7 +229,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   private void accept(int generation, List<CreatedKeyspace.InitialVoter> initialVoters) {
     if (noted.moveTo(generation, initialVoters)) { // if not, whoever told it tells it again
       takesPart = true;
-      parts.valid().accept(new ValidGeneration(noted.note(), initialVoters));
+      parts.valid().accept(noted.note());
     }
   }
 
@@ -247,7 +247,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
     } else if (left.isPresent()) {
       takesPart = true;
       noted.forgetInitialVoters();
-      parts.valid().accept(new ValidGeneration(noted.note(), List.of()));
+      parts.valid().accept(noted.note().withoutInitialVoters());
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.memdi.catalog.rebuild;
 
-import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.StatusCodec;
@@ -8,8 +7,8 @@ import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.cluster.transport.ActorMessageSerializer;
 import dev.memdi.cluster.transport.RefCodec;
 import java.io.NotSerializableException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 
 /** Serializes {@link GenerationMessage} messages. Registered in {@code reference.conf}. */
@@ -104,12 +103,9 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
   }
 
   private static List<CreatedKeyspace.InitialVoter> initialVoters(ByteReader in) {
-    int count = in.takeCount("founders");
-    List<CreatedKeyspace.InitialVoter> initialVoters = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      NodeId id = StatusCodec.readNodeId(in);
-      initialVoters.add(new CreatedKeyspace.InitialVoter(id, in.takeText()));
-    }
-    return initialVoters;
+    return Stream.generate(
+            () -> new CreatedKeyspace.InitialVoter(StatusCodec.readNodeId(in), in.takeText()))
+        .limit(in.takeCount("initial voters"))
+        .toList();
   }
 }

@@ -41,6 +41,10 @@ public record PersistedGeneration(
         itsVoters);
   }
 
+  PersistedGeneration withoutInitialVoters() {
+    return new PersistedGeneration(generation, earlier, List.of());
+  }
+
   Bytes toBytes() {
     return CatalogEntry.EMPTY
         .with(GENERATION, Integer.toString(generation))

@@ -5,7 +5,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.catalog.CatalogFollower;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.rebuild.Generations;
-import dev.memdi.catalog.rebuild.ValidGeneration;
+import dev.memdi.catalog.rebuild.PersistedGeneration;
 import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.shard.ShardSpawner;
@@ -40,7 +40,7 @@ public final class CatalogReplica {
   public sealed interface Event {}
 
   /** This node has to take part in that generation. */
-  public record Valid(ValidGeneration generation) implements Event {}
+  public record Valid(PersistedGeneration generation) implements Event {}
 
   /** This node has a copy of that generation, or a later copy. */
   public record Copied(int generation, ClusterCatalog catalog) implements Event {}
@@ -65,7 +65,7 @@ public final class CatalogReplica {
   private Optional<ClusterCatalog> kept;
   private Optional<ActorRef<ShardReplica.Command>> replica = Optional.empty();
   private Optional<ActorRef<Void>> follower = Optional.empty();
-  private Optional<ValidGeneration> awaited = Optional.empty();
+  private Optional<PersistedGeneration> awaited = Optional.empty();
   private Optional<ShardReplica.ViewChanged> view = Optional.empty();
   private boolean isStopping;
 
@@ -118,19 +118,19 @@ public final class CatalogReplica {
   }
 
   /** Takes part in that generation only. Returns what has started, if the node is ready for it. */
-  Optional<Generations.Started> follow(ValidGeneration valid) {
+  Optional<Generations.Started> follow(PersistedGeneration valid) {
     if (isStopping) {
       return Optional.empty();
     }
-    if (valid.note().generation() != generation) {
+    if (valid.generation() != generation) {
       leave();
     }
-    for (int earlier : valid.note().earlier()) {
+    for (int earlier : valid.earlier()) {
       if (deleted.add(earlier)) { // of an earlier run of this node
         end(spawn(earlier, Optional.empty(), new DirectReads(parts.clock()), change -> {}));
       }
     }
-    generation = valid.note().generation();
+    generation = valid.generation();
     awaited = Optional.of(valid);
     return startIfFree();
   }
@@ -164,7 +164,7 @@ public final class CatalogReplica {
     if (awaited.isEmpty() || !ending.isEmpty() || isStopping) {
       return Optional.empty();
     }
-    ValidGeneration valid = awaited.get();
+    PersistedGeneration valid = awaited.get();
     awaited = Optional.empty();
     if (direct.keyspace().first() != number(generation)) {
       session = spawner.session(number(generation));

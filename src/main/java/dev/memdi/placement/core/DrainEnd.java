@@ -12,17 +12,9 @@ import java.util.Optional;
  * some replicas have no other place: the shards then have one copy less, as if the node had died.
  * It waits for all that will pass, such as a leader that is missing.
  */
-final class DrainEnd {
+record DrainEnd(Situation situation, List<Obstacle> obstacles) {
   /** How long a node that is away counts as one that may take a replica soon. */
   private static final long RESTART_MILLIS = 2 * 60_000;
-
-  private final Situation situation;
-  private final List<Obstacle> obstacles;
-
-  private DrainEnd(Situation situation, List<Obstacle> obstacles) {
-    this.situation = situation;
-    this.obstacles = obstacles;
-  }
 
   /**
    * The first such node of which the catalog does not know it yet.

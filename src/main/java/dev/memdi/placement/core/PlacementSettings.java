@@ -17,9 +17,6 @@ public record PlacementSettings(
     Duration replaceOnDiskAfter,
     boolean balance,
     Duration reportInterval) {
-  public static final PlacementSettings DEFAULT =
-      new PlacementSettings(
-          Duration.ofSeconds(30), Duration.ofMinutes(10), true, Duration.ofSeconds(10));
 
   /** A node is silent if three of its reports did not come. */
   long silentMillis() {

@@ -36,7 +36,7 @@ final class PlacementSimulation {
   private final Map<Integer, ModelShard> busy = new TreeMap<>();
 
   private Optional<ModelBalancer> deposed = Optional.empty();
-  PlacementSettings settings = PlacementSettings.DEFAULT;
+  PlacementSettings settings = DefaultPlacement.SETTINGS;
   ModelBalancer balancer;
 
   /** How often the balancer asks for a plan. */

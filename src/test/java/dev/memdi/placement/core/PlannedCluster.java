@@ -25,7 +25,7 @@ class PlannedCluster {
   /** For how many seconds each silent node has been so. */
   final Map<String, Long> silent = new TreeMap<>();
 
-  PlacementSettings settings = PlacementSettings.DEFAULT;
+  PlacementSettings settings = DefaultPlacement.SETTINGS;
 
   void nodes(String... names) {
     for (String name : names) {
