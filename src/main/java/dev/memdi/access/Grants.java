@@ -20,7 +20,7 @@ public final class Grants {
 
   public Grants(List<Grant> all) {
     this.all = List.copyOf(all);
-    this.unlimited = Stream.of(Verb.values()).allMatch(verb -> everywhere(verb).isAll());
+    this.unlimited = Stream.of(Verb.values()).allMatch(verb -> channels(verb).isAll());
   }
 
   public List<Grant> list() {
@@ -39,23 +39,21 @@ public final class Grants {
 
   /** The keys of a keyspace on which the verb is allowed. */
   public Prefixes keys(Verb verb, String keyspace) {
-    return all.stream()
-        .filter(grant -> grant.verbs().contains(verb))
-        .filter(grant -> grant.keyspace().map(keyspace::equals).orElse(true))
-        .map(grant -> new Prefixes(List.of(grant.prefix())))
-        .reduce(Prefixes.NONE, Prefixes::and);
+    return new Prefixes(
+        all.stream()
+            .filter(grant -> grant.verbs().contains(verb))
+            .filter(grant -> grant.keyspace().map(keyspace::equals).orElse(true))
+            .map(Grant::prefix)
+            .toList());
   }
 
-  /** The channels on which the verb is allowed. */
+  /** The channels on which the verb is allowed; all of them if it is allowed everywhere. */
   public Prefixes channels(Verb verb) {
-    return everywhere(verb);
-  }
-
-  private Prefixes everywhere(Verb verb) {
-    return all.stream()
-        .filter(grant -> grant.verbs().contains(verb) && grant.keyspace().isEmpty())
-        .map(grant -> new Prefixes(List.of(grant.prefix())))
-        .reduce(Prefixes.NONE, Prefixes::and);
+    return new Prefixes(
+        all.stream()
+            .filter(grant -> grant.verbs().contains(verb) && grant.keyspace().isEmpty())
+            .map(Grant::prefix)
+            .toList());
   }
 
   /** Names what the verb is allowed on, for a person who was refused. */

@@ -3,43 +3,25 @@ package dev.memdi.access;
 import dev.memdi.access.UserList.Match;
 import dev.memdi.api.Bytes;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The passwords that are being checked and those that were right, so that each is checked once. It
  * holds no password, but a code that only this process can compute from it.
  */
 final class KnownPasswords {
-  private static final String ALGORITHM = "HmacSHA256";
-  private static final SecretKeySpec KEY = key();
+  private static final byte[] KEY = Secrets.random(32);
 
   private final Map<Bytes, CompletableFuture<Optional<Match>>> checks = new ConcurrentHashMap<>();
 
-  private static SecretKeySpec key() {
-    byte[] random = new byte[32];
-    new SecureRandom().nextBytes(random);
-    return new SecretKeySpec(random, ALGORITHM);
-  }
-
   static Bytes codeOf(String user, Bytes password) {
-    try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(KEY);
-      byte[] name = Bytes.utf8(user).array();
-      mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(name.length).flip());
-      mac.update(name);
-      return Bytes.wrap(mac.doFinal(password.array()));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has " + ALGORITHM, e);
-    }
+    byte[] name = Bytes.utf8(user).array();
+    byte[] length = ByteBuffer.allocate(Integer.BYTES).putInt(name.length).array();
+    return Bytes.wrap(Secrets.hmac(KEY, length, name, password.array()));
   }
 
   /** A check of this password that has begun, or was successful. */

@@ -3,7 +3,6 @@ package dev.memdi.access;
 import dev.memdi.api.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A set of keys or channels: all that start with one of these prefixes. The prefixes are in order,
@@ -46,9 +45,5 @@ public record Prefixes(List<Bytes> inOrder) {
     return contains(prefix)
         ? new Prefixes(List.of(prefix))
         : new Prefixes(inOrder.stream().filter(one -> one.startsWith(prefix)).toList());
-  }
-
-  Prefixes and(Prefixes others) {
-    return new Prefixes(Stream.concat(inOrder.stream(), others.inOrder.stream()).toList());
   }
 }

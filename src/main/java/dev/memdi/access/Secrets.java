@@ -6,8 +6,11 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
 
 /** Generates secrets, and computes the hashes that are stored of them. */
 public final class Secrets {
@@ -35,7 +38,7 @@ public final class Secrets {
         + Base64.getUrlEncoder().withoutPadding().encodeToString(random(RANDOM_BYTES));
   }
 
-  private static byte[] random(int length) {
+  static byte[] random(int length) {
     byte[] random = new byte[length];
     RANDOM.nextBytes(random);
     return random;
@@ -88,6 +91,17 @@ public final class Secrets {
       return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(secret.array()));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+
+  static byte[] hmac(byte[] key, byte[]... parts) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
+      Stream.of(parts).forEach(mac::update);
+      return mac.doFinal();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JVM has HmacSHA256", e);
     }
   }
 

@@ -2,10 +2,7 @@ package dev.memdi.access;
 
 import dev.memdi.api.Bytes;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.util.List;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Shows every node that a client was given its session, and as which user. Otherwise a user could
@@ -46,15 +43,9 @@ public final class SessionSeal {
   }
 
   private static long code(Bytes key, long session) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(key.array(), mac.getAlgorithm()));
-      mac.update(Bytes.utf8("session").array());
-      return ByteBuffer.wrap(mac.doFinal(ByteBuffer.allocate(Long.BYTES).putLong(session).array()))
-          .getLong();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has HmacSHA256", e);
-    }
+    byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(session).array();
+    return ByteBuffer.wrap(Secrets.hmac(key.array(), Bytes.utf8("session").array(), number))
+        .getLong();
   }
 
   @Override

@@ -6,7 +6,6 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import javax.naming.InvalidNameException;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
@@ -44,16 +43,12 @@ final class CertifiedUser {
 
   private static List<Object> commonNames(X509Certificate certificate) throws NamingException {
     List<Object> names = new ArrayList<>();
-    for (Rdn part : subject(certificate).getRdns()) {
+    for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
       Attribute attribute = part.toAttributes().get("CN");
       for (int i = 0; attribute != null && i < attribute.size(); i++) {
         names.add(attribute.get(i));
       }
     }
     return names;
-  }
-
-  private static LdapName subject(X509Certificate certificate) throws InvalidNameException {
-    return new LdapName(certificate.getSubjectX500Principal().getName());
   }
 }

@@ -29,6 +29,7 @@ import dev.memdi.routing.guard.KeyRights.Denial;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -130,12 +131,10 @@ public final class GuardedRouter implements Router {
     submit((part, whenPartDone) -> router.submit(shard, part, whenPartDone), request, whenDone);
   }
 
-  /** Executes a request whose keys the caller may use. */
-  private interface Execution {
-    void start(Request request, Consumer<Outcome> whenDone);
-  }
-
-  private void submit(Execution execution, Request request, Consumer<Outcome> whenDone) {
+  private void submit(
+      BiConsumer<Request, Consumer<Outcome>> execution,
+      Request request,
+      Consumer<Outcome> whenDone) {
     Refusal tooLarge = SizeCheck.operation(request.operation(), limits.get());
     if (tooLarge != null) {
       whenDone.accept(new Outcome.Refused(tooLarge));
@@ -147,7 +146,7 @@ public final class GuardedRouter implements Router {
             : whenDone;
     KeyRights rights = rights();
     if (rights.areUnlimited()) {
-      execution.start(request, answer);
+      execution.accept(request, answer);
       return;
     }
     Optional<Refusal> refusal = refusal(rights, rights.refuse(request.operation()));
@@ -157,7 +156,7 @@ public final class GuardedRouter implements Router {
     }
     List<Operation> narrowed = rights.narrow(request.operation());
     if (narrowed.isEmpty()) {
-      execution.start(request, answer);
+      execution.accept(request, answer);
     } else {
       readAll(execution, request, narrowed, answer);
     }
@@ -165,10 +164,14 @@ public final class GuardedRouter implements Router {
 
   /** Reads several prefixes, and answers as if there were no other keys. */
   private void readAll(
-      Execution execution, Request request, List<Operation> reads, Consumer<Outcome> whenDone) {
+      BiConsumer<Request, Consumer<Outcome>> execution,
+      Request request,
+      List<Operation> reads,
+      Consumer<Outcome> whenDone) {
     List<Part> parts = reads.stream().map(read -> new Part(0, read, List.of())).toList();
     new OutcomeCollector(request.operation(), parts, limits.get().sessionPendingBytes(), whenDone)
-        .start((part, whenPartDone) -> execution.start(request.of(part.operation()), whenPartDone));
+        .start(
+            (part, whenPartDone) -> execution.accept(request.of(part.operation()), whenPartDone));
   }
 
   @Override

@@ -44,10 +44,6 @@ public record Problem(
     return new Problem(type, type.status(), detail, OptionalLong.empty(), List.of());
   }
 
-  static Problem invalid(String detail) {
-    return of(ProblemType.INVALID, detail);
-  }
-
   public static Problem of(Outcome.Unknown unknown) {
     return of(ProblemType.UNKNOWN, unknown.why());
   }

@@ -13,7 +13,7 @@ public final class Rejection extends RuntimeException {
   }
 
   public static Rejection invalid(String detail) {
-    return new Rejection(Problem.invalid(detail));
+    return new Rejection(Problem.of(ProblemType.INVALID, detail));
   }
 
   public Problem problem() {
