@@ -82,7 +82,7 @@ public final class AccessControl implements Access, AutoCloseable {
    * that may wait for a disk.
    */
   public void tick() {
-    users.look();
+    users.reloadIfChanged();
     audit.flush();
   }
 

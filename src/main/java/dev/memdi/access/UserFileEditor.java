@@ -18,18 +18,18 @@ import java.util.List;
  */
 public final class UserFileEditor {
   /** How long to wait for another process that changes the file. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
 
   private final Path file;
-  private final Duration patience;
+  private final Duration timeout;
 
   public UserFileEditor(Path file) {
-    this(file, PATIENCE);
+    this(file, LOCK_TIMEOUT);
   }
 
-  UserFileEditor(Path file, Duration patience) {
+  UserFileEditor(Path file, Duration timeout) {
     this.file = file;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /** A user in the file, and how many secrets of each kind it has. */
@@ -152,7 +152,7 @@ public final class UserFileEditor {
   private UserFileLock lock() throws IOException {
     Path target = target();
     Files.createDirectories(target.getParent());
-    return UserFileLock.of(target, patience);
+    return UserFileLock.of(target, timeout);
   }
 
   /** The file itself, where its name is a link: a link stays a link. */

@@ -21,7 +21,7 @@ import java.util.Set;
  * could delete it under another one.
  */
 final class UserFileLock implements AutoCloseable {
-  private static final long LOOKS_EVERY_MILLIS = 20;
+  private static final long RETRY_MILLIS = 20;
 
   private final FileChannel file;
 
@@ -29,12 +29,12 @@ final class UserFileLock implements AutoCloseable {
     this.file = file;
   }
 
-  /** Waits for other processes, but no longer than {@code patience}. */
-  static UserFileLock of(Path users, Duration patience) throws IOException {
+  /** Waits for other processes, but no longer than {@code timeout}. */
+  static UserFileLock of(Path users, Duration timeout) throws IOException {
     UserFileLock lock = new UserFileLock(open(fileOf(users)));
     try {
       giveToOwner(users);
-      lock.take(users, patience);
+      lock.take(users, timeout);
       return lock;
     } catch (IOException e) {
       lock.close();
@@ -79,10 +79,10 @@ final class UserFileLock implements AutoCloseable {
     return users.resolveSibling("." + users.getFileName() + ".lock");
   }
 
-  private void take(Path users, Duration patience) throws IOException {
+  private void take(Path users, Duration timeout) throws IOException {
     long begin = System.nanoTime();
     while (!isTaken()) {
-      if (System.nanoTime() - begin >= patience.toNanos()) {
+      if (System.nanoTime() - begin >= timeout.toNanos()) {
         throw new IOException(
             "another process is changing %s and does not finish: try again later".formatted(users));
       }
@@ -100,7 +100,7 @@ final class UserFileLock implements AutoCloseable {
 
   private static void pause() throws IOException {
     try {
-      Thread.sleep(LOOKS_EVERY_MILLIS);
+      Thread.sleep(RETRY_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while another process changed the users");

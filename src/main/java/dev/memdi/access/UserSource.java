@@ -90,7 +90,7 @@ final class UserSource {
   }
 
   /** Reads the file again if it has changed. */
-  synchronized void look() {
+  synchronized void reloadIfChanged() {
     if (!settings.file().isEmpty()) {
       Content now = content(settings);
       if (!now.equals(content)) {

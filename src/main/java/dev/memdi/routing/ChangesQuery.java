@@ -22,10 +22,10 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  */
 final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   /** Longer than a store holds a question while nothing happens. */
-  static final Duration PATIENCE = Duration.ofSeconds(7);
+  static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(7);
 
   /** An empty piece is sent no earlier than this, since its receiver asks again at once. */
-  static final Duration LEAST = Duration.ofMillis(500);
+  static final Duration LEAST_WAIT = Duration.ofMillis(500);
 
   sealed interface Command {}
 
@@ -34,7 +34,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
 
   private record FirstArrivedAgain(Changes changes) implements Command {}
 
-  private record Silent() implements Command {}
+  private record TimedOut() implements Command {}
 
   private record MayEnd() implements Command {}
 
@@ -64,7 +64,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
     this.leader = leader;
     this.position = question.from();
     this.answersTo = context.messageAdapter(Changes.class, Arrived::new);
-    timers.startSingleTimer(MayEnd.class, new MayEnd(), LEAST);
+    timers.startSingleTimer(MayEnd.class, new MayEnd(), LEAST_WAIT);
   }
 
   /**
@@ -91,7 +91,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
     return switch (command) {
       case Arrived(Changes changes) -> isAnswer(changes) ? done(changes) : notHere(changes);
       case FirstArrivedAgain(Changes changes) -> isAnswer(changes) ? done(changes) : idle(changes);
-      case Silent() -> askNext();
+      case TimedOut() -> askNext();
       case MayEnd() -> over ? done(nothing()) : this;
     };
   }
@@ -123,7 +123,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
     if (asked == replicas.size()) {
       return over();
     }
-    timers.startSingleTimer(Silent.class, new Silent(), PATIENCE);
+    timers.startSingleTimer(TimedOut.class, new TimedOut(), REPLICA_TIMEOUT);
     ask(replicas.get(asked++), answersTo);
     if (firstIsIdle) {
       firstIsIdle = false;

@@ -63,7 +63,7 @@ final class LeaderSearch {
   }
 
   /** The local replica reports a change; returns false if that is older than its last report. */
-  boolean told(LeaderChange change, long now) {
+  boolean replicaReported(LeaderChange change, long now) {
     boolean losesLeader = leaderOfReplica.isPresent() || !hasReplica;
     if (hasReplica && change.isOfReplica() && change.term() < term) {
       return false;
@@ -97,7 +97,7 @@ final class LeaderSearch {
    *
    * @param overdue whether the replica that was asked should have answered by now
    */
-  void look(boolean overdue, long now) {
+  void retarget(boolean overdue, long now) {
     if (!overdue && leader.isPresent()) {
       return;
     }
@@ -136,7 +136,7 @@ final class LeaderSearch {
   }
 
   /** The replicas to ask for changes, in that order. */
-  List<Peer> toBeWatched() {
+  List<Peer> watchOrder() {
     return watchOrder(self, hasReplica, leader, view);
   }
 

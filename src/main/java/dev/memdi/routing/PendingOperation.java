@@ -18,7 +18,7 @@ final class PendingOperation {
   private List<Consumer<Outcome>> others = List.of();
   int bytes;
   boolean waiting = true; // is to be sent
-  int sendings;
+  int attempts;
   int unresolved; // sendings that a leader may have accepted
   long burst;
   long sentAt;
@@ -33,7 +33,7 @@ final class PendingOperation {
 
   void sent(long inBurst, long now) {
     waiting = false;
-    sendings++;
+    attempts++;
     unresolved++;
     burst = inBurst;
     sentAt = now;

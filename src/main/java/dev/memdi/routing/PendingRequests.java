@@ -29,7 +29,7 @@ final class PendingRequests {
    * Time before an operation is first repeated. It doubles with each repetition, except after a
    * rejection.
    */
-  private static final long PATIENCE_NANOS = 400_000_000L;
+  private static final long RETRY_NANOS = 400_000_000L;
 
   private static final int MOST_DOUBLINGS = 3;
 
@@ -143,7 +143,7 @@ final class PendingRequests {
   }
 
   /** No leader accepted this burst, so it may be sent again. */
-  void notTaken(long burst) {
+  void notAccepted(long burst) {
     for (PendingOperation pending : all()) {
       if (pending.burst == burst && !pending.waiting) {
         pending.waiting = true;
@@ -154,7 +154,7 @@ final class PendingRequests {
 
   /** The leader is overloaded: refuses what no leader can have accepted, and repeats the rest. */
   void busy(long burst, Refusal refusal) {
-    notTaken(burst);
+    notAccepted(burst);
     for (PendingOperation pending :
         remove(each -> each.burst == burst && each.waiting && each.unresolved == 0)) {
       conclude(pending, new Outcome.Refused(refusal));
@@ -170,9 +170,9 @@ final class PendingRequests {
   boolean sendOverdueAgain(long now) {
     boolean any = false;
     for (PendingOperation pending : all()) {
-      long patience =
-          PATIENCE_NANOS << Math.min(MOST_DOUBLINGS, Math.max(0, pending.unresolved - 1));
-      if (!pending.waiting && now - pending.sentAt > patience) {
+      long retryAfter =
+          RETRY_NANOS << Math.min(MOST_DOUBLINGS, Math.max(0, pending.unresolved - 1));
+      if (!pending.waiting && now - pending.sentAt > retryAfter) {
         pending.waiting = true;
         any = true;
       }
@@ -181,11 +181,11 @@ final class PendingRequests {
   }
 
   /** Whether the oldest write or read was sent at that time or earlier. */
-  boolean areSentSince(long time) {
-    return wasSentSince(writes, time) || wasSentSince(reads, time);
+  boolean hasWaitedSince(long time) {
+    return hasWaitedSince(writes, time) || hasWaitedSince(reads, time);
   }
 
-  private static boolean wasSentSince(SequencedMap<Long, PendingOperation> pendings, long time) {
+  private static boolean hasWaitedSince(SequencedMap<Long, PendingOperation> pendings, long time) {
     if (pendings.isEmpty()) {
       return false;
     }

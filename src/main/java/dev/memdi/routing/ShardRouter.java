@@ -211,7 +211,7 @@ public final class ShardRouter implements Router {
 
   @Override
   public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
-    sessions.get(shard).tell(new ShardSession.OpenCopy(whenDone));
+    sessions.get(shard).tell(new ShardSession.OpenSnapshot(whenDone));
   }
 
   @Override

@@ -48,7 +48,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   public record Poll(Bytes prefix, long from, Consumer<Changes> whenDone) implements Command {}
 
   /** See {@link Router#copy}. */
-  public record OpenCopy(Consumer<ShardCopy.Opening> whenDone) implements Command {}
+  public record OpenSnapshot(Consumer<ShardCopy.Opening> whenDone) implements Command {}
 
   /** See {@link Router#copies}. */
   public record ReadReplicas(
@@ -79,7 +79,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private static final Duration TICK = Duration.ofMillis(100);
 
   /** How long requests may arrive that were sent before the keyspace was dropped. */
-  private static final Duration LATEST = Duration.ofMinutes(1);
+  private static final Duration LINGERS = Duration.ofMinutes(1);
 
   private final Peer self;
   private final int shard;
@@ -155,8 +155,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       case LeaderChanged changed -> leaderChanged(changed.change());
       case ViewChanged changed -> search.viewChanged(changed.view());
       case Poll poll -> spawn(changesQuery(poll));
-      case OpenCopy copy ->
-          spawn(CopyDownload.create(shard, refs, search.possibleLeaders(), copy.whenDone()));
+      case OpenSnapshot open ->
+          spawn(SnapshotDownload.create(shard, refs, search.possibleLeaders(), open.whenDone()));
       case ReadReplicas read -> spawn(ReplicaReads.create(read, refs, search.possibleLeaders()));
       case Raise raise -> spawn(RevisionRaise.create(raise, refs, search.possibleLeaders()));
       case Tick _ -> tick();
@@ -216,7 +216,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private void rejected(RejectedBurst rejected) {
     switch (rejected.reason()) {
       case RejectedBurst.Reason.NotLeader notLeader -> {
-        pending.notTaken(rejected.burst());
+        pending.notAccepted(rejected.burst());
         if (search.rejected(notLeader.leader())) {
           sendWaiting();
         }
@@ -229,7 +229,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   }
 
   private void leaderChanged(LeaderChange change) {
-    if (search.told(change, clock.nanos())) {
+    if (search.replicaReported(change, clock.nanos())) {
       pending.sendAllAgain(); // whatever node is asked next
       sendWaiting();
     }
@@ -243,10 +243,10 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       timers.cancel(Tick.class);
       return;
     }
-    if (search.followsAnotherNode() && pending.areSentSince(now - TICK.toNanos())) {
+    if (search.followsAnotherNode() && pending.hasWaitedSince(now - TICK.toNanos())) {
       refs.replica(self).tell(new ShardReplica.LeaderAwaited());
     }
-    search.look(pending.sendOverdueAgain(now), now);
+    search.retarget(pending.sendOverdueAgain(now), now);
     sendWaiting();
   }
 
@@ -259,7 +259,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     return ChangesQuery.create(
         shard,
         poll,
-        search.toBeWatched().stream().map(refs::replica).toList(),
+        search.watchOrder().stream().map(refs::replica).toList(),
         search.leaderOfReplica().map(refs::replica));
   }
 
@@ -272,14 +272,14 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   /** What is left of a session for a while when its keyspace was dropped. */
   public static Behavior<Command> refusing(int shard, Refusal refusal) {
     return Behaviors.withTimers(timers -> {
-      timers.startSingleTimer(Ended.class, new Ended(), LATEST);
+      timers.startSingleTimer(Ended.class, new Ended(), LINGERS);
       return Behaviors.receiveMessage(command -> {
         switch (command) {
           case Submit submit -> submit.whenDone().accept(new Outcome.Refused(refusal));
           case Poll poll ->
               poll.whenDone()
                   .accept(new Changes(shard, poll.from(), poll.from(), false, List.of()));
-          case OpenCopy copy -> copy.whenDone().accept(new ShardCopy.Opening.Refused(refusal));
+          case OpenSnapshot open -> open.whenDone().accept(new ShardCopy.Opening.Refused(refusal));
           case ReadReplicas read ->
               read.whenDone().accept(new Copies(read.voters().size(), List.of()));
           case Raise raise -> raise.whenDone().accept(Optional.of(refusal));

@@ -102,7 +102,7 @@ final class WriteBursts {
    */
   private static boolean mayAckByLeader(PendingOperation pending) {
     return pending.request.ack() == Ack.LEADER
-        && pending.sendings == 0
+        && pending.attempts == 0
         && pending.session() == PendingOperation.OWN
         && pending.request.operation() instanceof Operation.Set set
         && set.condition() instanceof Condition.Always;

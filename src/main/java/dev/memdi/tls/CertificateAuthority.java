@@ -2,8 +2,8 @@ package dev.memdi.tls;
 
 import dev.memdi.config.DurableFile;
 import dev.memdi.tls.CertificateWriter.Issued;
+import dev.memdi.tls.CertificateWriter.Template;
 import dev.memdi.tls.CertificateWriter.Use;
-import dev.memdi.tls.CertificateWriter.Wish;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ public final class CertificateAuthority {
     Files.createDirectories(directory);
     String name = "memdi CA " + UUID.randomUUID().toString().substring(0, 8);
     try {
-      Issued made = CertificateWriter.selfSigned(wish(Use.CA, name, List.of(), CA_LIFETIME));
+      Issued made = CertificateWriter.selfSigned(template(Use.CA, name, List.of(), CA_LIFETIME));
       write(directory, NAME, made);
       return new CertificateAuthority(directory, made);
     } catch (GeneralSecurityException e) {
@@ -104,25 +104,25 @@ public final class CertificateAuthority {
       throws IOException {
     List<String> names = new ArrayList<>(List.of(nodeName));
     names.addAll(hosts);
-    issue(name, wish(Use.NODE, name, names, lifetime));
+    issue(name, template(Use.NODE, name, names, lifetime));
   }
 
   /** Makes the certificate by which a client signs in as {@code user}. */
   public void issueClient(String user, Duration lifetime) throws IOException {
-    issue(user, wish(Use.CLIENT, user, List.of(), lifetime));
+    issue(user, template(Use.CLIENT, user, List.of(), lifetime));
   }
 
-  void issue(String file, Wish wish) throws IOException {
+  void issue(String file, Template template) throws IOException {
     try {
-      write(directory, file, CertificateWriter.signedBy(ca, wish));
+      write(directory, file, CertificateWriter.signedBy(ca, template));
     } catch (GeneralSecurityException e) {
       throw new IOException("the CA in " + directory + " can't sign: it must have an EC key", e);
     }
   }
 
-  private static Wish wish(Use use, String name, List<String> names, Duration lifetime) {
+  private static Template template(Use use, String name, List<String> names, Duration lifetime) {
     Instant now = Instant.now();
-    return new Wish(
+    return new Template(
         use,
         new X500Principal("CN=" + Rdn.escapeValue(name)),
         names,

@@ -43,8 +43,8 @@ final class CertificateWriter {
   }
 
   /** A certificate that is to be made; {@code names} are DNS names and IP addresses. */
-  record Wish(Use use, X500Principal subject, List<String> names, Instant from, Instant until) {
-    Wish {
+  record Template(Use use, X500Principal subject, List<String> names, Instant from, Instant until) {
+    Template {
       names = List.copyOf(names);
     }
   }
@@ -55,19 +55,20 @@ final class CertificateWriter {
   private CertificateWriter() {}
 
   /** Makes a CA, which signs its own certificate. */
-  static Issued selfSigned(Wish wish) throws GeneralSecurityException {
+  static Issued selfSigned(Template template) throws GeneralSecurityException {
     KeyPair keys = keys();
     byte[] id = keyId(keys.getPublic());
-    return issue(wish, keys, wish.subject(), id, keys.getPrivate());
+    return issue(template, keys, template.subject(), id, keys.getPrivate());
   }
 
-  static Issued signedBy(Issued ca, Wish wish) throws GeneralSecurityException {
-    return signedBy(ca, wish, keys());
+  static Issued signedBy(Issued ca, Template template) throws GeneralSecurityException {
+    return signedBy(ca, template, keys());
   }
 
   /** Makes a certificate for keys of any kind. */
-  static Issued signedBy(Issued ca, Wish wish, KeyPair keys) throws GeneralSecurityException {
-    return issue(wish, keys, ca.certificate().getSubjectX500Principal(), keyIdOf(ca), ca.key());
+  static Issued signedBy(Issued ca, Template template, KeyPair keys)
+      throws GeneralSecurityException {
+    return issue(template, keys, ca.certificate().getSubjectX500Principal(), keyIdOf(ca), ca.key());
   }
 
   private static KeyPair keys() throws GeneralSecurityException {
@@ -77,7 +78,7 @@ final class CertificateWriter {
   }
 
   private static Issued issue(
-      Wish wish, KeyPair keys, X500Principal issuer, byte[] issuerKeyId, PrivateKey signing)
+      Template template, KeyPair keys, X500Principal issuer, byte[] issuerKeyId, PrivateKey signing)
       throws GeneralSecurityException {
     byte[] body =
         Der.sequence(
@@ -85,10 +86,10 @@ final class CertificateWriter {
             Der.integer(new BigInteger(127, RANDOM).setBit(126)),
             ECDSA_WITH_SHA256,
             issuer.getEncoded(),
-            Der.sequence(Der.time(wish.from()), Der.time(wish.until())),
-            wish.subject().getEncoded(),
+            Der.sequence(Der.time(template.from()), Der.time(template.until())),
+            template.subject().getEncoded(),
             keys.getPublic().getEncoded(),
-            Der.value(0xa3, extensions(wish, keyId(keys.getPublic()), issuerKeyId)));
+            Der.value(0xa3, extensions(template, keyId(keys.getPublic()), issuerKeyId)));
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(signing, RANDOM);
     signature.update(body);
@@ -100,21 +101,21 @@ final class CertificateWriter {
         keys.getPrivate());
   }
 
-  private static byte[] extensions(Wish wish, byte[] keyId, byte[] issuerKeyId) {
+  private static byte[] extensions(Template template, byte[] keyId, byte[] issuerKeyId) {
     List<byte[]> all = new ArrayList<>();
-    boolean ca = wish.use() == Use.CA;
+    boolean ca = template.use() == Use.CA;
     all.add(critical("2.5.29.19", ca ? Der.sequence(Der.yes()) : Der.sequence()));
     all.add(critical("2.5.29.15", ca ? Der.bits(1, (byte) 0x06) : Der.bits(7, (byte) 0x80)));
     if (!ca) {
       byte[] uses =
-          wish.use() == Use.NODE
+          template.use() == Use.NODE
               ? Der.sequence(SERVER, CLIENT)
-              : Der.sequence(wish.use() == Use.SERVER ? SERVER : CLIENT);
+              : Der.sequence(template.use() == Use.SERVER ? SERVER : CLIENT);
       all.add(extension("2.5.29.37", uses));
     }
-    if (!wish.names().isEmpty()) {
+    if (!template.names().isEmpty()) {
       byte[][] names =
-          wish.names().stream().map(CertificateWriter::alternativeName).toArray(byte[][]::new);
+          template.names().stream().map(CertificateWriter::alternativeName).toArray(byte[][]::new);
       all.add(extension("2.5.29.17", Der.sequence(names)));
     }
     all.add(extension(SUBJECT_KEY, Der.octets(keyId)));

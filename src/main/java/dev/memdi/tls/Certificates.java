@@ -82,10 +82,10 @@ final class Certificates {
   }
 
   /** Uses the files that have changed. Returns whether the next look should be soon. */
-  synchronized boolean look() {
+  synchronized boolean reloadIfChanged() {
     boolean soon = false;
     for (WatchedCertificate certificate : all()) {
-      soon |= certificate.look();
+      soon |= certificate.reloadIfChanged();
     }
     if (!sets().equals(used)) {
       current = contexts();

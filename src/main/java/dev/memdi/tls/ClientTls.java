@@ -41,7 +41,7 @@ public final class ClientTls {
     channel
         .pipeline()
         .addLast(
-            new FirstByte(
+            new TlsDetector(
                 certificates.get().current().clients(),
                 handshakes,
                 settings.nodeName(),

@@ -50,7 +50,7 @@ public final class Tls implements Extension {
         settings.isOn()
             ? Optional.of(Certificates.read(all, InstantSource.system()))
             : Optional.empty();
-    certificates.ifPresent(files -> lookLater(system, files, settings.reloadEvery()));
+    certificates.ifPresent(files -> scheduleReload(system, files, settings.reloadEvery()));
     if (isOn()) {
       BoringSsl.UNAVAILABLE.ifPresent(why ->
           LOG.info(
@@ -97,7 +97,7 @@ public final class Tls implements Extension {
     }
   }
 
-  private void lookLater(ExtendedActorSystem system, Certificates files, Duration pause) {
+  private void scheduleReload(ExtendedActorSystem system, Certificates files, Duration pause) {
     var _ =
         system
             .scheduler()
@@ -107,10 +107,10 @@ public final class Tls implements Extension {
                   Duration usual = settings.reloadEvery();
                   Duration next = usual;
                   try {
-                    boolean soon = files.look();
+                    boolean soon = files.reloadIfChanged();
                     next = soon && usual.compareTo(SETTLES_WITHIN) > 0 ? SETTLES_WITHIN : usual;
                   } finally { // even if a file has broken this look
-                    lookLater(system, files, next);
+                    scheduleReload(system, files, next);
                   }
                 },
                 system.dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId()));

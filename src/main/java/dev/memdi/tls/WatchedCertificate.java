@@ -77,7 +77,7 @@ final class WatchedCertificate {
    * Uses the files if they have changed and can be used. They must be the same at two looks in a
    * row, since a file may still be written. Returns whether the next look should be soon.
    */
-  synchronized boolean look() {
+  synchronized boolean reloadIfChanged() {
     boolean settled;
     try {
       CertificateSet.Files now = source.read();

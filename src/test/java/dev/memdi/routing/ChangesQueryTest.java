@@ -112,7 +112,7 @@ class ChangesQueryTest {
   void thatNobodyHoldsAnythingIsNotToldAtOnce() {
     poll(5, Optional.empty(), List.of(first));
     asked(first, 5).tell(HOLDS_NOTHING);
-    time.expectNoMessageFor(ChangesQuery.LEAST.minusMillis(1), pieces);
+    time.expectNoMessageFor(ChangesQuery.LEAST_WAIT.minusMillis(1), pieces);
 
     time.timePasses(Duration.ofMillis(1));
 
@@ -162,7 +162,7 @@ class ChangesQueryTest {
   void oneThatIsSilentIsFollowedByTheNext() {
     poll(5, Optional.empty(), List.of(first, second));
     asked(first, 5);
-    time.expectNoMessageFor(ChangesQuery.PATIENCE.minusMillis(1), second);
+    time.expectNoMessageFor(ChangesQuery.REPLICA_TIMEOUT.minusMillis(1), second);
 
     time.timePasses(Duration.ofMillis(1));
 

@@ -41,21 +41,21 @@ class LeaderSearchTest {
   }
 
   private boolean follows(long term, Peer leader) {
-    return search.told(new LeaderChange(0, term, Optional.of(leader)), 0);
+    return search.replicaReported(new LeaderChange(0, term, Optional.of(leader)), 0);
   }
 
   private boolean followsNobody(long term, long now) {
-    return search.told(new LeaderChange(0, term, Optional.empty()), now);
+    return search.replicaReported(new LeaderChange(0, term, Optional.empty()), now);
   }
 
   @Test
   void withoutAReplicaTheOtherNodesAreAskedInTurnUntilOneNamesTheLeader() {
     sees(up(A), up(B), up(C));
-    search.look(false, 0);
+    search.retarget(false, 0);
     assertThat(search.leader()).contains(B);
 
     assertThat(search.rejected(Optional.empty())).isFalse();
-    search.look(false, 0);
+    search.retarget(false, 0);
     assertThat(search.leader()).contains(C);
 
     assertThat(search.rejected(Optional.of(B))).isTrue();
@@ -65,17 +65,17 @@ class LeaderSearchTest {
   @Test
   void thoseThatDoNotAnswerOrAreOnTheirWayOutAreAskedOnlyIfThereIsNobodyElse() {
     sees(up(A), silent(B), leaving(C), up(peer("d")));
-    search.look(false, 0);
+    search.retarget(false, 0);
     assertThat(search.leader()).contains(peer("d"));
-    search.look(true, 0);
+    search.retarget(true, 0);
     assertThat(search.leader()).contains(peer("d"));
 
     sees(up(A), silent(B));
-    search.look(true, 0);
+    search.retarget(true, 0);
     assertThat(search.leader()).contains(B);
 
     sees(up(A));
-    search.look(true, 0);
+    search.retarget(true, 0);
     assertThat(search.leader()).contains(SELF);
   }
 
@@ -84,11 +84,11 @@ class LeaderSearchTest {
     sees(up(A), up(B), up(C));
     follows(1, B);
     followsNobody(2, 0);
-    search.look(true, A_WHILE / 4);
+    search.retarget(true, A_WHILE / 4);
     assertThat(search.leader()).isEmpty();
 
     followsNobody(3, A_WHILE); // which does not begin that time anew
-    search.look(true, A_WHILE);
+    search.retarget(true, A_WHILE);
     assertThat(search.leader()).isPresent();
   }
 
@@ -97,13 +97,13 @@ class LeaderSearchTest {
     sees(up(A), up(B), up(C));
     follows(1, B);
     followsNobody(2, 0);
-    search.look(true, A_WHILE);
+    search.retarget(true, A_WHILE);
     assertThat(search.leader()).contains(B);
 
     search.rejected(Optional.empty());
-    search.look(true, A_WHILE + 1);
+    search.retarget(true, A_WHILE + 1);
     assertThat(search.leader()).isEmpty();
-    search.look(true, 2 * A_WHILE);
+    search.retarget(true, 2 * A_WHILE);
     assertThat(search.leader()).contains(C);
   }
 
@@ -114,9 +114,9 @@ class LeaderSearchTest {
     search.rejected(Optional.of(C));
     assertThat(search.leader()).contains(C);
 
-    search.look(false, A_WHILE);
+    search.retarget(false, A_WHILE);
     assertThat(search.leader()).contains(C);
-    search.look(true, A_WHILE);
+    search.retarget(true, A_WHILE);
     assertThat(search.leader()).contains(B);
   }
 
@@ -135,7 +135,7 @@ class LeaderSearchTest {
     assertThat(follows(4, C)).isFalse();
     assertThat(search.leader()).contains(B);
 
-    search.told(LeaderChange.noReplica(0), 0);
+    search.replicaReported(LeaderChange.noReplica(0), 0);
     assertThat(search.hasReplica()).isFalse();
     assertThat(search.leader()).isEmpty();
     assertThat(follows(1, C)).isTrue();

@@ -60,7 +60,7 @@ class PendingRequestsTest {
   void whatWasRejectedDoesNotWaitLongerForIt() {
     write();
     for (int millis = 0; millis < 10; millis++) {
-      pending.notTaken(sent(millis));
+      pending.notAccepted(sent(millis));
     }
     sent(10);
     assertThat(pending.sendOverdueAgain(411 * MILLI)).isTrue();

@@ -7,8 +7,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.Settings;
+import dev.memdi.tls.CertificateWriter.Template;
 import dev.memdi.tls.CertificateWriter.Use;
-import dev.memdi.tls.CertificateWriter.Wish;
 import io.netty.handler.ssl.OpenSslContext;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -54,7 +54,9 @@ class CertificatesTest {
   private void issue(Use use, List<String> names, Instant from, Instant until) throws Exception {
     files
         .authority()
-        .issue(TestCertificates.NODE, new Wish(use, new X500Principal("CN=n"), names, from, until));
+        .issue(
+            TestCertificates.NODE,
+            new Template(use, new X500Principal("CN=n"), names, from, until));
   }
 
   private static X509Certificate own(Certificates certificates) {
@@ -174,31 +176,31 @@ class CertificatesTest {
   void newConnectionsUseAChangedCertificateWhenItsFilesAreWhole() throws Exception {
     Certificates certificates = read();
     X509Certificate old = own(certificates);
-    assertThat(certificates.look()).isFalse();
+    assertThat(certificates.reloadIfChanged()).isFalse();
 
     TestCertificates next = TestCertificates.in(elsewhere);
     Path key = next.file("node.key");
     next.authority().issueNode("node", List.of("127.0.0.1"), "memdi-node", DAY);
     copy(key, "node.key"); // its certificate is still the old one
-    assertThat(certificates.look()).as("looks again soon").isTrue();
-    assertThat(certificates.look()).isFalse();
+    assertThat(certificates.reloadIfChanged()).as("looks again soon").isTrue();
+    assertThat(certificates.reloadIfChanged()).isFalse();
     assertThat(own(certificates)).isEqualTo(old);
 
     copy(next.file("node.crt"), "node.crt"); // its CA is not trusted yet
-    assertThat(certificates.look()).isTrue();
-    assertThat(certificates.look()).isFalse();
+    assertThat(certificates.reloadIfChanged()).isTrue();
+    assertThat(certificates.reloadIfChanged()).isFalse();
     assertThat(own(certificates)).isEqualTo(old);
 
     String both = Files.readString(files.file("ca.crt")) + Files.readString(next.file("ca.crt"));
     Files.writeString(files.file("ca.crt"), both.substring(0, both.length() - 50)); // half written
-    assertThat(certificates.look()).isTrue();
-    assertThat(certificates.look()).isFalse();
+    assertThat(certificates.reloadIfChanged()).isTrue();
+    assertThat(certificates.reloadIfChanged()).isFalse();
     assertThat(own(certificates)).isEqualTo(old);
 
     Files.writeString(files.file("ca.crt"), both);
-    assertThat(certificates.look()).isTrue();
+    assertThat(certificates.reloadIfChanged()).isTrue();
     assertThat(own(certificates)).as("a file may still be written").isEqualTo(old);
-    assertThat(certificates.look()).isFalse();
+    assertThat(certificates.reloadIfChanged()).isFalse();
     assertThat(own(certificates)).isNotEqualTo(old);
     assertThat(certificates.current().certificates().authorities()).hasSize(2);
   }
@@ -208,7 +210,7 @@ class CertificatesTest {
     Certificates certificates = read();
     X509Certificate old = own(certificates);
     Files.delete(files.file("node.crt"));
-    assertThat(certificates.look()).isFalse();
+    assertThat(certificates.reloadIfChanged()).isFalse();
     assertThat(own(certificates)).isEqualTo(old);
   }
 

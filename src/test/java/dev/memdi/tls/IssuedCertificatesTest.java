@@ -8,8 +8,8 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.Finding;
 import dev.memdi.config.Settings;
 import dev.memdi.tls.CertificateWriter.Issued;
+import dev.memdi.tls.CertificateWriter.Template;
 import dev.memdi.tls.CertificateWriter.Use;
-import dev.memdi.tls.CertificateWriter.Wish;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -37,9 +37,9 @@ class IssuedCertificatesTest {
 
   @BeforeEach
   void issue() throws Exception {
-    root = CertificateWriter.selfSigned(wish(Use.CA, "CN=root", 900));
-    middle = CertificateWriter.signedBy(root, wish(Use.CA, "CN=middle", 400));
-    node = CertificateWriter.signedBy(middle, wish(Use.NODE, "CN=node", 90));
+    root = CertificateWriter.selfSigned(template(Use.CA, "CN=root", 900));
+    middle = CertificateWriter.signedBy(root, template(Use.CA, "CN=middle", 400));
+    node = CertificateWriter.signedBy(middle, template(Use.NODE, "CN=node", 90));
     write("", node, middle);
     write("ca-file", List.of(root));
   }
@@ -48,21 +48,21 @@ class IssuedCertificatesTest {
     return begin.plus(Duration.ofDays(day));
   }
 
-  private Wish wish(Use use, String subject, int lastDay) {
+  private Template template(Use use, String subject, int lastDay) {
     List<String> names =
         switch (use) {
           case NODE -> List.of("memdi-node", "127.0.0.1");
           case SERVER -> List.of("kv.example.com");
           default -> List.of();
         };
-    return new Wish(use, new X500Principal(subject), names, day(-500), day(lastDay));
+    return new Template(use, new X500Principal(subject), names, day(-500), day(lastDay));
   }
 
   /** Another certificate with the name and the key of {@code ca}. */
   private Issued again(Issued ca, Issued issuer, int lastDay) throws Exception {
     return CertificateWriter.signedBy(
         issuer,
-        wish(Use.CA, ca.certificate().getSubjectX500Principal().getName(), lastDay),
+        template(Use.CA, ca.certificate().getSubjectX500Principal().getName(), lastDay),
         new KeyPair(ca.certificate().getPublicKey(), ca.key()));
   }
 
@@ -117,7 +117,7 @@ class IssuedCertificatesTest {
 
   @Test
   void expiredCertificatesInTheChainAreNotShownIfThereIsAValidPath() throws Exception {
-    Issued former = CertificateWriter.selfSigned(wish(Use.CA, "CN=former", -1));
+    Issued former = CertificateWriter.selfSigned(template(Use.CA, "CN=former", -1));
     write("", node, again(middle, root, -1), middle, again(root, former, -1));
 
     Certificates certificates = read();
@@ -164,15 +164,15 @@ class IssuedCertificatesTest {
 
   @Test
   void certificateForServersOnlyServesClientsButNotNodes() throws Exception {
-    Issued other = CertificateWriter.selfSigned(wish(Use.CA, "CN=public", 900));
-    Issued server = CertificateWriter.signedBy(other, wish(Use.SERVER, "CN=kv", 45));
+    Issued other = CertificateWriter.selfSigned(template(Use.CA, "CN=public", 900));
+    Issued server = CertificateWriter.signedBy(other, template(Use.SERVER, "CN=kv", 45));
     write("server-", server);
 
     Certificates certificates = read();
     assertThat(certificates.server().orElseThrow().left()).isEqualTo(Duration.ofDays(45));
     assertThat(certificates.node().left()).isEqualTo(Duration.ofDays(90));
 
-    write("server-", CertificateWriter.signedBy(other, wish(Use.CLIENT, "CN=shop", 45)));
+    write("server-", CertificateWriter.signedBy(other, template(Use.CLIENT, "CN=shop", 45)));
     assertThatThrownBy(this::read).hasMessageContaining("server-cert-file: is not for servers");
 
     write("", server);
@@ -183,14 +183,14 @@ class IssuedCertificatesTest {
 
   @Test
   void wrongFilesOfOneCertificateDoNotHoldUpTheOther() throws Exception {
-    write("server-", CertificateWriter.signedBy(root, wish(Use.SERVER, "CN=kv", 45)));
+    write("server-", CertificateWriter.signedBy(root, template(Use.SERVER, "CN=kv", 45)));
     Certificates certificates = read();
 
-    Issued renewed = CertificateWriter.signedBy(middle, wish(Use.NODE, "CN=node", 180));
+    Issued renewed = CertificateWriter.signedBy(middle, template(Use.NODE, "CN=node", 180));
     write("", renewed, middle);
     write("server-key-file", "");
-    assertThat(certificates.look()).isTrue();
-    assertThat(certificates.look()).isFalse();
+    assertThat(certificates.reloadIfChanged()).isTrue();
+    assertThat(certificates.reloadIfChanged()).isFalse();
 
     assertThat(certificates.current().certificates().chain()).startsWith(renewed.certificate());
     assertThat(certificates.server().orElseThrow().left()).isEqualTo(Duration.ofDays(45));

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.config.Settings;
 import dev.memdi.tls.CertificateWriter.Issued;
+import dev.memdi.tls.CertificateWriter.Template;
 import dev.memdi.tls.CertificateWriter.Use;
-import dev.memdi.tls.CertificateWriter.Wish;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -39,14 +39,14 @@ class KeyKindsTest {
         new Issued(
             ca.certificates().getFirst(),
             PemFile.read(files.file("ca.key")).keyFor(ca.certificates().getFirst().getPublicKey()));
-    Wish wish =
-        new Wish(
+    Template template =
+        new Template(
             Use.NODE,
             new X500Principal("CN=n"),
             List.of("memdi-node", "127.0.0.1"),
             Instant.now(),
             Instant.now().plus(Duration.ofDays(1)));
-    Issued node = CertificateWriter.signedBy(issuer, wish, keys);
+    Issued node = CertificateWriter.signedBy(issuer, template, keys);
     Files.writeString(files.file("node.crt"), PemFile.text(node.certificate()));
     Files.writeString(files.file("node.key"), PemFile.text(node.key()));
     return Certificates.read(Settings.from(files.config()), InstantSource.system()).current();

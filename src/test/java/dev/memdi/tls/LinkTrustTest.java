@@ -6,8 +6,8 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
 import dev.memdi.config.TlsSettings;
 import dev.memdi.tls.CertificateWriter.Issued;
+import dev.memdi.tls.CertificateWriter.Template;
 import dev.memdi.tls.CertificateWriter.Use;
-import dev.memdi.tls.CertificateWriter.Wish;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,15 +25,15 @@ class LinkTrustTest {
 
   private static Issued ca(String name) {
     try {
-      return CertificateWriter.selfSigned(wish(Use.CA, name));
+      return CertificateWriter.selfSigned(template(Use.CA, name));
     } catch (Exception e) {
       throw new AssertionError(e);
     }
   }
 
-  private static Wish wish(Use use, String name, String... hosts) {
+  private static Template template(Use use, String name, String... hosts) {
     Instant now = Instant.now();
-    return new Wish(
+    return new Template(
         use,
         new X500Principal("CN=" + name),
         List.of(hosts),
@@ -43,7 +43,7 @@ class LinkTrustTest {
 
   /** An end that trusts both CAs, unless it is a node. */
   private TlsContexts end(Issued issuer, Use use, String... hosts) throws Exception {
-    Issued own = CertificateWriter.signedBy(issuer, wish(use, "end", hosts));
+    Issued own = CertificateWriter.signedBy(issuer, template(use, "end", hosts));
     return TlsContexts.of(
         new CertificateSet(
             List.of(own.certificate()),
@@ -54,7 +54,7 @@ class LinkTrustTest {
   }
 
   private TlsContexts node() throws Exception {
-    Issued own = CertificateWriter.signedBy(ca, wish(Use.NODE, "node", NAME));
+    Issued own = CertificateWriter.signedBy(ca, template(Use.NODE, "node", NAME));
     return TlsContexts.of(
         new CertificateSet(List.of(own.certificate()), own.key(), List.of(ca.certificate())),
         Optional.empty(),
@@ -90,8 +90,8 @@ class LinkTrustTest {
 
   @Test
   void nodeShowsTheCertificatesBetweenItsOwnAndTheCa() throws Exception {
-    Issued between = CertificateWriter.signedBy(ca, wish(Use.CA, "between"));
-    Issued own = CertificateWriter.signedBy(between, wish(Use.NODE, "node", NAME));
+    Issued between = CertificateWriter.signedBy(ca, template(Use.CA, "between"));
+    Issued own = CertificateWriter.signedBy(between, template(Use.NODE, "node", NAME));
     TlsContexts node =
         TlsContexts.of(
             new CertificateSet(

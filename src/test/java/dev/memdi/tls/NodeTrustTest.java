@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
 import dev.memdi.config.TlsSettings;
+import dev.memdi.tls.CertificateWriter.Template;
 import dev.memdi.tls.CertificateWriter.Use;
-import dev.memdi.tls.CertificateWriter.Wish;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -129,7 +129,7 @@ class NodeTrustTest {
     Instant now = Instant.now();
     X509Certificate shown =
         CertificateWriter.selfSigned(
-                new Wish(Use.NODE, subject, names, now, now.plus(Duration.ofDays(1))))
+                new Template(Use.NODE, subject, names, now, now.plus(Duration.ofDays(1))))
             .certificate();
     assertThat(NodeTrust.describe(shown))
         .startsWith("CN=")

@@ -93,7 +93,7 @@ public final class TestCertificates {
     Instant now = Instant.now();
     authority.issue(
         "server",
-        new CertificateWriter.Wish(
+        new CertificateWriter.Template(
             CertificateWriter.Use.SERVER,
             new X500Principal("CN=server"),
             List.of("127.0.0.1"),

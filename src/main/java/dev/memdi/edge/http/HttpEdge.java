@@ -70,7 +70,7 @@ public final class HttpEdge {
   /** How long the remaining connections then get to end. Watches never end by themselves. */
   private static final Duration STOPS_WITHIN = Duration.ofSeconds(1);
 
-  private static final Duration BEAT = Duration.ofSeconds(15);
+  private static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
   private HttpEdge() {}
 
@@ -90,7 +90,8 @@ public final class HttpEdge {
       Access access,
       PrometheusMeterRegistry meters) {
     UnguardedServices node = services(routers, administration, access, settings);
-    return serve(system, threads, settings, node, routes(administration, meters, BEAT), meters);
+    return serve(
+        system, threads, settings, node, routes(administration, meters, HEARTBEAT), meters);
   }
 
   /** Starts a server that is a registry of nodes and nothing else. Otherwise as {@link #serve}. */
@@ -214,13 +215,13 @@ public final class HttpEdge {
 
   /** Creates the table of all routes. */
   public static RouteTable routes(
-      Administration administration, PrometheusMeterRegistry meters, Duration beat) {
+      Administration administration, PrometheusMeterRegistry meters, Duration heartbeat) {
     List<Route> routes = new ArrayList<>();
     routes.addAll(KeyRoutes.routes());
     routes.addAll(CollectionRoutes.routes());
     routes.addAll(ScanRoutes.routes());
     routes.addAll(BatchRoutes.routes());
-    routes.addAll(new WatchRoute(beat, meters).routes());
+    routes.addAll(new WatchRoute(heartbeat, meters).routes());
     routes.addAll(ClusterRoutes.routes());
     routes.addAll(SettingRoutes.routes());
     routes.addAll(KeyspaceRoutes.routes());

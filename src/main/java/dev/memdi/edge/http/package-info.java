@@ -14,7 +14,7 @@
  *                             │                       BatchRoutes, MemberRoutes, FieldRoutes,
  *                             │                       PlainTextRoutes ─────────────► Router
  *                             │                       WatchRoute ─ WatchStream ─────► Router
- *                             │                       CopyRoute ─ CopySource ───────► Router
+ *                             │                       CopyRoute ─ SnapshotSource ───────► Router
  *                             │                       ClusterRoutes, ProbeRoutes ─► Administration
  *                             │                       ConsoleRoutes: the files of the web console
  *                             ◄─ HttpResponse: a value, JSON, an event stream, or a Problem

@@ -305,12 +305,12 @@ public final class GuardedRouter implements Router {
 
   private ShardCopy.Opening guarded(ShardCopy.Opening opening) {
     return opening instanceof ShardCopy.Opening.Opened(ShardCopy copy)
-        ? new ShardCopy.Opening.Opened(new GuardedCopy(copy, caller))
+        ? new ShardCopy.Opening.Opened(new GuardedSnapshot(copy, caller))
         : opening;
   }
 
   /** A copy that ends when its reader loses the right to it. */
-  private record GuardedCopy(ShardCopy copy, Caller caller) implements ShardCopy {
+  private record GuardedSnapshot(ShardCopy copy, Caller caller) implements ShardCopy {
     @Override
     public long revision() {
       return copy.revision();

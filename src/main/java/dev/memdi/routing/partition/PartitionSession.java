@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  */
 public final class PartitionSession {
   /** How long whoever waits for changes waits before it asks again. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
 
   private final ActorContext<ShardSession.Command> context;
   private final ActorRef<Partition.Command> partition;
@@ -51,7 +51,7 @@ public final class PartitionSession {
       case ShardSession.Submit submit ->
           partition.tell(new Partition.Submit(submit.request(), submit.whenDone()));
       case ShardSession.Poll poll -> poll(poll);
-      case ShardSession.OpenCopy(Consumer<ShardCopy.Opening> whenDone) ->
+      case ShardSession.OpenSnapshot(Consumer<ShardCopy.Opening> whenDone) ->
           partition.tell(new Partition.OpenCopy(copy -> whenDone.accept(opening(copy))));
       case ShardSession.ReadReplicas read ->
           read.whenDone().accept(new Copies(read.voters().size(), List.of()));
@@ -71,7 +71,8 @@ public final class PartitionSession {
       context
           .getSystem()
           .scheduler()
-          .scheduleOnce(PATIENCE, () -> history.dismiss(question), context.getExecutionContext());
+          .scheduleOnce(
+              POLL_TIMEOUT, () -> history.dismiss(question), context.getExecutionContext());
     }
   }
 
@@ -80,14 +81,14 @@ public final class PartitionSession {
     if (copy.isEmpty()) {
       ActorRef<ShardSession.Command> self = context.getSelf();
       return new ShardCopy.Opening.Opened(
-          new ScannedCopy(
+          new ScannedSnapshot(
               (request, whenDone) -> self.tell(new ShardSession.Submit(request, whenDone))));
     }
-    if (openSnapshots.incrementAndGet() > LocalCopy.MOST) {
+    if (openSnapshots.incrementAndGet() > LocalSnapshot.MOST) {
       openSnapshots.decrementAndGet();
       return new ShardCopy.Opening.Refused(new Refusal.Busy("the list of open copies"));
     }
     return new ShardCopy.Opening.Opened(
-        new LocalCopy(copy.get(), context.getSystem(), openSnapshots::decrementAndGet));
+        new LocalSnapshot(copy.get(), context.getSystem(), openSnapshots::decrementAndGet));
   }
 }

@@ -43,7 +43,7 @@ class DocumentedExamplesTest extends HttpEdgeFixture {
   }
 
   @Override
-  public Duration beat() {
+  public Duration heartbeat() {
     return Duration.ofSeconds(5); // when curl learns that nobody reads it any more
   }
 

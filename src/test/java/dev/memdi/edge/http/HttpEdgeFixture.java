@@ -83,7 +83,7 @@ public abstract class HttpEdgeFixture {
                 administration,
                 access(),
                 meters,
-                beat())
+                heartbeat())
             .toCompletableFuture()
             .get(60, TimeUnit.SECONDS);
   }
@@ -104,7 +104,7 @@ public abstract class HttpEdgeFixture {
   }
 
   /** Between the signs of life of a watch. */
-  public Duration beat() {
+  public Duration heartbeat() {
     return Duration.ofMillis(50);
   }
 
@@ -257,13 +257,13 @@ public abstract class HttpEdgeFixture {
       Administration administration,
       Access access,
       PrometheusMeterRegistry meters,
-      Duration beat) {
+      Duration heartbeat) {
     return HttpEdge.bind(
         system,
         threads,
         settings,
         HttpEdge.services(routers, administration, access, settings),
-        HttpEdge.routes(administration, meters, beat),
+        HttpEdge.routes(administration, meters, heartbeat),
         meters,
         ServerDrain.of(system));
   }

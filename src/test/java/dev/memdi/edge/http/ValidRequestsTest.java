@@ -43,7 +43,7 @@ class ValidRequestsTest extends HttpEdgeFixture {
   @Test
   void whatGetAnswersHeadDoesWithoutTheBody() throws Exception {
     put("/kv/a", "value").is(201);
-    for (Route route : HttpEdge.routes(administration, meters, beat()).routes()) {
+    for (Route route : HttpEdge.routes(administration, meters, heartbeat()).routes()) {
       if (!route.method().equals(HttpMethods.GET)) {
         continue;
       }

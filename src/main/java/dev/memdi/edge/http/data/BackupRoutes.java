@@ -109,7 +109,8 @@ public final class BackupRoutes {
         CopyStream.Head head =
             new CopyStream.Head(shard, shards, copy.revision(), System.currentTimeMillis());
         yield Responses.stream(
-            ContentTypes.APPLICATION_OCTET_STREAM, Source.fromGraph(new CopySource(copy, head)));
+            ContentTypes.APPLICATION_OCTET_STREAM,
+            Source.fromGraph(new SnapshotSource(copy, head)));
       }
     };
   }

@@ -103,7 +103,7 @@ public final class RequestBody {
    * connection before the response.
    */
   private <T> CompletableFuture<T> untilTheEnd(CompletableFuture<T> waiting, Runnable end) {
-    Runnable over = backend.ending().tell(end);
+    Runnable over = backend.ending().whenTriggered(end);
     return waiting.whenComplete((value, failure) -> over.run());
   }
 

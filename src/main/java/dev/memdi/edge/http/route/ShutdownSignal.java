@@ -6,23 +6,23 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Signals the end of the server or of a client to code that waits for it. */
 public final class ShutdownSignal {
   private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
-  private volatile boolean come;
+  private volatile boolean triggered;
 
   /**
    * Runs {@code then} at the end, or at once if it has come. It may run twice.
    *
    * @return cancels the registration
    */
-  public Runnable tell(Runnable then) {
+  public Runnable whenTriggered(Runnable then) {
     waiting.add(then);
-    if (come) {
+    if (triggered) {
       then.run();
     }
     return () -> waiting.remove(then);
   }
 
-  public void come() {
-    come = true;
+  public void trigger() {
+    triggered = true;
     waiting.forEach(Runnable::run);
   }
 }

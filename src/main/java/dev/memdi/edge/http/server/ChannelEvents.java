@@ -30,35 +30,35 @@ final class ChannelEvents extends ChannelDuplexHandler {
    * Checks for activity in each idle timeout. One check would not do: after a pause of the process,
    * it would run before the bytes that have arrived are read.
    */
-  private static final int LOOKS = 4;
+  private static final int CHECKS = 4;
 
   private final AtomicInteger waiting = new AtomicInteger();
   private final Consumer<ByteString> read;
   private final Runnable writable;
-  private final Runnable heardOut;
+  private final Runnable inputClosed;
   private final Runnable closed;
   private final ChannelFlow.Times times;
   private @Nullable Channel channel;
   private @Nullable ScheduledFuture<?> timer;
-  private boolean hungUp;
-  private boolean silent;
-  private int looksSinceItMoved;
+  private boolean outputClosed;
+  private boolean isInputClosed;
+  private int idleChecks;
 
   /**
    * Creates the handler of one channel.
    *
-   * @param heardOut runs when the client has closed its side; it may still read
+   * @param inputClosed runs when the client has closed its side; it may still read
    * @param closed runs when both sides are closed
    */
   ChannelEvents(
       Consumer<ByteString> read,
       Runnable writable,
-      Runnable heardOut,
+      Runnable inputClosed,
       Runnable closed,
       ChannelFlow.Times times) {
     this.read = read;
     this.writable = writable;
-    this.heardOut = heardOut;
+    this.inputClosed = inputClosed;
     this.closed = closed;
     this.times = times;
   }
@@ -70,12 +70,15 @@ final class ChannelEvents extends ChannelDuplexHandler {
       closed.run();
       return;
     }
-    long part = times.idle().toNanos() / LOOKS;
-    timer = context.executor().scheduleWithFixedDelay(this::look, part, part, TimeUnit.NANOSECONDS);
+    long part = times.idle().toNanos() / CHECKS;
+    timer =
+        context
+            .executor()
+            .scheduleWithFixedDelay(this::checkIdle, part, part, TimeUnit.NANOSECONDS);
   }
 
-  private void look() {
-    if (++looksSinceItMoved > LOOKS) {
+  private void checkIdle() {
+    if (++idleChecks > CHECKS) {
       close();
     }
   }
@@ -88,13 +91,13 @@ final class ChannelEvents extends ChannelDuplexHandler {
    * Closes the output, and goes on reading and dropping input. Unread input would reset the
    * connection, and the client might lose the last response.
    */
-  void hangUp() {
+  void closeOutput() {
     Channel ending = Objects.requireNonNull(channel);
     if (!ending.isActive()) {
       return;
     }
-    hungUp = true;
-    if (silent) {
+    outputClosed = true;
+    if (isInputClosed) {
       close();
       return;
     }
@@ -127,10 +130,10 @@ final class ChannelEvents extends ChannelDuplexHandler {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    looksSinceItMoved = 0;
+    idleChecks = 0;
     ByteBuf bytes = (ByteBuf) message;
     try {
-      if (!hungUp) {
+      if (!outputClosed) {
         byte[] copy = new byte[bytes.readableBytes()];
         bytes.readBytes(copy);
         int now = waiting.incrementAndGet();
@@ -148,18 +151,18 @@ final class ChannelEvents extends ChannelDuplexHandler {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
-      silent = true;
-      if (hungUp) {
+      isInputClosed = true;
+      if (outputClosed) {
         close();
       } else {
-        heardOut.run();
+        inputClosed.run();
       }
     }
   }
 
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-    looksSinceItMoved = 0;
+    idleChecks = 0;
     var _ = context.write(message, promise);
   }
 

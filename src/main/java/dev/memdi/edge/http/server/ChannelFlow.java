@@ -31,7 +31,7 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
   private final Channel channel;
   private final Times times;
-  private final Supplier<ByteString> lastWords;
+  private final Supplier<ByteString> finalBytes;
 
   /**
    * Time limits for inactive clients.
@@ -44,12 +44,12 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
 
   /**
    * @param channel does not read by itself yet
-   * @param lastWords supplies the bytes to write after the stream has completed
+   * @param finalBytes supplies the bytes to write after the stream has completed
    */
-  ChannelFlow(Channel channel, Times times, Supplier<ByteString> lastWords) {
+  ChannelFlow(Channel channel, Times times, Supplier<ByteString> finalBytes) {
     this.channel = channel;
     this.times = times;
-    this.lastWords = lastWords;
+    this.finalBytes = finalBytes;
   }
 
   @Override
@@ -78,12 +78,12 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
         new ChannelEvents(
             bytes -> turn.invoke(() -> read(bytes)),
             () -> turn.invoke(this::take),
-            () -> turn.invoke(this::silent),
-            () -> turn.invoke(this::gone),
+            () -> turn.invoke(this::onInputClosed),
+            () -> turn.invoke(this::onClosed),
             times);
     private boolean ended;
-    private boolean silent;
-    private boolean gone;
+    private boolean inputClosed;
+    private boolean closed;
 
     Logic() {
       super(shape);
@@ -100,11 +100,11 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
             @Override
             public void onUpstreamFinish() {
               ended = true;
-              byte[] bytes = lastWords.get().toArrayUnsafe();
+              byte[] bytes = finalBytes.get().toArrayUnsafe();
               var _ =
                   channel
                       .writeAndFlush(Unpooled.wrappedBuffer(bytes))
-                      .addListener(written -> events.hangUp());
+                      .addListener(written -> events.closeOutput());
               completeStage();
             }
           });
@@ -113,7 +113,7 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
           new AbstractOutHandler() {
             @Override
             public void onPull() {
-              hand();
+              pushWaiting();
             }
 
             @Override
@@ -122,7 +122,7 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
               while (waiting.poll() != null) {
                 events.taken();
               }
-              endIfHeardOut();
+              endIfInputIsRead();
             }
           });
     }
@@ -153,34 +153,34 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
       }
       waiting.add(bytes);
       if (isAvailable(out)) {
-        hand();
+        pushWaiting();
       }
     }
 
-    private void hand() {
+    private void pushWaiting() {
       ByteString next = waiting.poll();
       if (next != null) {
         push(out, next);
         events.taken();
-        endIfHeardOut();
+        endIfInputIsRead();
       }
     }
 
-    private void silent() {
-      silent = true;
-      endIfHeardOut();
+    private void onInputClosed() {
+      inputClosed = true;
+      endIfInputIsRead();
     }
 
-    private void gone() {
-      gone = true;
-      scheduleOnce("not heard out", times.linger());
-      endIfHeardOut();
+    private void onClosed() {
+      closed = true;
+      scheduleOnce("linger", times.linger());
+      endIfInputIsRead();
     }
 
-    private void endIfHeardOut() {
-      if (gone && waiting.isEmpty()) {
+    private void endIfInputIsRead() {
+      if (closed && waiting.isEmpty()) {
         completeStage();
-      } else if (silent && waiting.isEmpty()) {
+      } else if (inputClosed && waiting.isEmpty()) {
         complete(out);
       }
     }

@@ -77,7 +77,7 @@ public final class ConnectionStreams {
 
   public RequestPipeline serve(Channel channel) {
     RequestPipeline pipeline = new RequestPipeline(answers.apply(channel), closing, pipelining);
-    Flow.fromGraph(new ChannelFlow(channel, times, pipeline::lastWords))
+    Flow.fromGraph(new ChannelFlow(channel, times, pipeline::finalBytes))
         .statefulMap(
             () -> new RequestLine(pipeline::isIdle, longestTarget),
             (line, bytes) -> Pair.create(line, line.next(bytes)),

@@ -145,7 +145,7 @@ public final class HttpServer {
     for (Channel channel : connections) {
       channel.attr(ANSWERING).get().end();
     }
-    ending.come();
+    ending.trigger();
     return gone(within)
         .thenCompose(over -> {
           for (Channel channel : connections) {

@@ -97,7 +97,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
   }
 
   /** The bytes to send after the last response; empty if that one had {@code Connection: close}. */
-  ByteString lastWords() {
+  ByteString finalBytes() {
     return Objects.requireNonNull(logic).unasked
         ? ShutdownReplies.unasked()
         : ByteString.emptyByteString();
@@ -154,7 +154,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
 
     @Override
     public void postStop() {
-      client.ifPresent(ShutdownSignal::come);
+      client.ifPresent(ShutdownSignal::trigger);
     }
 
     private void take(HttpRequest request) {

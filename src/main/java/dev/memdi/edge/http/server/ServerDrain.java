@@ -26,18 +26,18 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * pause of the whole machine, a duration would have passed in which no request could be read.
  */
 public final class ServerDrain {
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
 
   /** An active client sends its next request within this many checks. */
-  private static final int QUIET_LOOKS = 20;
+  private static final int QUIET_CHECKS = 20;
 
   private final LongSupplier nanos;
   private final Consumer<Runnable> soon;
   private final AtomicInteger underWay = new AtomicInteger();
-  private final AtomicLong moves = new AtomicLong(); // counts requests and responses
+  private final AtomicLong events = new AtomicLong(); // counts requests and responses
   private volatile boolean begun;
 
-  /** {@code soon} runs a task after {@link #LOOK}. */
+  /** {@code soon} runs a task after {@link #CHECK_INTERVAL}. */
   ServerDrain(LongSupplier nanos, Consumer<Runnable> soon) {
     this.nanos = nanos;
     this.soon = soon;
@@ -49,10 +49,11 @@ public final class ServerDrain {
         system.dispatchers().lookup(DispatcherSelector.fromConfig(Settings.DATA_PATH));
     return new ServerDrain(
         System::nanoTime,
-        look ->
+        check ->
             system
                 .scheduler()
-                .scheduleOnce(LOOK, () -> threads.execute(look), system.executionContext()));
+                .scheduleOnce(
+                    CHECK_INTERVAL, () -> threads.execute(check), system.executionContext()));
   }
 
   /** Wraps {@code pipeline} to count its open requests; it must not throw. */
@@ -60,11 +61,11 @@ public final class ServerDrain {
       Function<HttpRequest, CompletionStage<HttpResponse>> pipeline) {
     return request -> {
       underWay.incrementAndGet();
-      moves.incrementAndGet();
+      events.incrementAndGet();
       return pipeline
           .apply(request)
           .whenComplete((_, _) -> {
-            moves.incrementAndGet();
+            events.incrementAndGet();
             underWay.decrementAndGet();
           });
     };
@@ -84,18 +85,18 @@ public final class ServerDrain {
     announce();
     CompletableFuture<Done> over = new CompletableFuture<>();
     long deadline = nanos.getAsLong() + within.toNanos();
-    long seen = moves.get();
-    soon.accept(() -> look(seen, 0, deadline, over));
+    long seen = events.get();
+    soon.accept(() -> check(seen, 0, deadline, over));
     return over;
   }
 
-  private void look(long seen, int quietLooks, long deadline, CompletableFuture<Done> over) {
-    long now = moves.get();
-    int quiet = underWay.get() == 0 && now == seen ? quietLooks + 1 : 0;
-    if (quiet == QUIET_LOOKS || nanos.getAsLong() - deadline >= 0) {
+  private void check(long seen, int quietChecks, long deadline, CompletableFuture<Done> over) {
+    long now = events.get();
+    int quiet = underWay.get() == 0 && now == seen ? quietChecks + 1 : 0;
+    if (quiet == QUIET_CHECKS || nanos.getAsLong() - deadline >= 0) {
       over.complete(Done.getInstance());
     } else {
-      soon.accept(() -> look(now, quiet, deadline, over));
+      soon.accept(() -> check(now, quiet, deadline, over));
     }
   }
 }

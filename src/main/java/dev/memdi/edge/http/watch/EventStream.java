@@ -23,7 +23,7 @@ final class EventStream {
   }
 
   /** A heartbeat: a comment, which clients ignore. */
-  static void beat(StringBuilder out) {
+  static void heartbeat(StringBuilder out) {
     out.append(": beat\n\n");
   }
 

@@ -31,12 +31,12 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Route that streams changes as server-sent events. */
 public final class WatchRoute {
-  private final Duration beat;
+  private final Duration heartbeat;
   private final AtomicInteger watching = new AtomicInteger();
 
-  /** {@code beat} is the heartbeat interval of a watch. */
-  public WatchRoute(Duration beat, MeterRegistry meters) {
-    this.beat = beat;
+  /** {@code heartbeat} is the heartbeat interval of a watch. */
+  public WatchRoute(Duration heartbeat, MeterRegistry meters) {
+    this.heartbeat = heartbeat;
     Gauge.builder("memdi.http.watches", watching, AtomicInteger::get)
         .description("Clients that watch changes over HTTP")
         .register(meters);
@@ -70,7 +70,7 @@ public final class WatchRoute {
             router,
             prefix,
             from,
-            beat,
+            heartbeat,
             watching::addAndGet,
             () -> readable.areTheSame() && isThere(context, keyspace),
             endings);

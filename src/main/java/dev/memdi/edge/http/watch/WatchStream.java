@@ -39,7 +39,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
   private final Router router;
   private final Bytes prefix;
   private final String from;
-  private final Duration beat;
+  private final Duration heartbeat;
   private final IntConsumer watching;
   private final BooleanSupplier allowed;
   private final List<ShutdownSignal> endings;
@@ -53,14 +53,14 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
       Router router,
       Bytes prefix,
       String from,
-      Duration beat,
+      Duration heartbeat,
       IntConsumer watching,
       BooleanSupplier allowed,
       List<ShutdownSignal> endings) {
     this.router = router;
     this.prefix = prefix;
     this.from = from;
-    this.beat = beat;
+    this.heartbeat = heartbeat;
     this.watching = watching;
     this.allowed = allowed;
     this.endings = endings;
@@ -96,12 +96,12 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
   final class Logic extends TimerGraphStageLogic {
     private final WatchPositions positions = begin();
     private final Deque<Integer> idle = new ArrayDeque<>();
-    private final Deque<WatchPage> pieces = new ArrayDeque<>();
+    private final Deque<WatchPage> pages = new ArrayDeque<>();
     private final AsyncCallback<Changes> arrived = createAsyncCallback(this::arrived);
     private final AsyncCallback<Done> end = createAsyncCallback(done -> completeStage());
     private final List<Runnable> over = new ArrayList<>();
     private boolean opened;
-    private boolean tokenTold;
+    private boolean tokenSent;
     private boolean unsentPosition;
 
     Logic() {
@@ -124,9 +124,9 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
       for (int shard = 0; shard < positions.shards(); shard++) {
         idle.add(shard);
       }
-      scheduleWithFixedDelay("beat", beat, beat);
+      scheduleWithFixedDelay("beat", heartbeat, heartbeat);
       for (ShutdownSignal ending : endings) {
-        over.add(ending.tell(() -> end.invoke(Done.getInstance())));
+        over.add(ending.whenTriggered(() -> end.invoke(Done.getInstance())));
       }
     }
 
@@ -142,7 +142,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
         completeStage();
       } else if (isAvailable(out)) {
         StringBuilder frames = new StringBuilder();
-        EventStream.beat(frames);
+        EventStream.heartbeat(frames);
         push(frames);
       }
     }
@@ -162,12 +162,12 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
 
     private void arrived(Changes changes) {
       int shard = changes.shard();
-      WatchPage piece = new WatchPage(changes, router.keyspace().first() + shard);
-      if (positions.of(shard) == 0 || piece.isDone()) {
-        unsentPosition |= positions.advance(shard, piece.end());
+      WatchPage page = new WatchPage(changes, router.keyspace().first() + shard);
+      if (positions.of(shard) == 0 || page.isDone()) {
+        unsentPosition |= positions.advance(shard, page.end());
         idle.add(shard);
       } else {
-        pieces.add(piece);
+        pages.add(page);
       }
       if (isAvailable(out)) {
         ask();
@@ -181,19 +181,19 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
         completeStage();
         return;
       }
-      boolean tokenDue = !tokenTold && positions.known(); // a resume needs one
-      if (opened && pieces.isEmpty() && !tokenDue) {
+      boolean tokenDue = !tokenSent && positions.known(); // a resume needs one
+      if (opened && pages.isEmpty() && !tokenDue) {
         return;
       }
       StringBuilder frames = new StringBuilder();
-      while (!pieces.isEmpty() && frames.length() < FRAMES_CHARS) {
-        WatchPage piece = pieces.element();
-        piece.writeNext(positions, frames);
+      while (!pages.isEmpty() && frames.length() < FRAMES_CHARS) {
+        WatchPage page = pages.element();
+        page.writeNext(positions, frames);
         unsentPosition = false;
-        tokenTold = true;
-        if (piece.isDone()) {
-          unsentPosition |= positions.advance(piece.shard(), piece.end());
-          idle.add(pieces.remove().shard());
+        tokenSent = true;
+        if (page.isDone()) {
+          unsentPosition |= positions.advance(page.shard(), page.end());
+          idle.add(pages.remove().shard());
         }
       }
       push(frames);
@@ -212,7 +212,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
       whole.append(frames);
       if (unsentPosition && positions.known()) {
         unsentPosition = false;
-        tokenTold = true;
+        tokenSent = true;
         EventStream.position(whole, positions.token());
       }
       if (!whole.isEmpty()) {
@@ -229,14 +229,14 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
   private static final class WatchPage {
     private final Changes changes;
     private final int number;
-    private boolean gapTold;
+    private boolean gapSent;
     private int sent;
 
     /** {@code number} is the shard's number in the cluster. */
     WatchPage(Changes changes, int number) {
       this.changes = changes;
       this.number = number;
-      this.gapTold = !changes.gap();
+      this.gapSent = !changes.gap();
     }
 
     int shard() {
@@ -249,7 +249,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
     }
 
     boolean isDone() {
-      return gapTold && sent == changes.events().size();
+      return gapSent && sent == changes.events().size();
     }
 
     /**
@@ -257,8 +257,8 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
      * continues exactly after it.
      */
     void writeNext(WatchPositions positions, StringBuilder out) {
-      if (!gapTold) {
-        gapTold = true;
+      if (!gapSent) {
+        gapSent = true;
         long asked = positions.of(changes.shard());
         positions.move(changes.shard(), changes.from());
         EventStream.gap(out, positions.token(), number, asked, changes.from());

@@ -144,7 +144,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
   }
 
   Stream<Route> routes() {
-    return HttpEdge.routes(administration, meters, beat()).routes().stream();
+    return HttpEdge.routes(administration, meters, heartbeat()).routes().stream();
   }
 
   @ParameterizedTest

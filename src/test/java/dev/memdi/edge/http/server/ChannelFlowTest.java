@@ -71,7 +71,7 @@ class ChannelFlowTest {
   /** A connection that is served by {@code flow}; what that materializes to. */
   private <M> M connect(
       ChannelFlow.Times times,
-      String lastWords,
+      String finalBytes,
       Consumer<Channel> then,
       Flow<ByteString, ByteString, M> flow)
       throws Exception {
@@ -93,7 +93,7 @@ class ChannelFlowTest {
                     running.complete(
                         Flow.fromGraph(
                                 new ChannelFlow(
-                                    channel, times, () -> ByteString.fromString(lastWords)))
+                                    channel, times, () -> ByteString.fromString(finalBytes)))
                             .joinMat(flow, Keep.right())
                             .withAttributes(ActorAttributes.dispatcher(Settings.DATA_PATH))
                             .run(SystemMaterializer.get(system).materializer()));

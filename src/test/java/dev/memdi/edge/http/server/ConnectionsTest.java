@@ -193,7 +193,7 @@ public class ConnectionsTest extends HttpEdgeFixture {
                 administration,
                 FixedAccess.OPEN,
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
-                beat())
+                heartbeat())
             .toCompletableFuture();
     assertThat(second)
         .failsWithin(Duration.ofSeconds(20))
@@ -242,7 +242,7 @@ public class ConnectionsTest extends HttpEdgeFixture {
       assertThat(client.answer().status()).isEqualTo("HTTP/1.1 200 OK");
       long begun = System.nanoTime();
       while (System.nanoTime() - begun < Duration.ofSeconds(3).toNanos()) {
-        assertThat(client.line()).isNotNull(); // a beat every 50 ms
+        assertThat(client.line()).isNotNull(); // a heartbeat every 50 ms
       }
       assertThat(client.socket.getInputStream().read()).isNotNegative();
     }

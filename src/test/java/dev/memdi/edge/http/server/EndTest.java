@@ -45,7 +45,7 @@ class EndTest {
   }
 
   @AfterEach
-  void hangUp() throws Exception {
+  void closeOutput() throws Exception {
     client.close();
     server.terminate(Duration.ZERO).toCompletableFuture().get(30, TimeUnit.SECONDS);
   }

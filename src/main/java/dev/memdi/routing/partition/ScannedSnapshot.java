@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * collections. Another node reads one page after the other, so each page is as of its own time.
  * Nothing is kept between them.
  */
-final class ScannedCopy implements ShardCopy {
+final class ScannedSnapshot implements ShardCopy {
   private static final int PAGE = 5_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -40,7 +40,7 @@ final class ScannedCopy implements ShardCopy {
   /**
    * @param partition executes requests
    */
-  ScannedCopy(BiConsumer<Request, Consumer<Outcome>> partition) {
+  ScannedSnapshot(BiConsumer<Request, Consumer<Outcome>> partition) {
     this.partition = partition;
   }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With a clock that stands still. */
-class FirstByteTest {
+class TlsDetectorTest {
   private static final int NOTHING = -1;
 
   @TempDir Path directory;
@@ -32,7 +32,7 @@ class FirstByteTest {
     channel
         .pipeline()
         .addLast(
-            new FirstByte(
+            new TlsDetector(
                 Certificates.read(settings, InstantSource.system()).current().clients(),
                 slowTasks::add,
                 settings.tls().nodeName(),

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-class ScannedCopyTest {
+class ScannedSnapshotTest {
   private static final List<String> VALUES = List.of("a", "c", "e");
   private static final List<String> ALL = List.of("a", "b", "c", "d", "e");
   private static final List<String> MEMBERS = List.of("x", "y");
@@ -59,7 +59,7 @@ class ScannedCopyTest {
 
   @Test
   void copyHasAllValuesAndThenAllCollections() {
-    ScannedCopy copy = new ScannedCopy(ScannedCopyTest::execute);
+    ScannedSnapshot copy = new ScannedSnapshot(ScannedSnapshotTest::execute);
     List<String> found = new ArrayList<>();
     boolean[] last = {false};
     while (!last[0]) {
@@ -81,8 +81,8 @@ class ScannedCopyTest {
 
   @Test
   void copyIsLostIfNobodyAnswers() {
-    ScannedCopy copy =
-        new ScannedCopy((request, whenDone) -> whenDone.accept(new Outcome.Unknown("")));
+    ScannedSnapshot copy =
+        new ScannedSnapshot((request, whenDone) -> whenDone.accept(new Outcome.Unknown("")));
     copy.next(next -> assertThat(next).isInstanceOf(ShardCopy.Next.Lost.class));
   }
 }

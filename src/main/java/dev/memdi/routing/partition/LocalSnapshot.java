@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * A copy of a partition on this node. It is released when it is closed, when nothing was asked of
  * it for {@link #IDLE}, and after {@link #LONGEST}. Thread-safe.
  */
-final class LocalCopy implements ShardCopy {
+final class LocalSnapshot implements ShardCopy {
   /** The most that may be open at once: each may grow to the size of the partition. */
   static final int MOST = 4;
 
@@ -28,7 +28,7 @@ final class LocalCopy implements ShardCopy {
   /**
    * @param whenClosed runs once
    */
-  LocalCopy(PartitionCopy copy, ActorSystem<?> system, Runnable whenClosed) {
+  LocalSnapshot(PartitionCopy copy, ActorSystem<?> system, Runnable whenClosed) {
     this.copy = Optional.of(copy);
     this.system = system;
     this.whenClosed = whenClosed;

@@ -25,12 +25,12 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * one page after the other on demand. Stops when the copy is closed, or when the edge has asked for
  * nothing for {@link #IDLE}.
  */
-final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
+final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> {
   /** Interval between repeated questions that have no answer. */
-  static final Duration AGAIN = Duration.ofMillis(500);
+  static final Duration RETRY = Duration.ofMillis(500);
 
   /** Delay before asking a leader that a rejection has just named. */
-  static final Duration SOON = Duration.ofMillis(50);
+  static final Duration REDIRECT_DELAY = Duration.ofMillis(50);
 
   /** Gives up after this number of attempts. */
   static final int MOST_ATTEMPTS = 20;
@@ -40,17 +40,17 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
 
   sealed interface Command {}
 
-  private record Told(SnapshotExporter.Reply told) implements Command {}
+  private record Reply(SnapshotExporter.Reply told) implements Command {}
 
   private record Rejected(RejectedBurst rejected) implements Command {}
 
-  private record Want(Consumer<ShardCopy.Next> whenDone) implements Command {}
+  private record NextPage(Consumer<ShardCopy.Next> whenDone) implements Command {}
 
   private record Close() implements Command {}
 
-  private record Again() implements Command {}
+  private record Retry() implements Command {}
 
-  private record Soon() implements Command {}
+  private record FollowRedirect() implements Command {}
 
   private record Idle() implements Command {}
 
@@ -58,7 +58,7 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
   private final ReplicaRefs refs;
   private final Deque<Peer> candidates;
   private final TimerScheduler<Command> timers;
-  private final ActorRef<SnapshotExporter.Reply> toldTo;
+  private final ActorRef<SnapshotExporter.Reply> repliesTo;
   private final ActorRef<RejectedBurst> rejectionsTo;
   private Optional<Consumer<ShardCopy.Opening>> opening;
   private Optional<Consumer<ShardCopy.Next>> wanted = Optional.empty();
@@ -66,7 +66,7 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
   private long from;
   private int attempts;
 
-  private CopyDownload(
+  private SnapshotDownload(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       int shard,
@@ -78,10 +78,10 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
     this.refs = refs;
     this.timers = timers;
     this.candidates = new ArrayDeque<>(candidates);
-    this.toldTo = context.messageAdapter(SnapshotExporter.Reply.class, Told::new);
+    this.repliesTo = context.messageAdapter(SnapshotExporter.Reply.class, Reply::new);
     this.rejectionsTo = context.messageAdapter(RejectedBurst.class, Rejected::new);
     this.opening = Optional.of(whenDone);
-    timers.startTimerWithFixedDelay(Again.class, new Again(), AGAIN, AGAIN);
+    timers.startTimerWithFixedDelay(Retry.class, new Retry(), RETRY, RETRY);
     ask();
   }
 
@@ -93,7 +93,7 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
       int shard, ReplicaRefs refs, List<Peer> candidates, Consumer<ShardCopy.Opening> whenDone) {
     return Behaviors.withTimers(timers ->
         Behaviors.setup(
-            context -> new CopyDownload(context, timers, shard, refs, candidates, whenDone)));
+            context -> new SnapshotDownload(context, timers, shard, refs, candidates, whenDone)));
   }
 
   @Override
@@ -103,25 +103,25 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
 
   private Behavior<Command> on(Command command) {
     return switch (command) {
-      case Told(SnapshotExporter.Opened opened) -> opened(opened);
-      case Told(SnapshotExporter.Page piece) -> arrived(piece);
+      case Reply(SnapshotExporter.Opened opened) -> opened(opened);
+      case Reply(SnapshotExporter.Page piece) -> arrived(piece);
       case Rejected(RejectedBurst rejected) -> rejected(rejected.reason());
-      case Want(Consumer<ShardCopy.Next> whenDone) -> {
+      case NextPage(Consumer<ShardCopy.Next> whenDone) -> {
         wanted = Optional.of(whenDone);
         timers.cancel(Idle.class);
-        timers.startTimerWithFixedDelay(Again.class, new Again(), AGAIN, AGAIN);
+        timers.startTimerWithFixedDelay(Retry.class, new Retry(), RETRY, RETRY);
         attempts = 0;
         ask();
         yield this;
       }
-      case Again() -> {
+      case Retry() -> {
         if (++attempts >= MOST_ATTEMPTS) {
           yield giveUp();
         }
         ask();
         yield this;
       }
-      case Soon() -> {
+      case FollowRedirect() -> {
         if (opening.isPresent()) {
           ask();
         }
@@ -138,12 +138,12 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
 
   private void ask() {
     if (reader.isPresent()) {
-      reader.get().tell(new SnapshotExporter.Pull(from, toldTo));
+      reader.get().tell(new SnapshotExporter.Pull(from, repliesTo));
       return;
     }
     Peer next = candidates.removeFirst();
     candidates.addLast(next);
-    refs.replicator(next).tell(new Replicator.OpenSnapshot(attempts, toldTo, rejectionsTo));
+    refs.replicator(next).tell(new Replicator.OpenSnapshot(attempts, repliesTo, rejectionsTo));
   }
 
   private Behavior<Command> opened(SnapshotExporter.Opened opened) {
@@ -154,7 +154,7 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
       return this;
     }
     reader = Optional.of(opened.reader());
-    rest();
+    awaitDemand();
     ActorRef<Command> self = getContext().getSelf();
     opening.get().accept(new ShardCopy.Opening.Opened(handle(opened.revision(), self)));
     opening = Optional.empty();
@@ -170,7 +170,7 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
 
       @Override
       public void next(Consumer<ShardCopy.Next> whenDone) {
-        pull.tell(new Want(whenDone));
+        pull.tell(new NextPage(whenDone));
       }
 
       @Override
@@ -197,7 +197,7 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
           leader.ifPresent(peer -> {
             candidates.remove(peer);
             candidates.addFirst(peer);
-            timers.startSingleTimer(Soon.class, new Soon(), SOON);
+            timers.startSingleTimer(FollowRedirect.class, new FollowRedirect(), REDIRECT_DELAY);
           });
     }
     return this;
@@ -210,14 +210,14 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
     Consumer<ShardCopy.Next> whenDone = wanted.get();
     wanted = Optional.empty();
     from = piece.next();
-    rest();
+    awaitDemand();
     whenDone.accept(new ShardCopy.Next.Page(piece.entries(), piece.collections(), piece.last()));
     return this;
   }
 
   /** Stops repeating until the edge asks for more. */
-  private void rest() {
-    timers.cancel(Again.class);
+  private void awaitDemand() {
+    timers.cancel(Retry.class);
     timers.startSingleTimer(Idle.class, new Idle(), IDLE);
   }
 
@@ -227,7 +227,7 @@ final class CopyDownload extends AbstractBehavior<CopyDownload.Command> {
             new ShardCopy.Opening.Refused(
                 new Refusal.Unavailable(
                     "no leader of shard %d answered within %d seconds"
-                        .formatted(shard, AGAIN.multipliedBy(MOST_ATTEMPTS).toSeconds())))));
+                        .formatted(shard, RETRY.multipliedBy(MOST_ATTEMPTS).toSeconds())))));
     wanted.ifPresent(whenDone ->
         whenDone.accept(
             new ShardCopy.Next.Lost(

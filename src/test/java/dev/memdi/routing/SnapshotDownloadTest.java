@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** An edge's end of a copy, between two nodes on each of which the replicator is a probe. */
 @Timeout(120)
-class CopyDownloadTest {
+class SnapshotDownloadTest {
   private static final OneNode HERE = new OneNode(new NodeId("a", 1));
   private static final OneNode THERE = new OneNode(new NodeId("b", 2));
 
@@ -40,9 +40,9 @@ class CopyDownloadTest {
   private String pull = "none yet";
 
   private void pull(Peer... candidates) {
-    ActorRef<CopyDownload.Command> started =
+    ActorRef<SnapshotDownload.Command> started =
         HERE.kit.spawn(
-            CopyDownload.create(
+            SnapshotDownload.create(
                 0,
                 new ReplicaRefs(HERE.kit.system(), 0),
                 List.of(candidates),

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * protocol begins with the byte of a TLS handshake. Whoever says nothing is disconnected, or served
  * without TLS where that is allowed.
  */
-final class FirstByte extends ByteToMessageDecoder {
+final class TlsDetector extends ByteToMessageDecoder {
   private static final int HANDSHAKE = 22;
   private static final int SILENT_SECONDS = 30;
 
@@ -50,7 +50,7 @@ final class FirstByte extends ByteToMessageDecoder {
    * @param handshakes does the slow parts of handshakes, which would hold up the event loop
    * @param refusal the answer to a client without TLS; empty if it is served
    */
-  FirstByte(
+  TlsDetector(
       SslContext context,
       Executor handshakes,
       String nodeName,

@@ -16,14 +16,14 @@ import org.apache.pekko.util.ByteString;
  * Source of the bytes of one shard copy. It requests a page only when the client takes bytes, so it
  * holds at most one. If the copy is lost, the stream fails and the response stays incomplete.
  */
-final class CopySource extends GraphStage<SourceShape<ByteString>> {
-  private final Outlet<ByteString> out = Outlet.create("CopySource.out");
+final class SnapshotSource extends GraphStage<SourceShape<ByteString>> {
+  private final Outlet<ByteString> out = Outlet.create("SnapshotSource.out");
   private final SourceShape<ByteString> shape = SourceShape.of(out);
   private final ShardCopy copy;
   private final CopyStream.Head head;
 
   /** Closes {@code copy} when the client has read all of it or has disconnected. */
-  CopySource(ShardCopy copy, CopyStream.Head head) {
+  SnapshotSource(ShardCopy copy, CopyStream.Head head) {
     this.copy = copy;
     this.head = head;
   }
