@@ -65,7 +65,7 @@ public final class ClusterRoutes {
         query(
             "/cluster/operations",
             Need.OPERATE,
-            context -> context.orders().operations(fromRevision(context)),
+            context -> context.commands().operations(fromRevision(context)),
             (context, operations) -> OperationsJson.of(operations, fromRevision(context)),
             "from"),
         query(
@@ -83,7 +83,7 @@ public final class ClusterRoutes {
         query(
             "/cluster/moves",
             Need.STATUS,
-            context -> context.orders().moves(),
+            context -> context.commands().moves(),
             (context, moves) -> MovesJson.of(moves, keyspaceOf(context))),
         query(
             "/cluster/load",
@@ -105,11 +105,12 @@ public final class ClusterRoutes {
         command(
             DELETE,
             "/cluster/moves/{n}",
-            context -> context.orders().takeBackMove(context.path().shard())),
+            context -> context.commands().takeBackMove(context.path().shard())),
         command(DELETE, node, ClusterRoutes::remove, "gone"),
-        command(POST, node + "/stop", context -> context.orders().stopNode(name(context))),
-        command(POST, node + "/drain", context -> context.orders().drainNode(name(context))),
-        command(DELETE, node + "/drain", context -> context.orders().takeBackDrain(name(context))),
+        command(POST, node + "/stop", context -> context.commands().stopNode(name(context))),
+        command(POST, node + "/drain", context -> context.commands().drainNode(name(context))),
+        command(
+            DELETE, node + "/drain", context -> context.commands().takeBackDrain(name(context))),
         command(POST, "/cluster/catalog/rebuild", context -> admin(context).rebuildCatalog()));
   }
 
@@ -176,14 +177,14 @@ public final class ClusterRoutes {
             .orElseThrow(() -> Rejection.invalid("parameter 'shard' is missing or no shard"));
     String from = node(context, "from", "whose replica moves");
     String to = node(context, "to", "that gets it");
-    return context.orders().moveReplica(shard, from, to);
+    return context.commands().moveReplica(shard, from, to);
   }
 
   private static CompletionStage<Verdict> remove(RequestContext context) {
     String name = name(context);
     return context.flag("gone")
         ? admin(context).removeGoneNode(name)
-        : context.orders().removeNode(name);
+        : context.commands().removeNode(name);
   }
 
   private static String node(RequestContext context, String parameter, String which) {

@@ -67,8 +67,9 @@ public final class KeyspaceRoutes {
         command(
             DELETE,
             TEMPLATE + "/quota",
-            context -> context.orders().limitKeyspace(context.path().text(), Quota.NONE)),
-        command(DELETE, TEMPLATE, context -> context.orders().dropKeyspace(context.path().text())));
+            context -> context.commands().limitKeyspace(context.path().text(), Quota.NONE)),
+        command(
+            DELETE, TEMPLATE, context -> context.commands().dropKeyspace(context.path().text())));
   }
 
   private static KeyspacesJson list(RequestContext context, Map<String, List<String>> unused) {
@@ -86,8 +87,8 @@ public final class KeyspaceRoutes {
 
   private static CompletionStage<Verdict> create(RequestContext context) {
     return context.choice("mode", Mode.LEADER) == Mode.LEADERLESS
-        ? context.orders().createKeyspace(leaderless(context))
-        : context.orders().createKeyspace(wanted(context));
+        ? context.commands().createKeyspace(leaderless(context))
+        : context.commands().createKeyspace(wanted(context));
   }
 
   private static String name(RequestContext context) {
@@ -196,6 +197,6 @@ public final class KeyspaceRoutes {
       throw Rejection.invalid(
           "give a limit, such as %s=1GiB; DELETE takes the quota away".formatted(BYTES));
     }
-    return context.orders().limitKeyspace(context.path().text(), quota);
+    return context.commands().limitKeyspace(context.path().text(), quota);
   }
 }

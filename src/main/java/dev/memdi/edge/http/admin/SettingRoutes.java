@@ -31,7 +31,7 @@ public final class SettingRoutes {
         query(
             "/cluster/settings",
             Need.STATUS,
-            context -> context.orders().settings(),
+            context -> context.commands().settings(),
             (_, settings) -> SettingsJson.of(settings)),
         new Route(PUT, TEMPLATE, Need.OPERATE, Set.of("timeout"), SettingRoutes::put),
         command(DELETE, TEMPLATE, context -> change(context, Optional.empty())));
@@ -59,6 +59,6 @@ public final class SettingRoutes {
   }
 
   private static CompletionStage<Verdict> change(RequestContext context, Optional<String> value) {
-    return context.orders().changeSetting(context.path().text(), value);
+    return context.commands().changeSetting(context.path().text(), value);
   }
 }

@@ -252,7 +252,7 @@ public final class RequestContext {
    * The administration for orders that need the catalog. They end a little before the request's
    * timeout, so that the client learns what they have waited for.
    */
-  public Administration orders() {
+  public Administration commands() {
     Duration patience = sending().patience;
     Duration margin = Collections.min(List.of(patience.dividedBy(5), LONGEST_MARGIN));
     return node.administration().within(patience.minus(margin));
