@@ -23,7 +23,7 @@ class CatalogFileIT {
   void aNodeAloneKnowsTheSettingsAndADamagedCopyIsReadAgain() throws Exception {
     Node first = CLUSTER.nodes().getFirst();
     Node last = CLUSTER.nodes().getLast();
-    Orders.give(first, "PUT", SETTING, "1KiB");
+    CatalogCommands.give(first, "PUT", SETTING, "1KiB");
     for (Node node : CLUSTER.nodes()) {
       Await.until(
           "the setting in the file of " + node,

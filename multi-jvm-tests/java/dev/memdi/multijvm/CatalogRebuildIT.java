@@ -29,7 +29,7 @@ class CatalogRebuildIT {
   void itIsRebuiltFromACopyAndNodesThatAreFoundLaterKeepTheirDataAndFollow() throws Exception {
     Node first = CLUSTER.nodes().getFirst();
     List<Node> lost = CLUSTER.without(first);
-    Orders.give(first, "PUT", VALUE, "512KiB");
+    CatalogCommands.give(first, "PUT", VALUE, "512KiB");
     Path copy = first.data().resolve("catalog");
     Await.until(
         "a copy on the disk of " + first,
@@ -51,7 +51,7 @@ class CatalogRebuildIT {
           return Await.unless(
               said.contains("was rebuilt from the cached catalog of " + first), said);
         });
-    Orders.give(first, "PUT", TIMEOUT, "9s");
+    CatalogCommands.give(first, "PUT", TIMEOUT, "9s");
     present.forEach(node -> awaitSetting(node, "512KiB"));
     present.forEach(node -> awaitSetting(node, "9s"));
     Await.until(
@@ -69,7 +69,7 @@ class CatalogRebuildIT {
       awaitSetting(found, "9s");
       assertThat(found.said()).contains("the catalog was rebuilt: following generation");
     }
-    Orders.give(lost.getFirst(), "PUT", TIMEOUT, "8s");
+    CatalogCommands.give(lost.getFirst(), "PUT", TIMEOUT, "8s");
     for (Node node : CLUSTER.nodes()) {
       awaitSetting(node, "8s");
       awaitValue(node, "carts", "new");

@@ -31,11 +31,11 @@ class CreatedKeyspacesIT {
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(1).on(new PlainDisks());
 
   private static void create(Node node, String name, String settings) {
-    Orders.create(node, name, settings, CLUSTER.nodes());
+    CatalogCommands.create(node, name, settings, CLUSTER.nodes());
   }
 
   private static void drop(Node node, String name) {
-    Orders.delete(node, "/cluster/keyspaces/" + name + "?timeout=10s");
+    CatalogCommands.delete(node, "/cluster/keyspaces/" + name + "?timeout=10s");
   }
 
   private static String count(Node node, String keyspace) throws Exception {
@@ -53,7 +53,7 @@ class CreatedKeyspacesIT {
   }
 
   /** The first conditional write to a leaderless keyspace creates the shard that decides them. */
-  private static void awaitReferee(int port, String keyspace) {
+  private static void awaitSequencer(int port, String keyspace) {
     Await.until(
         "the referee of " + keyspace,
         () -> {
@@ -83,7 +83,7 @@ class CreatedKeyspacesIT {
     private final SortedSet<String> acknowledged = new ConcurrentSkipListSet<>();
     private final AtomicInteger last = new AtomicInteger();
     private final Thread thread = Thread.ofVirtual().unstarted(this::run);
-    private final Pace pace = new Pace();
+    private final ClientThrottle pace = new ClientThrottle();
     private volatile boolean over;
 
     Writer(String keyspace) {
@@ -241,7 +241,7 @@ class CreatedKeyspacesIT {
     assertThat(first.send("GET", "/kv/k?keyspace=brief").body()).isEqualTo("v");
     assertThat(redis(port, "GET k")).containsExactly("$-1", "+OK");
     create(last, "presence", "mode=leaderless");
-    awaitReferee(port, "presence");
+    awaitSequencer(port, "presence");
     assertThat(
             redis(
                 port,

@@ -24,7 +24,7 @@ final class CuttableWiring implements Wiring {
   private final List<String> nodes = new ArrayList<>();
   private final Map<String, Integer> ports = new TreeMap<>();
   private final Map<String, Integer> linkPorts = new TreeMap<>();
-  private final List<Wire> wires = new ArrayList<>();
+  private final List<CuttableProxy> wires = new ArrayList<>();
   private Path folder = Path.of("");
 
   /**
@@ -49,8 +49,8 @@ final class CuttableWiring implements Wiring {
         hosts.append(from.equals(to) ? SELF : between(from, to)).append(' ').append(to);
         hosts.append('\n');
         if (!from.equals(to)) {
-          wires.add(Wire.open(from, to, between(from, to), SELF, ports.get(to)));
-          wires.add(Wire.open(from, to, between(from, to), SELF, linkPorts.get(to)));
+          wires.add(CuttableProxy.open(from, to, between(from, to), SELF, ports.get(to)));
+          wires.add(CuttableProxy.open(from, to, between(from, to), SELF, linkPorts.get(to)));
         }
       }
       Files.writeString(hosts(from), hosts);
@@ -83,22 +83,25 @@ final class CuttableWiring implements Wiring {
 
   /** No byte gets from this node to the others, or from the others to it. */
   void isolate(Node node) {
-    wires.stream().filter(wire -> wire.isOf(node.name())).forEach(Wire::cut);
+    wires.stream().filter(wire -> wire.isOf(node.name())).forEach(CuttableProxy::cut);
   }
 
   /** All wires are whole again; what was sent meanwhile arrives, as TCP would have it. */
   void heal() {
-    wires.forEach(Wire::mend);
+    wires.forEach(CuttableProxy::heal);
   }
 
   /** How many bytes the others have sent to a node so far. */
   long sentTo(Node node) {
-    return wires.stream().filter(wire -> wire.isTo(node.name())).mapToLong(Wire::carried).sum();
+    return wires.stream()
+        .filter(wire -> wire.isTo(node.name()))
+        .mapToLong(CuttableProxy::carried)
+        .sum();
   }
 
   @Override
   public void close() {
-    wires.forEach(Wire::close);
+    wires.forEach(CuttableProxy::close);
     wires.clear();
     nodes.clear();
     ports.clear();

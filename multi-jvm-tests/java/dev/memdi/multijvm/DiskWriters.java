@@ -50,7 +50,7 @@ final class DiskWriters {
     }
   }
 
-  private final Pace pace = new Pace();
+  private final ClientThrottle pace = new ClientThrottle();
   private final List<Writer> writers = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
 

@@ -18,8 +18,8 @@ import dev.memdi.linearizability.CheckerRules;
 import dev.memdi.linearizability.HistoryRecorder;
 import dev.memdi.linearizability.Linearizability;
 import dev.memdi.linearizability.Verdict;
-import dev.memdi.multijvm.Troubles.Failure;
-import dev.memdi.multijvm.Troubles.Trouble;
+import dev.memdi.multijvm.FailedRequests.Failure;
+import dev.memdi.multijvm.FailedRequests.Trouble;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -63,14 +63,14 @@ final class HttpClients implements AutoCloseable {
   private final List<Node> nodes;
   private final List<Thread> threads = new ArrayList<>();
   private final HistoryRecorder recorder = HistoryRecorder.shared(System::nanoTime);
-  private final Ledger ledger = new Ledger(run);
+  private final WriteOnceKeys ledger = new WriteOnceKeys(run);
   private final AtomicLong wants = new AtomicLong();
   private final AtomicInteger processes = new AtomicInteger();
   private final Map<Node, Long> done = new ConcurrentHashMap<>();
   private final Set<Node> troubled = ConcurrentHashMap.newKeySet();
   private final Set<Node> starting = ConcurrentHashMap.newKeySet();
-  private final Troubles troubles = new Troubles();
-  private final Pace pace = new Pace();
+  private final FailedRequests troubles = new FailedRequests();
+  private final ClientThrottle pace = new ClientThrottle();
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
@@ -184,7 +184,7 @@ final class HttpClients implements AutoCloseable {
   }
 
   private void work(SplittableRandom random) {
-    Intentions intentions = new Intentions(run, random, wants);
+    ClientOperations intentions = new ClientOperations(run, random, wants);
     try {
       while (!stopped) {
         pace.pause();
@@ -266,7 +266,7 @@ final class HttpClients implements AutoCloseable {
     try {
       answer =
           http.send(
-              HttpForm.request(node, operation, cluster.ack(), timeout),
+              HttpMapping.request(node, operation, cluster.ack(), timeout),
               HttpResponse.BodyHandlers.ofByteArray());
     } catch (ConnectException | HttpConnectTimeoutException e) {
       return new Answer(
@@ -277,7 +277,7 @@ final class HttpClients implements AutoCloseable {
       return new Answer(new Outcome.Unknown(e.toString()), Failure.NO_ANSWER);
     }
     return new Answer(
-        HttpForm.outcome(operation, answer), Failure.of(answer.statusCode(), begun, timeout));
+        HttpMapping.outcome(operation, answer), Failure.of(answer.statusCode(), begun, timeout));
   }
 
   /** Lets the clients end what they are at; then what they saw must make sense. */

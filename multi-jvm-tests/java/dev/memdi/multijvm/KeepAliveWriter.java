@@ -48,7 +48,7 @@ final class KeepAliveWriter extends Thread {
     long heardSince = System.nanoTime(); // the answer came later than this
     for (int i = 1; ; i++) {
       Operation.Set set = Operation.Set.of(Key.utf8(prefix + "-" + i), Bytes.utf8("value " + i));
-      HttpRequest request = HttpForm.request(node, set, Ack.QUORUM, TIMEOUT);
+      HttpRequest request = HttpMapping.request(node, set, Ack.QUORUM, TIMEOUT);
       sentAt = System.nanoTime();
       try {
         HttpResponse<Void> answer = http.send(noting(request), BodyHandlers.discarding());

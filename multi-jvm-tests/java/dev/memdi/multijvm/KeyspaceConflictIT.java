@@ -19,7 +19,7 @@ class KeyspaceConflictIT {
   void aRollingRestartEndsAtTheFirstNodeAndNothingIsLost() throws Exception {
     Node first = CLUSTER.nodes().getFirst();
     Node other = CLUSTER.nodes().getLast();
-    Orders.create(first, "carts", "mode=leader", CLUSTER.nodes());
+    CatalogCommands.create(first, "carts", "mode=leader", CLUSTER.nodes());
     assertThat(first.send("PUT", KEY, BodyPublishers.ofString("apples")).statusCode())
         .isEqualTo(201);
 

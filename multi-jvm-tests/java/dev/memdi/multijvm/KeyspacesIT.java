@@ -29,7 +29,7 @@ class KeyspacesIT {
   }
 
   @Test
-  void allNodesAtOnceTheOneOnDiskComesBackAndTheOneInMemoryBeginsAnew() throws Exception {
+  void afterAKillOfAllTheKeyspaceOnDiskRecoversAndTheOneInMemoryIsEmpty() throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       Node first = CLUSTER.nodes().getFirst();
       for (int i = 0; i < KEYS; i++) {

@@ -49,14 +49,14 @@ class LaggingDisksIT {
 
   @Test
   @Order(2)
-  void allAreStoppedInOrderAndNothingIsMissingButAfterAKillOfAllTheyWait() throws Exception {
+  void gracefulStopOfAllLosesNothingButAfterAKillOfAllTheShardsWait() throws Exception {
     Node first = CLUSTER.nodes().getFirst();
     assertThat(first.send("PUT", "/kv/kept?timeout=20s").statusCode()).isBetween(200, 299);
-    stopAllInOrder();
+    stopAllGracefully();
     killAllAndLetThemGoOn(first);
   }
 
-  private static void stopAllInOrder() throws Exception {
+  private static void stopAllGracefully() throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       Node.terminateAtOnce(CLUSTER.nodes());
       Node.startAtOnce(CLUSTER.nodes());

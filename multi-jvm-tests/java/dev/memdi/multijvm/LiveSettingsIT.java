@@ -17,11 +17,11 @@ class LiveSettingsIT {
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(1);
 
   @Test
-  void whatIsSetAtOneNodeHoldsOnAllAndAfterARestartUntilItIsTakenBack() throws Exception {
+  void settingAppliesToAllNodesAndSurvivesARestartUntilItIsReset() throws Exception {
     Node first = CLUSTER.nodes().getFirst();
     Node last = CLUSTER.nodes().getLast();
-    Orders.give(first, "PUT", LARGEST, "1KiB");
-    Orders.give(first, "PUT", TIMEOUT, "9s");
+    CatalogCommands.give(first, "PUT", LARGEST, "1KiB");
+    CatalogCommands.give(first, "PUT", TIMEOUT, "9s");
     assertThat(put(first, TIMEOUT, "soon")).isEqualTo(400);
     CLUSTER.nodes().forEach(node -> awaitAnswerToLargeValue(node, 413));
 
@@ -41,7 +41,7 @@ class LiveSettingsIT {
           return Await.unless(settings.strip().equals(expected), settings);
         });
 
-    Orders.delete(last, LARGEST);
+    CatalogCommands.delete(last, LARGEST);
     CLUSTER.nodes().forEach(node -> awaitAnswerToLargeValue(node, 200));
     assertThat(last.send("DELETE", LARGEST).statusCode()).isEqualTo(404);
   }

@@ -17,7 +17,7 @@ class MembershipIT {
   static final RealCluster CLUSTER = RealCluster.direct(2).with("memdi.cluster.replicas", 5);
 
   @Test
-  void aNewNodeGetsItsCopiesAndARemovedOneHandsItsOwnOn() throws Exception {
+  void newNodeGetsReplicasAndRemovedNodeHandsItsReplicasOver() throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       Node fourth = CLUSTER.add("d");
       fourth.start();

@@ -54,7 +54,7 @@ class MovesIT {
 
   private void moveAmongFaults(HttpClients clients) throws Exception {
     for (int fault = 0; fault < FAULTS; fault++) {
-      orderAnyMove(random.nextInt(SHARDS));
+      requestAnyMove(random.nextInt(SHARDS));
       Node node = CLUSTER.nodes().get(random.nextInt(CLUSTER.nodes().size()));
       List<Node> others = CLUSTER.without(node);
       if (fault % 2 == 0) {
@@ -94,7 +94,7 @@ class MovesIT {
   }
 
   /** Asks to move a replica to the node that has none. The command may be refused. */
-  private void orderAnyMove(int shard) throws Exception {
+  private void requestAnyMove(int shard) throws Exception {
     Node asked = CLUSTER.nodes().getFirst();
     List<String> members = members(asked.cluster().path("shards").path(shard));
     for (Node node : CLUSTER.nodes()) {

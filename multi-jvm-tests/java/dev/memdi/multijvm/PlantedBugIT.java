@@ -2,7 +2,7 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.memdi.HastyNode;
+import dev.memdi.EarlyAckNode;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -23,7 +23,9 @@ class PlantedBugIT {
 
   @RegisterExtension
   static final RealCluster CLUSTER =
-      RealCluster.through(WIRING, 1).noticingSilence().running(HastyNode.class, HastyNode.ORDER);
+      RealCluster.through(WIRING, 1)
+          .noticingSilence()
+          .running(EarlyAckNode.class, EarlyAckNode.TRIGGER);
 
   /** A write that one node has acknowledged alone. */
   private record Planted(Node by, Key key) {}
@@ -62,12 +64,12 @@ class PlantedBugIT {
           Planted write = new Planted(leader, Key.utf8("planted-" + tried.size()));
           tried.add(write);
           WIRING.isolate(leader);
-          CLUSTER.order(leader);
+          CLUSTER.trigger(leader);
           Outcome written = test.ask(leader, Operation.Set.of(write.key(), Bytes.utf8("1")));
           if (written instanceof Outcome.Done) {
             return Optional.empty();
           }
-          CLUSTER.countermand(leader);
+          CLUSTER.removeTrigger(leader);
           return Optional.of(written.toString());
         });
     return tried.getLast();

@@ -46,7 +46,7 @@ final class RealCluster
   private int clusters;
   private boolean failed;
   private String mainClass = "dev.memdi.Main";
-  private Optional<String> orders = Optional.empty();
+  private Optional<String> triggerProperty = Optional.empty();
   private Optional<Disks> disks = Optional.empty();
   private Optional<SSLContext> tls = Optional.empty();
   private Consumer<Node> preparation = _ -> {};
@@ -135,27 +135,27 @@ final class RealCluster
   }
 
   /**
-   * Runs the nodes with another main class, which waits for a {@linkplain #order trigger}.
+   * Runs the nodes with another main class, which waits for a {@linkplain #trigger trigger}.
    *
    * @param property the system property that names a node's trigger file
    */
   RealCluster running(Class<?> other, String property) {
     mainClass = other.getName();
-    orders = Optional.of(property);
+    triggerProperty = Optional.of(property);
     return this;
   }
 
   /** Tells a node that runs another main class to do what that is for. */
-  void order(Node node) throws IOException {
-    Files.createFile(orderTo(node.name()));
+  void trigger(Node node) throws IOException {
+    Files.createFile(triggerFile(node.name()));
   }
 
   /** Removes the trigger, so the node behaves normally again. */
-  void countermand(Node node) throws IOException {
-    Files.delete(orderTo(node.name()));
+  void removeTrigger(Node node) throws IOException {
+    Files.delete(triggerFile(node.name()));
   }
 
-  private Path orderTo(String node) {
+  private Path triggerFile(String node) {
     return logs.resolve(node + ".order").toAbsolutePath();
   }
 
@@ -232,7 +232,8 @@ final class RealCluster
     Map<String, String> all = new TreeMap<>(settings);
     all.putAll(wiring.settings());
     List<String> options = new ArrayList<>(wiring.jvmOptions(name));
-    orders.ifPresent(property -> options.add("-D%s=%s".formatted(property, orderTo(name))));
+    triggerProperty.ifPresent(
+        property -> options.add("-D%s=%s".formatted(property, triggerFile(name))));
     Node node = new Node(name, wiring.address(name), seeds, all, mainClass, options, logs);
     disks.ifPresent(disk -> node.keepIn(disk.of(name)));
     tls.ifPresent(node::useTls);

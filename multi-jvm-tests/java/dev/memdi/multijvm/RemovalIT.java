@@ -27,7 +27,7 @@ class RemovalIT {
       RealCluster.direct(SHARDS).on(new PlainDisks()).with("memdi.placement.report-interval", "3s");
 
   @Test
-  void eachShardHasThreeVotersAllTheTimeAndTheOrderSurvivesARestart() throws Exception {
+  void eachShardKeepsThreeVotersAndTheRemovalSurvivesARestart() throws Exception {
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       Node removed = CLUSTER.awaitLeader(0, CLUSTER.nodes());
       Node ordered = CLUSTER.without(removed).getFirst();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.memdi.multijvm.Troubles.Failure;
+import dev.memdi.multijvm.FailedRequests.Failure;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;

@@ -85,8 +85,8 @@ class RollingUpgradeIT {
 
   /** Repeats the order: the catalog of a ready node of 0.1.0 may not have a leader yet. */
   private static void create(Node node, String keyspace, String settings) {
-    String order = "/cluster/keyspaces/%s?timeout=10s&%s".formatted(keyspace, settings);
-    awaitStatus(node, "PUT", order, 202);
+    String command = "/cluster/keyspaces/%s?timeout=10s&%s".formatted(keyspace, settings);
+    awaitStatus(node, "PUT", command, 202);
     for (Node each : CLUSTER.nodes()) {
       awaitStatus(each, "GET", "/kv/missing?keyspace=" + keyspace, 404);
     }
@@ -102,13 +102,13 @@ class RollingUpgradeIT {
   }
 
   private static void lead(int shard, Node node) {
-    String order = "/cluster/shards/%d/leader?node=%s".formatted(shard, node);
+    String command = "/cluster/shards/%d/leader?node=%s".formatted(shard, node);
     Await.until(
         node + " leads shard " + shard,
         () ->
             CLUSTER.leads(node, shard)
                 ? Optional.empty()
-                : Optional.of(node.send("POST", order).body()));
+                : Optional.of(node.send("POST", command).body()));
   }
 
   /** The process of {@code ReleasedClient.java}, which describes the requests. */

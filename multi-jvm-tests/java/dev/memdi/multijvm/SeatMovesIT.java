@@ -29,7 +29,7 @@ class SeatMovesIT {
     String held = keyspaces(drained);
     assertThat(held).doesNotContain("\"keys\":0,");
 
-    Orders.drain(drained, drained);
+    CatalogCommands.drain(drained, drained);
     Await.until(
         "the end of its keys",
         () -> {

@@ -44,7 +44,7 @@ class SeatedDisksIT {
     Node drained = CLUSTER.nodes().getFirst();
     DiskWriters second = DiskWriters.start(CLUSTER.nodes(), KEYSPACES, "second-");
     second.await(ENOUGH);
-    Orders.drain(joined, drained);
+    CatalogCommands.drain(joined, drained);
     second.await(ENOUGH);
     killAndStartAll();
     second.end();

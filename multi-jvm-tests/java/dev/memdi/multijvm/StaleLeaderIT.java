@@ -179,7 +179,7 @@ class StaleLeaderIT {
       List<CompletableFuture<Integer>> answers =
           IntStream.range(0, STALE_WRITES)
               .mapToObj(i -> Operation.Set.of(Key.utf8(prefix + i), Bytes.utf8("stale")))
-              .map(set -> HttpForm.request(leader, set, Ack.DISK, Duration.ofSeconds(2)))
+              .map(set -> HttpMapping.request(leader, set, Ack.DISK, Duration.ofSeconds(2)))
               .map(request -> http.sendAsync(request, BodyHandlers.discarding()))
               .map(
                   sent -> sent.handle((answer, failed) -> answer == null ? 0 : answer.statusCode()))

@@ -21,18 +21,18 @@ class TourIT {
 
   @Test
   void readmeCommandsPrintWhatThePageShows(@TempDir Path directory) throws Exception {
-    try (Visitor visitor = new Visitor(directory)) {
-      ShellPage.compare(Path.of("README.md"), visitor);
+    try (PageRunner runner = new PageRunner(directory)) {
+      ShellPage.compare(Path.of("README.md"), runner);
     }
   }
 
   @Test
   void tourCommandsPrintWhatThePagesShow(@TempDir Path directory) throws Exception {
-    try (Visitor visitor = new Visitor(directory)) {
-      ShellPage.compare(Path.of("docs", "tour.md"), visitor);
-      ShellPage.compare(Path.of("docs", "keyspaces.md"), visitor);
-      ShellPage.compare(Path.of("docs", "leaderless.md"), visitor);
-      ShellPage.compare(Path.of("docs", "cli.md"), visitor);
+    try (PageRunner runner = new PageRunner(directory)) {
+      ShellPage.compare(Path.of("docs", "tour.md"), runner);
+      ShellPage.compare(Path.of("docs", "keyspaces.md"), runner);
+      ShellPage.compare(Path.of("docs", "leaderless.md"), runner);
+      ShellPage.compare(Path.of("docs", "cli.md"), runner);
     }
   }
 }

@@ -35,7 +35,7 @@ class WarmUpIT {
   }
 
   @Test
-  void rehearsalLeavesNoKeysNoFilesAndNoLogLines() throws Exception {
+  void trainingRunLeavesNoKeysNoFilesAndNoLogLines() throws Exception {
     Path temporary = Files.createDirectory(folder.resolve("temporary"));
 
     start(temporary);
@@ -47,7 +47,7 @@ class WarmUpIT {
   }
 
   @Test
-  void nodeStartsAlsoIfTheRehearsalFails() throws Exception {
+  void nodeStartsAlsoIfTheTrainingRunFails() throws Exception {
     start(folder.resolve("missing"));
 
     assertThat(log()).contains("the warm-up failed");

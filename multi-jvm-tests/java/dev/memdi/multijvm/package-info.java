@@ -7,9 +7,9 @@
  *   test ── RealCluster ── Node ── a process: kill, pause, terminate, start again
  *     │         ├── Wiring ── Wire ── what a node sends to another, until it is cut
  *     │         └── Disks ── where nodes keep their logs, if they do
- *     └──── HttpClients ── HttpForm ── operations as requests, answers as outcomes
- *               ├── Pace, Troubles ── how fast they work, and which failures are excused
- *               └── Ledger ── keys that were written once and have to stay, read as ManyKeys
+ *     └──── HttpClients ── HttpMapping ── operations as requests, answers as outcomes
+ *               ├── ClientThrottle, FailedRequests ── how fast they work, and which failures are excused
+ *               └── WriteOnceKeys ── keys that were written once and have to stay, read as ManyKeys
  * </pre>
  *
  * What the processes wrote stays in {@code target/multi-jvm/<test>} if the test failed.

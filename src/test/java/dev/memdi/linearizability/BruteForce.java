@@ -187,7 +187,7 @@ final class BruteForce {
     Set<Key> keys =
         call.operation() instanceof Operation.Scan || call.operation() instanceof Operation.Count
             ? world.cells().keySet()
-            : new HashSet<>(Universe.keys(call.operation()));
+            : new HashSet<>(KeyNumbering.keys(call.operation()));
     for (Key key : Set.copyOf(keys)) {
       Cell cell = world.cells().get(key);
       if (cell != null && cell.mortal()) {
@@ -245,7 +245,7 @@ final class BruteForce {
     if (!(call.outcome().orElse(null) instanceof Outcome.Done)) {
       return call.operation() instanceof Operation.Read || required(call)
           ? Set.of()
-          : Set.copyOf(Universe.keys(call.operation()));
+          : Set.copyOf(KeyNumbering.keys(call.operation()));
     }
     Set<Key> keys = new HashSet<>();
     if (call.operation() instanceof Operation.Steps(var _, var steps)) {

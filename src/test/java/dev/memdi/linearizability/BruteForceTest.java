@@ -59,7 +59,7 @@ class BruteForceTest {
   /** The search alone: the revisions of the whole shard are not what is compared. */
   private static boolean accepts(ClientHistory history, CheckerRules rules) {
     List<ClientCall> calls = history.calls();
-    Translation translation = new Translation(calls, new Universe(calls, rules), rules);
+    Translation translation = new Translation(calls, new KeyNumbering(calls, rules), rules);
     return translation.misfits.isEmpty()
         && KeyGroups.of(translation.tasks, translation.universe.size()).stream()
             .allMatch(group ->

@@ -28,7 +28,7 @@ final class Explanation {
   private static final int SHOWN = 16;
   private static final int CORE_SHOWN = 24;
 
-  private final Universe universe;
+  private final KeyNumbering universe;
   private final CheckerRules rules;
 
   /** The keys of the group, or of the calls, in which the fault was found. */
@@ -36,19 +36,19 @@ final class Explanation {
 
   private long steps;
 
-  Explanation(Universe universe, CheckerRules rules) {
+  Explanation(KeyNumbering universe, CheckerRules rules) {
     this.universe = universe;
     this.rules = rules;
   }
 
-  Verdict.Violation of(Broken broken) {
+  Verdict.Violation of(Contradiction broken) {
     scope = broken.scope();
     List<ClientCall> prefix = shortestPrefix(broken.calls());
     ClientCall culprit =
         prefix.stream().max((a, b) -> Integer.compare(end(a), end(b))).orElseThrow();
     Set<ClientCall> core = core(prefix, culprit);
     List<ClientCall> least = forget(prefix, core);
-    Broken last = examine(least).broken().orElse(broken);
+    Contradiction last = examine(least).broken().orElse(broken);
     return new Verdict.Violation(last.keys(), text(last, prefix, core, culprit));
   }
 
@@ -146,7 +146,7 @@ final class Explanation {
   }
 
   private String text(
-      Broken broken, List<ClientCall> prefix, Set<ClientCall> core, ClientCall culprit) {
+      Contradiction broken, List<ClientCall> prefix, Set<ClientCall> core, ClientCall culprit) {
     List<ClientCall> shown = prefix.stream().filter(core::contains).toList();
     List<ClientCall> beside =
         prefix.stream()
@@ -189,7 +189,7 @@ final class Explanation {
     String lead = "Without #" + culprit.id() + ", ";
     Linearizability.Finding finding = examine(rest);
     Map<Key, KeyState> left = new HashMap<>(finding.left());
-    left.keySet().retainAll(Universe.keys(culprit.operation()));
+    left.keySet().retainAll(KeyNumbering.keys(culprit.operation()));
     if (finding.broken().isPresent() || left.isEmpty()) {
       return "";
     }

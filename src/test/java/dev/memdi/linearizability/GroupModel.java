@@ -40,10 +40,10 @@ final class GroupModel {
       }
       boolean maySee = lifetime.maySee(task.from);
       boolean mayMiss = lifetime.mayMiss(task.until);
-      Demand.Presence wanted = task.demands[i].presence();
-      if (!maySee || (mayMiss && wanted == Demand.Presence.ABSENT)) {
+      Precondition.Presence wanted = task.demands[i].presence();
+      if (!maySee || (mayMiss && wanted == Precondition.Presence.ABSENT)) {
         now = expired(now, key, now == before);
-      } else if (mayMiss && wanted == Demand.Presence.EITHER) {
+      } else if (mayMiss && wanted == Precondition.Presence.EITHER) {
         undecided = undecided.isEmpty() ? new ArrayList<>() : undecided;
         undecided.add(key);
       }

@@ -80,7 +80,7 @@ final class Inference {
   /** Draws conclusions from the values that {@code witness} saw. It took effect before it ended. */
   private void ask(Task witness) {
     for (int i = 0; i < witness.keys.length; i++) {
-      Demand demand = witness.demands[i];
+      Precondition demand = witness.demands[i];
       Bytes value = demand.value();
       if (value == null
           || reworked[witness.keys[i]]

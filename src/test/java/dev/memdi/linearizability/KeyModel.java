@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyModel {
   private final CheckerRules rules;
   private final Values values;
-  private final Denial denial = new Denial(this);
+  private final RefusalCheck denial = new RefusalCheck(this);
   private final EditModel edits;
 
   KeyModel(CheckerRules rules, Values values) {

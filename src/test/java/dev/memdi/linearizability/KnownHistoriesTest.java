@@ -1,23 +1,23 @@
 package dev.memdi.linearizability;
 
-import static dev.memdi.linearizability.Story.add;
-import static dev.memdi.linearizability.Story.append;
-import static dev.memdi.linearizability.Story.byLeaderAlone;
-import static dev.memdi.linearizability.Story.conditionFailed;
-import static dev.memdi.linearizability.Story.delete;
-import static dev.memdi.linearizability.Story.deleted;
-import static dev.memdi.linearizability.Story.found;
-import static dev.memdi.linearizability.Story.get;
-import static dev.memdi.linearizability.Story.key;
-import static dev.memdi.linearizability.Story.missing;
-import static dev.memdi.linearizability.Story.refused;
-import static dev.memdi.linearizability.Story.saw;
-import static dev.memdi.linearizability.Story.set;
-import static dev.memdi.linearizability.Story.setIf;
-import static dev.memdi.linearizability.Story.unknown;
-import static dev.memdi.linearizability.Story.updated;
-import static dev.memdi.linearizability.Story.written;
-import static dev.memdi.linearizability.Story.wrote;
+import static dev.memdi.linearizability.HistoryBuilder.add;
+import static dev.memdi.linearizability.HistoryBuilder.append;
+import static dev.memdi.linearizability.HistoryBuilder.byLeaderAlone;
+import static dev.memdi.linearizability.HistoryBuilder.conditionFailed;
+import static dev.memdi.linearizability.HistoryBuilder.delete;
+import static dev.memdi.linearizability.HistoryBuilder.deleted;
+import static dev.memdi.linearizability.HistoryBuilder.found;
+import static dev.memdi.linearizability.HistoryBuilder.get;
+import static dev.memdi.linearizability.HistoryBuilder.key;
+import static dev.memdi.linearizability.HistoryBuilder.missing;
+import static dev.memdi.linearizability.HistoryBuilder.refused;
+import static dev.memdi.linearizability.HistoryBuilder.saw;
+import static dev.memdi.linearizability.HistoryBuilder.set;
+import static dev.memdi.linearizability.HistoryBuilder.setIf;
+import static dev.memdi.linearizability.HistoryBuilder.unknown;
+import static dev.memdi.linearizability.HistoryBuilder.updated;
+import static dev.memdi.linearizability.HistoryBuilder.written;
+import static dev.memdi.linearizability.HistoryBuilder.wrote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Small named histories with an obvious verdict. */
 class KnownHistoriesTest {
-  private final Story story = new Story();
+  private final HistoryBuilder story = new HistoryBuilder();
 
   private void accepted() {
     Linearizability.check(story.history()).orFail();
@@ -476,7 +476,7 @@ class KnownHistoriesTest {
     }
 
     @Test
-    void writeWithoutATimeToLiveDropsIt() {
+    void writeWithoutATtlDropsIt() {
       story
           .call(1, set("x", "a", ttl), written(1, true))
           .call(1, set("x", "b"), written(2, false))
@@ -506,7 +506,7 @@ class KnownHistoriesTest {
     }
 
     @Test
-    void keptTimeToLiveEnds() {
+    void keptTtlEnds() {
       story
           .call(1, set("n", "1", ttl), written(1, true))
           .pass(ttl.dividedBy(2))
@@ -517,7 +517,7 @@ class KnownHistoriesTest {
     }
 
     @Test
-    void keptTimeToLiveIsForgotten() {
+    void keptTtlIsForgotten() {
       story
           .call(1, set("n", "1", ttl), written(1, true))
           .call(1, add("n", 1), updated("2", 2))
@@ -705,7 +705,7 @@ class KnownHistoriesTest {
     }
 
     private Outcome sawStale(Outcome fresh) {
-      return Story.sawStale(((Outcome.Done) fresh).result());
+      return HistoryBuilder.sawStale(((Outcome.Done) fresh).result());
     }
   }
 

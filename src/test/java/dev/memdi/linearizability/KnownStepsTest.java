@@ -1,16 +1,16 @@
 package dev.memdi.linearizability;
 
-import static dev.memdi.linearizability.Story.add;
-import static dev.memdi.linearizability.Story.conditionFailed;
-import static dev.memdi.linearizability.Story.found;
-import static dev.memdi.linearizability.Story.get;
-import static dev.memdi.linearizability.Story.key;
-import static dev.memdi.linearizability.Story.missing;
-import static dev.memdi.linearizability.Story.set;
-import static dev.memdi.linearizability.Story.setIf;
-import static dev.memdi.linearizability.Story.unknown;
-import static dev.memdi.linearizability.Story.written;
-import static dev.memdi.linearizability.Story.wrote;
+import static dev.memdi.linearizability.HistoryBuilder.add;
+import static dev.memdi.linearizability.HistoryBuilder.conditionFailed;
+import static dev.memdi.linearizability.HistoryBuilder.found;
+import static dev.memdi.linearizability.HistoryBuilder.get;
+import static dev.memdi.linearizability.HistoryBuilder.key;
+import static dev.memdi.linearizability.HistoryBuilder.missing;
+import static dev.memdi.linearizability.HistoryBuilder.set;
+import static dev.memdi.linearizability.HistoryBuilder.setIf;
+import static dev.memdi.linearizability.HistoryBuilder.unknown;
+import static dev.memdi.linearizability.HistoryBuilder.written;
+import static dev.memdi.linearizability.HistoryBuilder.wrote;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.memdi.api.Bytes;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Small named histories with an obvious verdict, for writes of several steps. */
 class KnownStepsTest {
-  private final Story story = new Story();
+  private final HistoryBuilder story = new HistoryBuilder();
 
   private void accepted() {
     Linearizability.check(story.history()).orFail();
@@ -424,7 +424,7 @@ class KnownStepsTest {
     }
 
     @Test
-    void moveAndTakeTheTimeToLiveAlong() {
+    void moveAndTakeTheTtlAlong() {
       story.call(1, set("x", "a", Duration.ofSeconds(1)), written(1, true));
       story.call(1, set("y", "b"), written(2, true));
       story.call(
@@ -503,9 +503,9 @@ class KnownStepsTest {
   void aStaleReadMayShowWhatAnyStepMade() {
     story.call(1, set("x", "a"), written(1, true));
     story.call(1, steps(copy("x", "y", false, false)), wrote(many(made(2, true))));
-    story.call(2, get("y"), Story.sawStale(looked("a", 2)));
+    story.call(2, get("y"), HistoryBuilder.sawStale(looked("a", 2)));
     accepted();
-    story.call(2, get("y"), Story.sawStale(looked("a", 1)));
+    story.call(2, get("y"), HistoryBuilder.sawStale(looked("a", 1)));
     rejected();
   }
 }

@@ -26,7 +26,7 @@ public final class Linearizability {
 
   public static Verdict check(ClientHistory history, CheckerRules rules) {
     List<ClientCall> calls = history.calls();
-    Universe universe = new Universe(calls, rules);
+    KeyNumbering universe = new KeyNumbering(calls, rules);
     Finding finding = examine(calls, universe, key -> true, rules);
     if (finding.broken().isPresent()) {
       return new Explanation(universe, rules).of(finding.broken().get());
@@ -46,7 +46,7 @@ public final class Linearizability {
    * @param left a possible final state for each key of a linearizable group
    */
   record Finding(
-      Optional<Broken> broken,
+      Optional<Contradiction> broken,
       Set<Key> givenUp,
       Map<Key, KeyState> left,
       Verdict.Statistics statistics) {}
@@ -55,11 +55,11 @@ public final class Linearizability {
    * Examines what some calls of a history whose keys are {@code universe} did to those in scope.
    */
   static Finding examine(
-      List<ClientCall> calls, Universe universe, Predicate<Key> scope, CheckerRules rules) {
+      List<ClientCall> calls, KeyNumbering universe, Predicate<Key> scope, CheckerRules rules) {
     Translation translation = new Translation(calls, universe, rules);
     translation.tasks.removeIf(task -> !scope.test(universe.key(task.keys[0])));
     List<KeyGroups.Group> groups = KeyGroups.of(translation.tasks, translation.universe.size());
-    Optional<Broken> broken =
+    Optional<Contradiction> broken =
         misfit(translation)
             .or(() -> StaleReads.judge(calls, translation.stale, rules))
             .or(() ->
@@ -88,7 +88,7 @@ public final class Linearizability {
               group.tasks().stream().map(task -> task.call).distinct().toList();
           broken =
               Optional.of(
-                  new Broken(
+                  new Contradiction(
                       keys(group, translation),
                       concerned,
                       "no order of these calls explains their answers"));
@@ -100,12 +100,12 @@ public final class Linearizability {
     return new Finding(broken, givenUp, left, statistics(calls, translation, groups, steps));
   }
 
-  private static Optional<Broken> misfit(Translation translation) {
+  private static Optional<Contradiction> misfit(Translation translation) {
     return translation.misfits.entrySet().stream()
         .findFirst()
         .map(entry ->
-            new Broken(
-                Set.copyOf(Universe.keys(entry.getKey().operation())),
+            new Contradiction(
+                Set.copyOf(KeyNumbering.keys(entry.getKey().operation())),
                 List.of(entry.getKey()),
                 entry.getValue()));
   }

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Parts {
-  private final Universe universe;
+  private final KeyNumbering universe;
   private final CheckerRules rules;
 
-  Parts(Universe universe, CheckerRules rules) {
+  Parts(KeyNumbering universe, CheckerRules rules) {
     this.universe = universe;
     this.rules = rules;
   }

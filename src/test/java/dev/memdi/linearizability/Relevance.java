@@ -148,14 +148,14 @@ final class Relevance {
   }
 
   /** Is this what is wanted, or can increments and appends lead from here to it? */
-  private boolean leadsTo(KeyState state, Demand wanted, int key) {
+  private boolean leadsTo(KeyState state, Precondition wanted, int key) {
     if (wanted.revision() != CallPart.UNTOLD && made[key].contains(wanted.revision())) {
       return false; // that revision is known to be another's
     }
     if (wanted.metBy(state)) {
       return true;
     }
-    if (wanted.presence() == Demand.Presence.ABSENT) {
+    if (wanted.presence() == Precondition.Presence.ABSENT) {
       return state.lifetime() != null;
     }
     if (wanted.value() == null) {

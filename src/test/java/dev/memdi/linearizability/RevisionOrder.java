@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
  */
 final class RevisionOrder {
   private final List<Task> tasks;
-  private final Universe universe;
+  private final KeyNumbering universe;
 
   /** The newest revision that was shown, by the shard and by the key. */
   private final Map<Integer, Shown> newestOfShard = new HashMap<>();
@@ -48,16 +48,16 @@ final class RevisionOrder {
 
   private record Held(Bytes value, Task by) {}
 
-  private RevisionOrder(List<Task> tasks, Universe universe) {
+  private RevisionOrder(List<Task> tasks, KeyNumbering universe) {
     this.tasks = tasks;
     this.universe = universe;
   }
 
-  static Optional<Broken> judge(List<Task> tasks, Universe universe) {
+  static Optional<Contradiction> judge(List<Task> tasks, KeyNumbering universe) {
     return new RevisionOrder(tasks, universe).judge();
   }
 
-  private Optional<Broken> judge() {
+  private Optional<Contradiction> judge() {
     List<Task> required = new ArrayList<>(tasks.stream().filter(Task::required).toList());
     required.sort(Comparator.comparingInt(task -> task.began));
     PriorityQueue<Task> running = new PriorityQueue<>(Comparator.comparingInt(task -> task.ended));
@@ -66,7 +66,7 @@ final class RevisionOrder {
         remember(running.remove());
       }
       running.add(task);
-      Optional<Broken> broken = seen(task).or(() -> made(task)).or(() -> held(task));
+      Optional<Contradiction> broken = seen(task).or(() -> made(task)).or(() -> held(task));
       if (broken.isPresent()) {
         return broken;
       }
@@ -74,7 +74,7 @@ final class RevisionOrder {
     return Optional.empty();
   }
 
-  private Optional<Broken> seen(Task task) {
+  private Optional<Contradiction> seen(Task task) {
     for (int key : task.keys) {
       Shown before = newestOfKey.get(key);
       long lowest = task.lowest(key);
@@ -85,7 +85,7 @@ final class RevisionOrder {
     return Optional.empty();
   }
 
-  private Optional<Broken> made(Task task) {
+  private Optional<Contradiction> made(Task task) {
     Shown before = newestOfShard.get(shard(task));
     long revision = CallPart.UNTOLD;
     for (long made : task.made) {
@@ -105,7 +105,7 @@ final class RevisionOrder {
     return Optional.empty();
   }
 
-  private Optional<Broken> held(Task task) {
+  private Optional<Contradiction> held(Task task) {
     for (int key : task.keys) {
       CallPart last = task.on(key).getLast(); // no call saw its earlier values
       Bytes value =
@@ -148,11 +148,11 @@ final class RevisionOrder {
     return universe.shard(task.keys[0]);
   }
 
-  private Optional<Broken> broken(Task one, Task other, String reason) {
+  private Optional<Contradiction> broken(Task one, Task other, String reason) {
     Set<Key> keys =
         IntStream.concat(IntStream.of(one.keys), IntStream.of(other.keys))
             .mapToObj(universe::key)
             .collect(Collectors.toSet());
-    return Optional.of(new Broken(keys, List.of(one.call, other.call), reason));
+    return Optional.of(new Contradiction(keys, List.of(one.call, other.call), reason));
   }
 }

@@ -207,7 +207,7 @@ final class SimulatedRun {
     }
     Object result =
         shards.get(shard).apply(operation, now, new Revision(Math.max(1, indices[shard])));
-    for (Key key : Universe.keys(operation)) {
+    for (Key key : KeyNumbering.keys(operation)) {
       Object seen = shards.get(shard).apply(new Operation.Get(key), now, Revision.NONE);
       past.add(new Seen(key, (Result) seen));
     }
@@ -236,7 +236,7 @@ final class SimulatedRun {
               .forEach((shard, sets) -> parts.put(shard, new Operation.SetMany(sets)));
       case Operation.Scan scan -> everywhere(parts, scan);
       case Operation.Count count -> everywhere(parts, count);
-      default -> parts.put(shardOf.applyAsInt(Universe.keys(operation).getFirst()), operation);
+      default -> parts.put(shardOf.applyAsInt(KeyNumbering.keys(operation).getFirst()), operation);
     }
     return parts;
   }

@@ -31,7 +31,7 @@ final class StaleReads {
     this.revisions = rules.revisions();
   }
 
-  static Optional<Broken> judge(
+  static Optional<Contradiction> judge(
       List<ClientCall> calls, List<ClientCall> stale, CheckerRules rules) {
     if (stale.isEmpty()) {
       return Optional.empty();
@@ -96,13 +96,13 @@ final class StaleReads {
     return result instanceof Result.Many(var results) ? results.get(i) : null;
   }
 
-  private Optional<Broken> judge(ClientCall read, List<ClientCall> calls) {
+  private Optional<Contradiction> judge(ClientCall read, List<ClientCall> calls) {
     if (!(read.outcome().orElse(null) instanceof Outcome.Done(Result result, var assurance))) {
       return Optional.empty();
     }
     Map<Key, Result.Found> shown = new HashMap<>();
     boolean whole = !(read.operation() instanceof Operation.Contains);
-    List<Key> keys = Universe.keys(read.operation());
+    List<Key> keys = KeyNumbering.keys(read.operation());
     switch (result) {
       case Result.Found found -> shown.put(keys.getFirst(), found);
       case Result.Many(var results) -> {
@@ -123,12 +123,12 @@ final class StaleReads {
         .findFirst();
   }
 
-  private static Broken broken(Key key, ClientCall read, List<ClientCall> calls) {
+  private static Contradiction broken(Key key, ClientCall read, List<ClientCall> calls) {
     List<ClientCall> concerned =
         calls.stream()
-            .filter(call -> call == read || Universe.keys(call.operation()).contains(key))
+            .filter(call -> call == read || KeyNumbering.keys(call.operation()).contains(key))
             .toList();
-    return new Broken(
+    return new Contradiction(
         Set.of(key), concerned, "a stale read may show old values, but no write made this one");
   }
 

@@ -27,7 +27,7 @@ final class Task {
   /** The keys of the parts, ascending; what follows is aligned with them. */
   final int[] keys;
 
-  final Demand[] demands;
+  final Precondition[] demands;
 
   /** The lowest revision of the key that this task saw or made, or UNTOLD: it can't come later. */
   private final long[] lowest;
@@ -62,7 +62,7 @@ final class Task {
     this.stamped = stamped;
     this.parts = List.copyOf(parts);
     this.keys = keys(parts);
-    this.demands = new Demand[keys.length];
+    this.demands = new Precondition[keys.length];
     this.lowest = new long[keys.length];
     this.made = new long[keys.length];
     this.carriesValue = new boolean[keys.length];
@@ -70,7 +70,7 @@ final class Task {
     long bits = 0;
     for (int i = 0; i < keys.length; i++) {
       List<CallPart> local = on(keys[i]);
-      demands[i] = Demand.of(local);
+      demands[i] = Precondition.of(local);
       made[i] = made(local, keys[i]);
       lowest[i] = demands[i].revision() != CallPart.UNTOLD ? demands[i].revision() : made[i];
       carriesValue[i] = carries(local, Task::carriesValue);

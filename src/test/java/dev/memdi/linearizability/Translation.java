@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Translation {
   private final CheckerRules rules;
-  final Universe universe;
+  final KeyNumbering universe;
   private final Parts parts;
   final List<Task> tasks = new ArrayList<>();
   final List<ClientCall> stale = new ArrayList<>();
@@ -47,7 +47,7 @@ final class Translation {
   int split;
   int unchecked;
 
-  Translation(List<ClientCall> calls, Universe universe, CheckerRules rules) {
+  Translation(List<ClientCall> calls, KeyNumbering universe, CheckerRules rules) {
     this.rules = rules;
     this.universe = universe;
     this.parts = new Parts(universe, rules);
@@ -60,7 +60,7 @@ final class Translation {
       case Outcome.Unknown unknown -> unanswered(call);
       case Outcome.Refused refused -> refused(call, refused.refusal());
       case Outcome.Done(Result result, Assurance assurance) -> {
-        String misfit = Shape.misfit(call.operation(), result, assurance);
+        String misfit = ResultShape.misfit(call.operation(), result, assurance);
         if (misfit != null) {
           misfits.put(call, misfit);
         } else if (assurance instanceof Assurance.Stale) {
@@ -99,7 +99,7 @@ final class Translation {
 
   private void denied(ClientCall call, Refusal refusal, Key key, @Nullable Revision at) {
     List<CallPart> tried =
-        call.operation() instanceof Operation.Write write && Universe.keys(write).contains(key)
+        call.operation() instanceof Operation.Write write && KeyNumbering.keys(write).contains(key)
             ? refusing(write).stream()
                 .filter(part -> part.keys().contains(universe.number(key)))
                 .toList()
@@ -135,7 +135,7 @@ final class Translation {
 
   private boolean crossesShards(Operation.Write write) {
     return (write instanceof Operation.Batch || write instanceof Operation.Steps)
-        && Universe.keys(write).stream().mapToInt(rules.shardOf()).distinct().count() > 1;
+        && KeyNumbering.keys(write).stream().mapToInt(rules.shardOf()).distinct().count() > 1;
   }
 
   private void read(ClientCall call, Operation.Read read, Result result) {

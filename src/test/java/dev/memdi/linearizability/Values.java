@@ -81,7 +81,7 @@ final class Values {
 
   /** Takes note of what {@code part}, of this key, wants and does. */
   private void note(CallPart part) {
-    want(Demand.of(part).value());
+    want(Precondition.of(part).value());
     switch (part) {
       case CallPart.Change change -> {
         note(change.change());

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * Bugs that replicated stores really had, each as one rule broken. Every one must be caught. Those
- * that need a rarer {@link Misfortune} than random faults are with the tests of these.
+ * that need a rarer {@link ScriptedRun} than random faults are with the tests of these.
  */
 final class Bugs {
   private Bugs() {}

@@ -32,7 +32,7 @@ class CatalogSimulationTest {
   private final TreeMap<Long, ClusterOperation> seen = new TreeMap<>();
 
   /** The commands that were sent, each with the process that must record it. */
-  private final TreeMap<String, Cluster.Life> orders = new TreeMap<>();
+  private final TreeMap<String, Cluster.Life> commands = new TreeMap<>();
 
   static LongStream seeds() {
     return Seeds.fixed(1, 12);
@@ -40,7 +40,7 @@ class CatalogSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void allCopiesAgreeAndEveryOrderIsRecordedOnce(long seed) {
+  void cachedCatalogsAgreeAndEveryCommandIsRecordedOnce(long seed) {
     Scenario scenario = Scenario.threeNodes().onDisk();
     try (World world = new World(seed, RunTrace.ofHash())) {
       Watchers watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
@@ -56,18 +56,18 @@ class CatalogSimulationTest {
                   .lasting(Duration.ofMillis(10), Duration.ofSeconds(15)),
               world.nodes().stream().map(SimNode::name).toList(),
               world.random().split()));
-      giveOrders(world, cluster);
+      sendCommands(world, cluster);
       world.run(TROUBLE);
       nemesis.heal();
       world.network().heal();
 
       assertThat(world.runUntil(() -> isRight(cluster), WITHIN))
-          .as("%s%n%s%norders %s", copies(cluster), cluster.describe(), orders.keySet())
+          .as("%s%n%s%norders %s", cachedCatalogs(cluster), cluster.describe(), commands.keySet())
           .isTrue();
     }
   }
 
-  private void giveOrders(World world, Cluster cluster) {
+  private void sendCommands(World world, Cluster cluster) {
     world.schedule(
         Duration.ofMillis(1 + world.random().nextInt(500)),
         () -> {
@@ -75,14 +75,14 @@ class CatalogSimulationTest {
             List<Cluster.Life> lives = List.copyOf(cluster.lives());
             if (!lives.isEmpty()) {
               Cluster.Life life = lives.get(world.random().nextInt(lives.size()));
-              String order = "order " + orders.size();
-              orders.put(order, life);
+              String command = "order " + commands.size();
+              commands.put(command, life);
               life.catalog()
                   .orElseThrow()
                   .writer()
-                  .tell(new CatalogWriter.RecordOperation("", order, ""));
+                  .tell(new CatalogWriter.RecordOperation("", command, ""));
             }
-            giveOrders(world, cluster);
+            sendCommands(world, cluster);
           }
         });
   }
@@ -92,7 +92,7 @@ class CatalogSimulationTest {
     world.schedule(
         LOOK,
         () -> {
-          copies(cluster).stream()
+          cachedCatalogs(cluster).stream()
               .flatMap(copy -> copy.operations(0).stream())
               .forEach(operation -> {
                 ClusterOperation before = seen.putIfAbsent(operation.revision().index(), operation);
@@ -104,13 +104,13 @@ class CatalogSimulationTest {
         });
   }
 
-  private static List<ClusterCatalog> copies(Cluster cluster) {
+  private static List<ClusterCatalog> cachedCatalogs(Cluster cluster) {
     return cluster.lives().stream().map(life -> life.catalog().orElseThrow().copy().get()).toList();
   }
 
   private boolean isRight(Cluster cluster) {
     return cluster.lives().size() == 3
-        && copies(cluster).stream().allMatch(copy -> isRight(copy, cluster));
+        && cachedCatalogs(cluster).stream().allMatch(copy -> isRight(copy, cluster));
   }
 
   /**
@@ -130,9 +130,9 @@ class CatalogSimulationTest {
     assertThat(recorded).doesNotHaveDuplicates();
     return joined.size() == 3
         && cluster.lives().stream().allMatch(life -> copy.has(life.id()))
-        && orders.entrySet().stream()
-            .filter(order -> isAlive(order.getValue(), cluster))
-            .allMatch(order -> recorded.contains(order.getKey()));
+        && commands.entrySet().stream()
+            .filter(command -> isAlive(command.getValue(), cluster))
+            .allMatch(command -> recorded.contains(command.getKey()));
   }
 
   private static boolean isAlive(Cluster.Life life, Cluster cluster) {

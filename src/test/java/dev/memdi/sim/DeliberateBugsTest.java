@@ -35,8 +35,8 @@ class DeliberateBugsTest {
       shows its table late, and does not compare it with what is committed | Linearizability | 1
       leaves the members out of snapshots | MembersAgree | 1
       comes back blank under its old identity | NoIdentityTwice | 1
-      does not note what it takes out of its log | LedgersTellTheTruth | 6
-      calls a write lost that was sent again and done | LedgersTellTheTruth | 5
+      does not note what it takes out of its log | LostWritesAreReported | 6
+      calls a write lost that was sent again and done | LostWritesAreReported | 5
       does a repeated operation twice | Linearizability | 1
       numbers a write anew that a client sends again through another node | Linearizability | 1
       leaves kept outcomes out of snapshots | AppliedPrefixesAgree | 2

@@ -38,21 +38,21 @@ class DeposedLeaderTest {
           });
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itDoesNotAnswerFromItsTable(long seed) {
-    assertThat(Misfortune.befalls(SCENARIO, seed, DeposedLeaderTest::course)).isPositive();
+    assertThat(ScriptedRun.run(SCENARIO, seed, DeposedLeaderTest::course)).isPositive();
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itIsNoticedIfItDoes(long seed) {
     assertThatThrownBy(() ->
-            Misfortune.befalls(SCENARIO.with(READS_WITHOUT_LEASE), seed, DeposedLeaderTest::course))
+            ScriptedRun.run(SCENARIO.with(READS_WITHOUT_LEASE), seed, DeposedLeaderTest::course))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("the last write is read");
   }
 
-  private static void course(Misfortune it) {
+  private static void course(ScriptedRun it) {
     SimNode old = it.cluster.leaderOf(0).orElseThrow();
     result(it, ask(it, old, Operation.Set.of(KEY, Bytes.utf8("before"))));
     it.await("it answers from its table", () -> ask(it, old, new Operation.Get(KEY)).isDone());
@@ -69,7 +69,7 @@ class DeposedLeaderTest {
         .isEqualTo(last);
   }
 
-  private static CompletableFuture<Outcome> ask(Misfortune it, SimNode edge, Operation operation) {
+  private static CompletableFuture<Outcome> ask(ScriptedRun it, SimNode edge, Operation operation) {
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     it.cluster
         .life(edge)
@@ -81,7 +81,7 @@ class DeposedLeaderTest {
     return answer;
   }
 
-  private static Result result(Misfortune it, CompletableFuture<Outcome> answer) {
+  private static Result result(ScriptedRun it, CompletableFuture<Outcome> answer) {
     it.await(answer::isDone);
     return ((Outcome.Done) answer.resultNow()).result();
   }

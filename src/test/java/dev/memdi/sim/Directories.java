@@ -65,7 +65,8 @@ final class Directories {
   private final Map<String, SimDisk> smallFiles = new TreeMap<>();
   private final Map<String, IdentityFile> open = new TreeMap<>();
   private final Map<String, Identity> identities = new TreeMap<>();
-  private final Map<String, ActorRef<AdmissionController.Command>> gatekeepers = new TreeMap<>();
+  private final Map<String, ActorRef<AdmissionController.Command>> admissionControllers =
+      new TreeMap<>();
   private final Map<String, String> refusals = new TreeMap<>();
   private final Set<String> watched = new TreeSet<>();
 
@@ -102,7 +103,7 @@ final class Directories {
       machine.onKill(() -> smallFiles(machine).crash());
     }
     refusals.remove(name);
-    gatekeepers.remove(name);
+    admissionControllers.remove(name);
     try {
       Disk disk = smallFiles(machine).open();
       Optional<String> refusal = new DataDirectory(disk).claim(options(name).node, keyspaces);
@@ -168,7 +169,7 @@ final class Directories {
                     }
                   });
         };
-    gatekeepers.put(
+    admissionControllers.put(
         machine.name(),
         AdmissionController.start(
             system,
@@ -190,10 +191,10 @@ final class Directories {
 
   /** Passes the view to the machine's admission controller. Returns whether it has one. */
   boolean show(SimNode machine, ClusterView view) {
-    Optional<ActorRef<AdmissionController.Command>> keeper =
-        Optional.ofNullable(gatekeepers.get(machine.name()));
-    keeper.ifPresent(actor -> actor.tell(new AdmissionController.ViewChanged(view)));
-    return keeper.isPresent();
+    Optional<ActorRef<AdmissionController.Command>> controller =
+        Optional.ofNullable(admissionControllers.get(machine.name()));
+    controller.ifPresent(actor -> actor.tell(new AdmissionController.ViewChanged(view)));
+    return controller.isPresent();
   }
 
   /** Takes a snapshot of the machine's volume, while its process may run. */

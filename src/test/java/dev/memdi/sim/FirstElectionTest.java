@@ -37,14 +37,16 @@ class FirstElectionTest {
           assertThat(cluster.leaderOf(0)).contains(world.node("n1"));
           assertThat(cluster.leaderOf(1)).contains(world.node(nodes == 1 ? "n1" : "n2"));
 
-          assertThat(world.runUntil(() -> allCopiesListAllNodes(cluster), Duration.ofMillis(400)))
+          assertThat(
+                  world.runUntil(
+                      () -> allCachedCatalogsListAllNodes(cluster), Duration.ofMillis(400)))
               .isTrue();
         });
   }
 
   /** Nodes answer that slowly while their JVMs start on a busy machine. */
   @Test
-  void shardsAreFoundedThoughAnswersTakeLongerThanThePauseBetweenProposals() {
+  void shardsBootstrapThoughAnswersTakeLongerThanThePauseBetweenProposals() {
     run(
         3,
         Durability.MEMORY,
@@ -56,7 +58,7 @@ class FirstElectionTest {
         });
   }
 
-  private static boolean allCopiesListAllNodes(Cluster cluster) {
+  private static boolean allCachedCatalogsListAllNodes(Cluster cluster) {
     return cluster.lives().stream()
         .map(life -> life.catalog().orElseThrow().copy().get())
         .allMatch(copy -> cluster.lives().stream().allMatch(life -> copy.has(life.id())));

@@ -36,17 +36,17 @@ class ForgottenClientTest {
           });
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void lateCopyOfAWriteDoesNothing(long seed) {
-    Misfortune.befalls(
+    ScriptedRun.run(
         Scenario.threeNodes().withoutClients(), seed, ForgottenClientTest::writeComesAgain);
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itIsNoticedIfAShardForgetsTooMuch(long seed) {
     assertThatThrownBy(() ->
-            Misfortune.befalls(
+            ScriptedRun.run(
                 Scenario.threeNodes().withoutClients().with(FORGETS_TOO_MUCH),
                 seed,
                 ForgottenClientTest::writeComesAgain))
@@ -54,7 +54,7 @@ class ForgottenClientTest {
         .hasMessageContaining("done twice");
   }
 
-  private static void writeComesAgain(Misfortune it) {
+  private static void writeComesAgain(ScriptedRun it) {
     long session = ClientSession.first(it.world.random());
     long before = value(it);
     assertThat(increment(it, 1, session)).isInstanceOf(Outcome.Done.class);
@@ -70,14 +70,14 @@ class ForgottenClientTest {
     assertThat(late).isInstanceOf(Outcome.Unknown.class);
   }
 
-  private static Outcome increment(Misfortune it, long sequence, long session) {
+  private static Outcome increment(ScriptedRun it, long sequence, long session) {
     return ask(
         it,
         request(new Operation.Increment(KEY, 1))
             .with(new WriteNumber(session, sequence, sequence)));
   }
 
-  private static long value(Misfortune it) {
+  private static long value(ScriptedRun it) {
     return ask(it, request(new Operation.Get(KEY)))
             instanceof Outcome.Done(Result.Found found, var assurance)
         ? Long.parseLong(found.value().utf8())
@@ -88,7 +88,7 @@ class ForgottenClientTest {
     return new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
   }
 
-  private static Outcome ask(Misfortune it, Request request) {
+  private static Outcome ask(ScriptedRun it, Request request) {
     List<Outcome> outcomes = new ArrayList<>();
     it.cluster.lives().iterator().next().router(KEY).submit(request, outcomes::add);
     assertThat(it.world.runUntil(() -> !outcomes.isEmpty(), Duration.ofSeconds(10))).isTrue();

@@ -33,9 +33,9 @@ class IdleClusterTest {
           });
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void aShardSendsOneBeatAndTwoAnswersForMostOfALease(long seed) {
-    Misfortune.befalls(
+    ScriptedRun.run(
         Scenario.threeNodes().withoutClients(),
         seed,
         it -> {
@@ -49,17 +49,16 @@ class IdleClusterTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void shardsRestAlthoughANodePausesForAMoment(long seed) {
-    Misfortune.befalls(
-        Scenario.threeNodes().withoutClients(), seed, IdleClusterTest::followerPauses);
+    ScriptedRun.run(Scenario.threeNodes().withoutClients(), seed, IdleClusterTest::followerPauses);
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itIsNoticedIfAPauseWakesAllShards(long seed) {
     assertThatThrownBy(() ->
-            Misfortune.befalls(
+            ScriptedRun.run(
                 Scenario.threeNodes().withoutClients().with(WAKES_EVERY_SHARD),
                 seed,
                 IdleClusterTest::followerPauses))
@@ -67,7 +66,7 @@ class IdleClusterTest {
         .hasMessageContaining("messages after the pause");
   }
 
-  private static void followerPauses(Misfortune it) {
+  private static void followerPauses(ScriptedRun it) {
     it.world.run(SETTLED);
     SimNode follower =
         it.world.nodes().stream()
@@ -88,7 +87,7 @@ class IdleClusterTest {
   }
 
   /** One heartbeat and two answers for most of a lease. */
-  private static long mostAtRest(Misfortune it, Duration span) {
+  private static long mostAtRest(ScriptedRun it, Duration span) {
     long leases = span.dividedBy(it.cluster.settings().raft().lease());
     long followers = 2;
     long thereAndBack = 2;
@@ -98,7 +97,7 @@ class IdleClusterTest {
   /** Nodes without replicas add nothing to what the leaders and the administrators send. */
   @ParameterizedTest
   @EnumSource(names = {"MEMORY", "SYNC"})
-  void blankReplicasSendNothingWhileOthersHaveAllCopies(Durability durability) {
+  void blankReplicasSendNothingWhileTheShardIsFullyReplicated(Durability durability) {
     Scenario scenario = Scenario.withSpares().with(durability);
     try (World world = new World(1, RunTrace.ofHash())) {
       Watchers watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
@@ -112,8 +111,8 @@ class IdleClusterTest {
 
       long rounds = WATCHED.dividedBy(cluster.settings().raft().lease()) * 3 / 2;
       long heartbeats = cluster.shards() * (scenario.replicas() - 1) * 2 * rounds;
-      long surveys = WATCHED.toSeconds() * scenario.nodes() * (scenario.nodes() - 1) * 2;
-      assertThat(sent).isLessThanOrEqualTo(heartbeats + surveys);
+      long statusQueries = WATCHED.toSeconds() * scenario.nodes() * (scenario.nodes() - 1) * 2;
+      assertThat(sent).isLessThanOrEqualTo(heartbeats + statusQueries);
     }
   }
 }

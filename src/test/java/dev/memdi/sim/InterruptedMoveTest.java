@@ -33,27 +33,26 @@ class InterruptedMoveTest {
 
   /** Announces a move to some nodes. In production, the catalog announces it to all. */
   private interface Announcement {
-    void tell(Misfortune it, SortedSet<String> seats);
+    void tell(ScriptedRun it, SortedSet<String> seats);
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void theNextLeaderEndsTheMove(long seed) {
-    Misfortune.befalls(
-        SCENARIO, seed, it -> leaderDies(it, (_, seats) -> it.cluster.seat(0, seats)));
+    ScriptedRun.run(SCENARIO, seed, it -> leaderDies(it, (_, seats) -> it.cluster.seat(0, seats)));
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itIsNoticedIfTheLeaderAloneKnewOfTheMove(long seed) {
     assertThatThrownBy(() ->
-            Misfortune.befalls(
+            ScriptedRun.run(
                 SCENARIO, seed, it -> leaderDies(it, InterruptedMoveTest::tellTheLeader)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("the move ends");
   }
 
-  private static void leaderDies(Misfortune it, Announcement announcement) {
+  private static void leaderDies(ScriptedRun it, Announcement announcement) {
     SimNode leader = it.cluster.leaderOf(0).orElseThrow();
     SortedSet<String> seats = new TreeSet<>(it.cluster.voters(0));
     String giver =
@@ -71,7 +70,7 @@ class InterruptedMoveTest {
     it.await("the move ends", () -> it.cluster.voters(0).equals(seats));
   }
 
-  private static void tellTheLeader(Misfortune it, SortedSet<String> seats) {
+  private static void tellTheLeader(ScriptedRun it, SortedSet<String> seats) {
     it.cluster
         .leaderOf(0)
         .flatMap(it.cluster::life)
@@ -81,23 +80,22 @@ class InterruptedMoveTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void membersStayAsTheyAreWhileTheReceiverIsDown(long seed) {
-    Misfortune.befalls(SCENARIO, seed, InterruptedMoveTest::receiverDies);
+    ScriptedRun.run(SCENARIO, seed, InterruptedMoveTest::receiverDies);
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itIsNoticedIfOnePlanRemovesWhatTheOtherAdds(long seed) {
     assertThatThrownBy(() ->
-            Misfortune.befalls(
-                SCENARIO.with(HAS_TWO_PLANS), seed, InterruptedMoveTest::receiverDies))
+            ScriptedRun.run(SCENARIO.with(HAS_TWO_PLANS), seed, InterruptedMoveTest::receiverDies))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("the members come to rest");
   }
 
   /** The giver restarts without its data, so that a copy is missing until the receiver is back. */
-  private static void receiverDies(Misfortune it) {
+  private static void receiverDies(ScriptedRun it) {
     SortedSet<String> seats = new TreeSet<>(it.cluster.voters(0));
     SimNode giver =
         it.world.nodes().stream()
@@ -124,7 +122,7 @@ class InterruptedMoveTest {
     it.await("the move ends", () -> it.cluster.voters(0).equals(seats));
   }
 
-  private static List<String> spares(Misfortune it) {
+  private static List<String> spares(ScriptedRun it) {
     return it.world.nodes().stream()
         .map(SimNode::name)
         .filter(name -> !it.cluster.voters(0).contains(name))

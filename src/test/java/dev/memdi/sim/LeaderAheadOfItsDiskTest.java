@@ -29,23 +29,21 @@ class LeaderAheadOfItsDiskTest {
           });
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void whatIsCommittedIsKnownToTheRestOfAMajority(long seed) {
-    assertThat(Misfortune.befalls(SCENARIO, seed, LeaderAheadOfItsDiskTest::course))
-        .isGreaterThan(50);
+    assertThat(ScriptedRun.run(SCENARIO, seed, LeaderAheadOfItsDiskTest::course)).isGreaterThan(50);
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itIsNoticedIfALeaderCountsItselfForWhatItsDiskLacks(long seed) {
     assertThatThrownBy(() ->
-            Misfortune.befalls(
-                SCENARIO.with(COUNTS_ITSELF), seed, LeaderAheadOfItsDiskTest::course))
+            ScriptedRun.run(SCENARIO.with(COUNTS_ITSELF), seed, LeaderAheadOfItsDiskTest::course))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("without committed");
   }
 
-  private static void course(Misfortune it) {
+  private static void course(ScriptedRun it) {
     SimNode leader = it.cluster.leaderOf(0).orElseThrow();
     List<SimNode> followers = it.world.nodes().stream().filter(node -> node != leader).toList();
     int which = it.world.random().nextInt(2);

@@ -40,23 +40,22 @@ class LongerLogOfAnEarlierTermTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
-  void whoKnowsTheLaterOnesLeads(long seed) {
-    assertThat(Misfortune.befalls(SCENARIO, seed, LongerLogOfAnEarlierTermTest::course))
-        .isPositive();
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  void replicaWithTheLaterTermLeads(long seed) {
+    assertThat(ScriptedRun.run(SCENARIO, seed, LongerLogOfAnEarlierTermTest::course)).isPositive();
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
-  void itIsNoticedIfWhoKnowsMoreDoes(long seed) {
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  void electionOfTheLongerLogIsCaught(long seed) {
     assertThatThrownBy(() ->
-            Misfortune.befalls(
+            ScriptedRun.run(
                 SCENARIO.with(COMPARES_LENGTHS), seed, LongerLogOfAnEarlierTermTest::course))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("without committed");
   }
 
-  private static void course(Misfortune it) {
+  private static void course(ScriptedRun it) {
     SimNode first = it.cluster.leaderOf(0).orElseThrow();
     it.world.network().split(Set.of(first));
     Cluster.Life cutOff = it.cluster.life(first).orElseThrow();

@@ -37,21 +37,21 @@ class OldDataTest {
           });
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itNeverWins(long seed) {
-    assertThat(Misfortune.befalls(SCENARIO, seed, OldDataTest::course)).isGreaterThan(WRITES);
+    assertThat(ScriptedRun.run(SCENARIO, seed, OldDataTest::course)).isGreaterThan(WRITES);
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itIsNoticedIfItDoes(long seed) {
     assertThatThrownBy(
-            () -> Misfortune.befalls(SCENARIO.with(TRUSTS_OLD_DATA), seed, OldDataTest::course))
+            () -> ScriptedRun.run(SCENARIO.with(TRUSTS_OLD_DATA), seed, OldDataTest::course))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("without committed");
   }
 
-  private static void course(Misfortune it) {
+  private static void course(ScriptedRun it) {
     SimNode leader = it.cluster.leaderOf(0).orElseThrow();
     List<SimNode> others = it.world.nodes().stream().filter(node -> node != leader).toList();
     SimNode old = others.getFirst();

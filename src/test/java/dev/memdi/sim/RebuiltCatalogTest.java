@@ -54,7 +54,7 @@ class RebuiltCatalogTest {
           });
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void theEarlierCatalogNeverComesBack(long seed) {
     try (Run run = new Run(seed, SCENARIO)) {
       run.rebuildLost();
@@ -63,7 +63,7 @@ class RebuiltCatalogTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void aCatalogInMemoryIsRebuiltToo(long seed) {
     try (Run run = new Run(seed, SCENARIO.with(Durability.MEMORY))) {
       run.rebuildLost();
@@ -142,7 +142,8 @@ class RebuiltCatalogTest {
      * rebuilt catalog, which then has to be rebuilt again.
      */
     void findLost() {
-      int rebuilt = Keyspaces.SYSTEM_SHARD + copies().getFirst().generation(); // from the clock
+      int rebuilt =
+          Keyspaces.SYSTEM_SHARD + cachedCatalogs().getFirst().generation(); // from the clock
       boolean losesMajority =
           areReplaced
               && lost.stream().map(SimNode::name).allMatch(cluster.voters(rebuilt)::contains);
@@ -173,7 +174,9 @@ class RebuiltCatalogTest {
     }
 
     private void await(String what, BooleanSupplier condition) {
-      assertThat(world.runUntil(condition, WITHIN)).as("catalog: %s%n%s", what, copies()).isTrue();
+      assertThat(world.runUntil(condition, WITHIN))
+          .as("catalog: %s%n%s", what, cachedCatalogs())
+          .isTrue();
     }
 
     private Cluster.Life anyLife() {
@@ -181,12 +184,12 @@ class RebuiltCatalogTest {
       return lives.get(world.random().nextInt(lives.size()));
     }
 
-    private void record(String order) {
+    private void record(String command) {
       anyLife()
           .catalog()
           .orElseThrow()
           .writer()
-          .tell(new CatalogWriter.RecordOperation("", order, ""));
+          .tell(new CatalogWriter.RecordOperation("", command, ""));
     }
 
     private void rebuild() {
@@ -207,18 +210,19 @@ class RebuiltCatalogTest {
           .isInstanceOf(Verdict.Accepted.class);
     }
 
-    private List<ClusterCatalog> copies() {
+    private List<ClusterCatalog> cachedCatalogs() {
       return cluster.lives().stream()
           .map(life -> life.catalog().orElseThrow().copy().get())
           .toList();
     }
 
-    private boolean allKnow(String order) {
-      return copies().stream()
+    private boolean allKnow(String command) {
+      return cachedCatalogs().stream()
           .allMatch(copy ->
               copy.isKnown()
-                  && (order.isEmpty()
-                      || copy.operations(0).stream().anyMatch(any -> any.action().equals(order))));
+                  && (command.isEmpty()
+                      || copy.operations(0).stream()
+                          .anyMatch(any -> any.action().equals(command))));
     }
 
     /** Checks that no node leads an earlier catalog after a rebuild. */

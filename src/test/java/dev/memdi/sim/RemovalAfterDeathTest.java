@@ -12,13 +12,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** In memory, one of three voters dies, and an operator removes another one at the same moment. */
 class RemovalAfterDeathTest {
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void leaderKeepsTheVoterThatItNeeds(long seed) {
     Scenario scenario = Scenario.threeNodes().ofOneShard();
-    assertThat(Misfortune.befalls(scenario, seed, RemovalAfterDeathTest::course)).isPositive();
+    assertThat(ScriptedRun.run(scenario, seed, RemovalAfterDeathTest::course)).isPositive();
   }
 
-  private static void course(Misfortune it) {
+  private static void course(ScriptedRun it) {
     SimNode leader = it.cluster.leaderOf(0).orElseThrow();
     List<SimNode> followers = it.world.nodes().stream().filter(node -> node != leader).toList();
     NodeId removed = it.cluster.life(followers.getLast()).orElseThrow().id();

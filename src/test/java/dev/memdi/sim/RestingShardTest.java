@@ -21,15 +21,15 @@ class RestingShardTest {
   private static final Duration BEFORE_REMINDED = Duration.ofSeconds(1);
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
-  void leadershipGoesToWhoseTurnItIs(long seed) {
-    Misfortune.befalls(SCENARIO, seed, it -> isLedBy(it, it.world.nodes().getFirst()));
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  void leadershipGoesToTheNodeInTurn(long seed) {
+    ScriptedRun.run(SCENARIO, seed, it -> isLedBy(it, it.world.nodes().getFirst()));
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
-  void leadershipGoesToTheSeatThatShouldLead(long seed) {
-    Misfortune.befalls(
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  void leadershipGoesToTheAssignedLeader(long seed) {
+    ScriptedRun.run(
         SCENARIO,
         seed,
         it -> {
@@ -50,9 +50,9 @@ class RestingShardTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void replicaGoesThatAnOperatorRemoves(long seed) {
-    Misfortune.befalls(
+    ScriptedRun.run(
         SCENARIO,
         seed,
         it -> {
@@ -74,7 +74,7 @@ class RestingShardTest {
         });
   }
 
-  private static void isLedBy(Misfortune it, SimNode node) {
+  private static void isLedBy(ScriptedRun it, SimNode node) {
     it.await(node + " leads", () -> it.cluster.leaderOf(0).filter(node::equals).isPresent());
   }
 }

@@ -37,12 +37,12 @@ class ReturnedDiskTest {
           });
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itsReplicaIsReplacedByABlankOne(long seed) {
-    Misfortune.befalls(SCENARIO, seed, ReturnedDiskTest::course);
+    ScriptedRun.run(SCENARIO, seed, ReturnedDiskTest::course);
   }
 
-  private static void course(Misfortune it) {
+  private static void course(ScriptedRun it) {
     SimNode node = follower(it, it.cluster.leaderOf(0).orElseThrow());
     NodeId lost = it.cluster.replicaOn(0, node.name()).orElseThrow();
     node.kill();
@@ -64,9 +64,9 @@ class ReturnedDiskTest {
 
   /** A leader that has slept since before a voter joined hears that voter first. */
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void deposedLeaderDismissesNobody(long seed) {
-    Misfortune.befalls(FIVE, seed, ReturnedDiskTest::leaderSleeps);
+    ScriptedRun.run(FIVE, seed, ReturnedDiskTest::leaderSleeps);
   }
 
   /** The bug shows only if the leader hears the voter before it steps down. */
@@ -76,11 +76,11 @@ class ReturnedDiskTest {
         .assertCaught(
             20,
             seed ->
-                Misfortune.befalls(
+                ScriptedRun.run(
                     FIVE.with(TRUSTS_OLD_MEMBERS), seed, ReturnedDiskTest::leaderSleeps));
   }
 
-  private static void leaderSleeps(Misfortune it) {
+  private static void leaderSleeps(ScriptedRun it) {
     SimNode sleeper = it.cluster.leaderOf(0).orElseThrow();
     Disturbance asleep = it.world.network().split(Set.of(sleeper));
     sleeper.pause();
@@ -102,7 +102,7 @@ class ReturnedDiskTest {
     alone.heal();
   }
 
-  private static SimNode follower(Misfortune it, SimNode other) {
+  private static SimNode follower(ScriptedRun it, SimNode other) {
     return it.world.nodes().stream()
         .filter(node -> node != other)
         .filter(node -> it.cluster.leaderOf(0).filter(node::equals).isEmpty())
@@ -110,7 +110,7 @@ class ReturnedDiskTest {
         .orElseThrow();
   }
 
-  private static boolean has(Misfortune it, SimNode node, NodeId replica) {
+  private static boolean has(ScriptedRun it, SimNode node, NodeId replica) {
     return it.cluster.replicaOn(0, node.name()).filter(replica::equals).isPresent();
   }
 }

@@ -45,7 +45,7 @@ import java.util.TreeMap;
  * thrown, and the seed alone reproduces it.
  */
 final class Simulation implements AutoCloseable {
-  private static final Duration BIRTH_WITHIN = Duration.ofSeconds(20);
+  private static final Duration BOOTSTRAP_WITHIN = Duration.ofSeconds(20);
 
   /** Once all faults are over, the cluster must be whole again and serve within this. */
   private static final Duration RECOVERY_WITHIN = Duration.ofSeconds(60);
@@ -115,7 +115,7 @@ final class Simulation implements AutoCloseable {
 
   Report run() {
     cluster.remind();
-    await(() -> cluster.isWhole(voters()), BIRTH_WITHIN, "the shards are not born");
+    await(() -> cluster.isWhole(voters()), BOOTSTRAP_WITHIN, "the shards are not born");
     Workload workload = new Workload(world, cluster, scenario, recorder, coverage);
     fieldWriters.ifPresent(FieldWriters::play);
     FaultPlan plan =
@@ -146,7 +146,7 @@ final class Simulation implements AutoCloseable {
       rot(world.nodes().getFirst());
     }
     if (scenario.has(Durability.ASYNC) && !scenario.has(Durability.MEMORY)) {
-      restartInOrder();
+      restartGracefully();
     }
     Optional<MixedUpDisks> mixUps =
         directories.map(all -> new MixedUpDisks(world, cluster, all, coverage, scenario.trouble()));
@@ -167,7 +167,7 @@ final class Simulation implements AutoCloseable {
     readEverything(workload);
     findNothingElsewhere(workload);
     fieldWriters.ifPresent(FieldWriters::check);
-    findNothingSetAside();
+    checkNothingIsQuarantined();
     watchers.countLosses();
     Verdict.Statistics statistics = judge(recorder.history());
     return new Report(
@@ -191,7 +191,7 @@ final class Simulation implements AutoCloseable {
   }
 
   /** Periodically stops a node gracefully and restarts it, even while other nodes are down. */
-  private void restartInOrder() {
+  private void restartGracefully() {
     world.schedule(
         Duration.ofMillis(500 + world.random().nextInt(4_000)),
         () -> {
@@ -209,7 +209,7 @@ final class Simulation implements AutoCloseable {
                         }
                       });
                 });
-            restartInOrder();
+            restartGracefully();
           }
         });
   }
@@ -347,7 +347,7 @@ final class Simulation implements AutoCloseable {
   }
 
   /** Whatever was damaged is healed by now. */
-  private void findNothingSetAside() {
+  private void checkNothingIsQuarantined() {
     for (SimNode node : world.nodes()) {
       node.disks().all().stream()
           .flatMap(disk -> disk.names().stream())

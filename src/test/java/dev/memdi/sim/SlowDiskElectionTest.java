@@ -16,14 +16,13 @@ class SlowDiskElectionTest {
   private static final Duration MOST = Duration.ofMillis(900);
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void someoneIsElected(long seed) {
-    assertThat(
-            Misfortune.befalls(Scenario.threeNodes().onDisk(), seed, SlowDiskElectionTest::course))
+    assertThat(ScriptedRun.run(Scenario.threeNodes().onDisk(), seed, SlowDiskElectionTest::course))
         .isGreaterThan(50);
   }
 
-  private static void course(Misfortune it) {
+  private static void course(ScriptedRun it) {
     SimNode leader = it.cluster.leaderOf(0).orElseThrow();
     it.world.nodes().forEach(node -> node.disks().troubles().delays(LEAST, MOST));
     leader.kill();

@@ -13,9 +13,9 @@ class SlowFollowersTest {
   private static final Duration PAUSE = Duration.ofMillis(1_400);
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void theirLeaderWaitsForThem(long seed) {
-    Misfortune.befalls(
+    ScriptedRun.run(
         Scenario.threeNodes().ofOneShard().withoutClients(),
         seed,
         it -> {

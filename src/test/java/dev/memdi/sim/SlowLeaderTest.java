@@ -20,9 +20,9 @@ class SlowLeaderTest {
   private static final Duration CALM = Duration.ofMinutes(4);
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itLeadsAgainOnlyNowAndThen(long seed) {
-    Misfortune.befalls(
+    ScriptedRun.run(
         Scenario.threeNodes().ofOneShard().withoutClients(),
         seed,
         it -> {
@@ -43,7 +43,7 @@ class SlowLeaderTest {
         });
   }
 
-  private static boolean leads(Misfortune it, SimNode node) {
+  private static boolean leads(ScriptedRun it, SimNode node) {
     return it.cluster.leaderOf(0).filter(node::equals).isPresent();
   }
 }

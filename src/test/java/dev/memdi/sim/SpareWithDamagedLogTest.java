@@ -36,15 +36,17 @@ class SpareWithDamagedLogTest {
       cluster.start(late);
       SimNode node = world.node(damaged);
       restart(world, cluster, node);
-      for (int i = 0; i < TRIES && !hasSetAside(node); i++) { // not all that rots is read again
+      for (int i = 0;
+          i < TRIES && !hasQuarantinedLog(node);
+          i++) { // not all that rots is read again
         world.run(Duration.ofSeconds(3));
         node.disks().rot();
         restart(world, cluster, node);
-        world.runUntil(() -> hasSetAside(node), AT_ONCE);
+        world.runUntil(() -> hasQuarantinedLog(node), AT_ONCE);
       }
-      assertThat(hasSetAside(node)).as("set aside").isTrue();
+      assertThat(hasQuarantinedLog(node)).as("set aside").isTrue();
 
-      await(world, () -> !hasSetAside(node), "deleted");
+      await(world, () -> !hasQuarantinedLog(node), "deleted");
 
       for (int shard = 0; shard < cluster.shards(); shard++) {
         assertThat(cluster.replicaOn(shard, damaged)).as("shard %d", shard).isEmpty();
@@ -57,7 +59,7 @@ class SpareWithDamagedLogTest {
     cluster.start(node);
   }
 
-  private static boolean hasSetAside(SimNode node) {
+  private static boolean hasQuarantinedLog(SimNode node) {
     return node.disks().all().stream()
         .flatMap(disk -> disk.names().stream())
         .anyMatch(name -> name.startsWith("damaged-"));

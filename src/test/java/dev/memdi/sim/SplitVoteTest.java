@@ -35,21 +35,21 @@ class SplitVoteTest {
           });
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void someoneIsElectedInTheEnd(long seed) {
-    assertThat(Misfortune.befalls(SCENARIO, seed, SplitVoteTest::course)).isPositive();
+    assertThat(ScriptedRun.run(SCENARIO, seed, SplitVoteTest::course)).isPositive();
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itIsNoticedIfTheyVoteForEachOtherToo(long seed) {
     assertThatThrownBy(
-            () -> Misfortune.befalls(SCENARIO.with(VOTES_TWICE), seed, SplitVoteTest::course))
+            () -> ScriptedRun.run(SCENARIO.with(VOTES_TWICE), seed, SplitVoteTest::course))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining(" votes for ");
   }
 
-  private static void course(Misfortune it) {
+  private static void course(ScriptedRun it) {
     SimNode leader = it.cluster.leaderOf(0).orElseThrow();
     Disturbance delay = it.world.network().worsen(SLOW);
     leader.kill();

@@ -40,22 +40,21 @@ class VoterThatWasAwayTest {
           });
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void removedReplicasElectNobody(long seed) {
-    assertThat(Misfortune.befalls(SCENARIO, seed, VoterThatWasAwayTest::course)).isPositive();
+    assertThat(ScriptedRun.run(SCENARIO, seed, VoterThatWasAwayTest::course)).isPositive();
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itIsNoticedIfTheyDo(long seed) {
     assertThatThrownBy(() ->
-            Misfortune.befalls(
-                SCENARIO.with(REVIVES_THE_REMOVED), seed, VoterThatWasAwayTest::course))
+            ScriptedRun.run(SCENARIO.with(REVIVES_THE_REMOVED), seed, VoterThatWasAwayTest::course))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("and was in term");
   }
 
-  private static void course(Misfortune it) {
+  private static void course(ScriptedRun it) {
     SimNode first = it.world.nodes().getFirst(); // leadership may go to it at any time
     List<SimNode> removed =
         it.world.nodes().stream()
@@ -84,15 +83,15 @@ class VoterThatWasAwayTest {
     removed.forEach(node -> it.cluster.wantAgain(process(it, node)));
   }
 
-  private static boolean leads(Misfortune it, SimNode node) {
+  private static boolean leads(ScriptedRun it, SimNode node) {
     return it.cluster.leaderOf(0).filter(node::equals).isPresent();
   }
 
-  private static NodeId process(Misfortune it, SimNode node) {
+  private static NodeId process(ScriptedRun it, SimNode node) {
     return it.cluster.life(node).orElseThrow().id();
   }
 
-  private static boolean hasReplica(Misfortune it, SimNode node) {
+  private static boolean hasReplica(ScriptedRun it, SimNode node) {
     return it.cluster.replicaOn(0, node.name()).isPresent();
   }
 }

@@ -15,13 +15,13 @@ import dev.memdi.sim.invariant.CommittedIsHeld;
 import dev.memdi.sim.invariant.CommittedNeverLost;
 import dev.memdi.sim.invariant.Invariant;
 import dev.memdi.sim.invariant.LeasesNeverOverlap;
-import dev.memdi.sim.invariant.LedgersTellTheTruth;
 import dev.memdi.sim.invariant.LogsMatch;
+import dev.memdi.sim.invariant.LostWritesAreReported;
 import dev.memdi.sim.invariant.MembersAgree;
 import dev.memdi.sim.invariant.NoEarlierCatalog;
 import dev.memdi.sim.invariant.NoIdentityTwice;
 import dev.memdi.sim.invariant.NoVoteAfterAmnesia;
-import dev.memdi.sim.invariant.OneBirthPerShard;
+import dev.memdi.sim.invariant.OneBootstrapPerShard;
 import dev.memdi.sim.invariant.OneLeaderPerTerm;
 import dev.memdi.sim.invariant.OneVotePerTerm;
 import dev.memdi.sim.invariant.RevisionsOnlyGrow;
@@ -54,7 +54,7 @@ final class Watchers implements Invariant.Replicas {
   private final World world;
   private final CommittedNeverLost committed = new CommittedNeverLost();
   private final NoEarlierCatalog catalogs = new NoEarlierCatalog();
-  private final LedgersTellTheTruth ledgers;
+  private final LostWritesAreReported ledgers;
   private List<Invariant> invariants;
   private final TreeMap<Place, Held> replicas = new TreeMap<>();
   private final Coverage coverage;
@@ -64,7 +64,7 @@ final class Watchers implements Invariant.Replicas {
   Watchers(World world, Coverage coverage, RemovedWriteRules lossRules) {
     this.world = world;
     this.coverage = coverage;
-    this.ledgers = new LedgersTellTheTruth(lossRules);
+    this.ledgers = new LostWritesAreReported(lossRules);
     this.invariants =
         List.of(
             new OneLeaderPerTerm(),
@@ -73,7 +73,7 @@ final class Watchers implements Invariant.Replicas {
             new LogsMatch(),
             new LeasesNeverOverlap(),
             new AppliedPrefixesAgree(),
-            new OneBirthPerShard(),
+            new OneBootstrapPerShard(),
             new NoVoteAfterAmnesia(),
             new NoIdentityTwice(),
             new CommittedIsHeld(),

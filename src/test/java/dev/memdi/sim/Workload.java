@@ -39,7 +39,7 @@ final class Workload {
   private final HistoryRecorder recorder;
   private final Coverage coverage;
   private final RandomGenerator random;
-  private final StepDraws steps;
+  private final RandomSteps steps;
   private final Map<Key, Revision> lastSeen = new HashMap<>();
   private final List<Key> keys =
       List.of(
@@ -70,8 +70,9 @@ final class Workload {
     this.coverage = coverage;
     this.random = world.random().split();
     this.steps =
-        new StepDraws(random, keys.subList(4, 7), this::number, this::condition, this::asLastSeen);
-    cluster.onDeath(this::mourn);
+        new RandomSteps(
+            random, keys.subList(4, 7), this::number, this::condition, this::asLastSeen);
+    cluster.onDeath(this::abandonRequests);
     for (int client = 0; client < scenario.clients(); client++) {
       int process = client;
       world.schedule(Duration.ofMillis(random.nextInt(50)), () -> next(process));
@@ -137,7 +138,7 @@ final class Workload {
   }
 
   /** Ends the requests of a dead node's clients, which will never get a response. */
-  private void mourn(Cluster.Life life) {
+  private void abandonRequests(Cluster.Life life) {
     for (Call call : List.copyOf(open)) {
       if (call.life().filter(life::equals).isPresent()) {
         conclude(call, new Outcome.Unknown("its node died"));

@@ -286,7 +286,10 @@ class WrongDirectoriesTest {
   void foreignDirectoryThatTakesPartIsNoticed(long seed) {
     Directories.Image foreign = foreign(seed);
     isNoticed(
-        seed, ACCEPTS_FOREIGN, it -> foreignBesideOthers(it, foreign), "OneBirth|another cluster");
+        seed,
+        ACCEPTS_FOREIGN,
+        it -> foreignBesideOthers(it, foreign),
+        "OneBootstrap|another cluster");
   }
 
   /** The directory of n2 in another cluster. */

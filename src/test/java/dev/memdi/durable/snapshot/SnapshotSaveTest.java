@@ -9,7 +9,7 @@ import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.snapshot.SnapshotRun.Heard;
 import dev.memdi.durable.snapshot.SnapshotRun.Sample;
-import dev.memdi.sim.disk.DiskTroubles;
+import dev.memdi.sim.disk.ActiveDiskFaults;
 import dev.memdi.sim.disk.SimDisk;
 import java.io.IOException;
 import java.util.HashSet;
@@ -94,7 +94,7 @@ class SnapshotSaveTest {
       SimDisk place = new SimDisk(random.split());
       Disk disk = place.open();
       SnapshotRun.finish(OLDER.save(disk));
-      DiskTroubles troubles = place.troubles();
+      ActiveDiskFaults troubles = place.troubles();
       switch (seed % 3) {
         case 0 -> troubles.failWrites(0.1);
         case 1 -> troubles.failForces(0.5);
@@ -116,7 +116,7 @@ class SnapshotSaveTest {
 
       troubles.failWrites(0);
       troubles.failForces(0);
-      troubles.capacity(DiskTroubles.PLENTY);
+      troubles.capacity(ActiveDiskFaults.PLENTY);
       place.crash();
       Disk after = place.open();
       Sample loaded =

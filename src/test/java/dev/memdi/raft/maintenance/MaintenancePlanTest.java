@@ -146,7 +146,7 @@ class MaintenancePlanTest {
   }
 
   @Test
-  void leadershipGoesToWhoseTurnItIs() {
+  void leadershipGoesToTheNodeInTurn() {
     lead();
 
     assertThat(maintenance.transfer(core, now)).isEmpty();

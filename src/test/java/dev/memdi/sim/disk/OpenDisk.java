@@ -26,7 +26,7 @@ final class OpenDisk implements Disk {
   @Override
   public List<String> list() throws IOException {
     checkOpen();
-    return disk.directory().all().stream().filter(name -> !Names.isAside(name)).toList();
+    return disk.directory().all().stream().filter(name -> !SimDirectory.isAside(name)).toList();
   }
 
   @Override

@@ -14,17 +14,17 @@ public final class SimDisk {
 
   private final String place;
   private final RandomGenerator random;
-  private final DiskTroubles troubles;
-  private final Names names = new Names();
+  private final ActiveDiskFaults troubles;
+  private final SimDirectory names = new SimDirectory();
   private @Nullable OpenDisk opened;
   private long moment;
 
   /** One without troubles and without delays; what happens in a crash follows from the random. */
   public SimDisk(RandomGenerator random) {
-    this("simulated", random, new DiskTroubles());
+    this("simulated", random, new ActiveDiskFaults());
   }
 
-  public SimDisk(String place, RandomGenerator random, DiskTroubles troubles) {
+  public SimDisk(String place, RandomGenerator random, ActiveDiskFaults troubles) {
     this.place = place;
     this.random = random;
     this.troubles = troubles;
@@ -70,7 +70,7 @@ public final class SimDisk {
     names.clear();
   }
 
-  public DiskTroubles troubles() {
+  public ActiveDiskFaults troubles() {
     return troubles;
   }
 
@@ -150,7 +150,7 @@ public final class SimDisk {
     return place;
   }
 
-  Names directory() {
+  SimDirectory directory() {
     return names;
   }
 

@@ -176,7 +176,7 @@ class SimDiskTest {
   }
 
   @Test
-  void namesWhoseForcingFailedMayBeLostWhateverComesAfter() {
+  void namesWhoseFsyncFailedMayBeLostDespiteLaterFsyncs() {
     var seen = new TreeSet<String>();
     forEachSeed(seed -> {
       SimDisk disk = new SimDisk(new SplittableRandom(seed));

@@ -5,7 +5,7 @@
  * <p>A {@link dev.memdi.sim.disk.SimDisk} survives every crash. {@link
  * dev.memdi.sim.disk.SimDisk#open} gives one process at a time a {@link
  * dev.memdi.durable.disk.Disk} on it, and {@link dev.memdi.sim.disk.SimDisk#crash} invalidates
- * that. {@link dev.memdi.sim.disk.DiskTroubles} holds its current faults.
+ * that. {@link dev.memdi.sim.disk.ActiveDiskFaults} holds its current faults.
  */
 @NullMarked
 package dev.memdi.sim.disk;

@@ -1,6 +1,6 @@
 package dev.memdi.sim.engine;
 
-import dev.memdi.sim.disk.DiskTroubles;
+import dev.memdi.sim.disk.ActiveDiskFaults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,11 +78,11 @@ public final class DiskNemesis {
       return null;
     }
     SimNode node = found.get();
-    DiskTroubles troubles = node.disks().troubles();
+    ActiveDiskFaults troubles = node.disks().troubles();
     return switch (fault.kind()) {
       case DISK_FULL -> {
         troubles.capacity(node.disks().used() + (long) fault.degree());
-        yield () -> troubles.capacity(DiskTroubles.PLENTY);
+        yield () -> troubles.capacity(ActiveDiskFaults.PLENTY);
       }
       case DISK_SLOW -> {
         troubles.extraDelay(Duration.ofNanos((long) (fault.degree() * 1e9)));

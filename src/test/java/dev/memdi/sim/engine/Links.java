@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class Links {
   private final List<SimNode> nodes = new ArrayList<>();
   private final List<List<SimLink>> byFromAndTo = new ArrayList<>();
-  private final List<Worsening> worsenings = new ArrayList<>();
+  private final List<LinkDegradation> worsenings = new ArrayList<>();
   private LinkProfile common = LinkProfile.LAN;
 
   /** A new node gets a link to and from each one that there is, and one to itself. */
@@ -40,12 +40,12 @@ final class Links {
     settle();
   }
 
-  void worsen(Worsening worsening) {
+  void worsen(LinkDegradation worsening) {
     worsenings.add(worsening);
     settle();
   }
 
-  void restore(Worsening worsening) {
+  void restore(LinkDegradation worsening) {
     worsenings.remove(worsening);
     settle();
   }

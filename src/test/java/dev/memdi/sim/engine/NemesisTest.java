@@ -96,7 +96,7 @@ class NemesisTest {
   }
 
   @Test
-  void theTargetIsWhoeverItIsWhenTheFaultBegins() {
+  void targetIsResolvedWhenTheFaultBegins() {
     var leader = new AtomicReference<>(Optional.<SimNode>empty());
     nemesis.target(leader::get);
     nemesis.play(

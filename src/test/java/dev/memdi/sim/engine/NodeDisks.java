@@ -1,7 +1,7 @@
 package dev.memdi.sim.engine;
 
 import dev.memdi.durable.disk.Disk;
-import dev.memdi.sim.disk.DiskTroubles;
+import dev.memdi.sim.disk.ActiveDiskFaults;
 import dev.memdi.sim.disk.SimDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ public final class NodeDisks {
 
   private final SimNode node;
   private final SplittableRandom random;
-  private final DiskTroubles troubles = new DiskTroubles();
+  private final ActiveDiskFaults troubles = new ActiveDiskFaults();
   private final TreeMap<String, SimDisk> disks = new TreeMap<>();
 
   NodeDisks(SimNode node) {
@@ -60,7 +60,7 @@ public final class NodeDisks {
   }
 
   /** Returns the faults that all these disks share. */
-  public DiskTroubles troubles() {
+  public ActiveDiskFaults troubles() {
     return troubles;
   }
 

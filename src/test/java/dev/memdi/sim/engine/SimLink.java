@@ -31,10 +31,10 @@ final class SimLink {
   }
 
   /** Computes once, and not for each message, what the disturbances make of this link. */
-  void settle(LinkProfile common, Iterable<Worsening> worsenings) {
+  void settle(LinkProfile common, Iterable<LinkDegradation> worsenings) {
     usual = own == null ? common : own;
     current = usual;
-    for (Worsening worsening : worsenings) {
+    for (LinkDegradation worsening : worsenings) {
       if (worsening.concerns(this)) {
         current = current.worsenedBy(worsening.profile());
       }

@@ -84,7 +84,7 @@ public final class SimNetwork {
 
   /** Makes some links worse, on top of all else that is wrong with them. */
   public Disturbance worsen(BiPredicate<SimNode, SimNode> which, LinkProfile by) {
-    var worsening = new Worsening(which, by);
+    var worsening = new LinkDegradation(which, by);
     links.worsen(worsening);
     return begin("worsen " + by, () -> links.restore(worsening));
   }

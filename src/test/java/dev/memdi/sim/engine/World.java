@@ -29,7 +29,7 @@ public final class World implements AutoCloseable {
   private final HomeThread home = new HomeThread();
   private final List<SimNode> nodes = new ArrayList<>();
   private final SplittableRandom random;
-  private final Clockwork clockwork;
+  private final StepLoop clockwork;
   private final SimNetwork network;
   private boolean stepping;
 
@@ -42,7 +42,7 @@ public final class World implements AutoCloseable {
     this.trace = trace;
     // Streams of their own, so that one draw more in one place does not change all the others.
     this.random = new SplittableRandom(seed);
-    this.clockwork = new Clockwork(nodes, random.split(), home, trace);
+    this.clockwork = new StepLoop(nodes, random.split(), home, trace);
     this.network = new SimNetwork(this, random.split());
   }
 
@@ -185,7 +185,7 @@ public final class World implements AutoCloseable {
     return home;
   }
 
-  Clockwork clockwork() {
+  StepLoop clockwork() {
     return clockwork;
   }
 }

@@ -16,8 +16,8 @@ import dev.memdi.raft.core.log.Configuration;
 public final class LeasesNeverOverlap implements Invariant {
   @Override
   public void stepped(int shard, RaftCore before, Input input, StepResult step, Replicas replicas) {
-    boolean tookOffice = step.now().stream().anyMatch(Effect.BecameLeader.class::isInstance);
-    if (!tookOffice) {
+    boolean becameLeader = step.now().stream().anyMatch(Effect.BecameLeader.class::isInstance);
+    if (!becameLeader) {
       return;
     }
     for (Replica other : replicas.of(shard)) {

@@ -10,20 +10,20 @@ import java.util.function.ToLongFunction;
 
 /**
  * A node with a bug that stores really had: it commits what one voter holds, itself. It has it from
- * when it is {@linkplain #ORDER ordered} to: before, it is as sound as any, so that a change of
+ * when it is {@linkplain #TRIGGER ordered} to: before, it is as sound as any, so that a change of
  * leader while a cluster starts is no loss yet.
  */
-public final class HastyNode {
+public final class EarlyAckNode {
   /** The system property that names a file: when there is one, the node is hasty. */
-  public static final String ORDER = "hasty.order";
+  public static final String TRIGGER = "hasty.order";
 
-  private static final Path ORDERED = Path.of(System.getProperty(ORDER));
+  private static final Path TRIGGER_FILE = Path.of(System.getProperty(TRIGGER));
 
   private static final SafetyRules HASTY =
       new SafetyRules() {
         @Override
         public long heldByMajority(Configuration configuration, ToLongFunction<NodeId> match) {
-          if (!Files.exists(ORDERED)) {
+          if (!Files.exists(TRIGGER_FILE)) {
             return SafetyRules.super.heldByMajority(configuration, match);
           }
           return configuration.voters().stream()
@@ -33,7 +33,7 @@ public final class HastyNode {
         }
       };
 
-  private HastyNode() {}
+  private EarlyAckNode() {}
 
   /** Takes the arguments of the command. */
   public static void main(String[] arguments) {

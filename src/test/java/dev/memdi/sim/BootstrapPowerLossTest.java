@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * All nodes lose power at any moment of their shards' bootstrap, so all, some or none of the
  * initial voters have it on disk. The shards must still start when the power is back.
  */
-class BirthAndPowerLossTest {
+class BootstrapPowerLossTest {
   private static final Path DATA = Path.of("/data");
   private static final Duration WITHIN = Duration.ofSeconds(30);
   private static final int NODES = 3;
@@ -50,7 +50,7 @@ class BirthAndPowerLossTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void aShardIsBornAtLast(long seed) throws IOException {
+  void shardsBootstrapWhenThePowerIsBack(long seed) throws IOException {
     Scenario scenario = Scenario.threeNodes().onDisk();
     try (World world = new World(seed, RunTrace.ofHash())) {
       Watchers watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
@@ -74,12 +74,12 @@ class BirthAndPowerLossTest {
 
   /** The remaining node has data, which proves that the shard has existed. */
   @Test
-  void whereAMajoritysDisksAreEmptiedTheShardIsNotBornAnew() {
-    assertThat(isBornAnewWithEmptiedDisks(Bug.NONE)).isFalse();
+  void shardDoesNotBootstrapAgainAfterAMajorityLosesItsDisks() {
+    assertThat(bootstrapsAgainWithEmptiedDisks(Bug.NONE)).isFalse();
   }
 
   @Test
-  void itIsNoticedIfSomebodyTakesABirthBackAfterItHasVoted() {
+  void rollbackOfABootstrapAfterAVoteIsCaught() {
     Bug bug =
         Bug.of(
             "takes its birth back although it has voted",
@@ -90,12 +90,12 @@ class BirthAndPowerLossTest {
               }
             });
 
-    assertThatThrownBy(() -> isBornAnewWithEmptiedDisks(bug))
+    assertThatThrownBy(() -> bootstrapsAgainWithEmptiedDisks(bug))
         .isInstanceOf(SimulationFailure.class)
         .hasMessageContaining("OneLeaderPerTerm");
   }
 
-  private static boolean isBornAnewWithEmptiedDisks(Bug bug) {
+  private static boolean bootstrapsAgainWithEmptiedDisks(Bug bug) {
     Scenario scenario = Scenario.threeNodes().onDisk().with(bug);
     try (World world = new World(1, RunTrace.ofHash())) {
       Watchers watchers = new Watchers(world, new Coverage(), bug.lossRules());

@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
 /**
  * Runs a scripted sequence of faults that random runs produce too rarely, several times in one run.
  */
-final class Misfortune {
+final class ScriptedRun {
   private static final Duration WITHIN = Duration.ofSeconds(30);
   private static final int ROUNDS = 3;
 
@@ -27,15 +27,15 @@ final class Misfortune {
   final Cluster cluster;
   private final int voters;
 
-  private Misfortune(World world, Cluster cluster, Scenario scenario) {
+  private ScriptedRun(World world, Cluster cluster, Scenario scenario) {
     this.world = world;
     this.cluster = cluster;
     this.voters = Math.min(scenario.nodes(), scenario.replicas());
   }
 
   /** How it goes. It leaves all nodes up and all connections whole. */
-  interface Course {
-    void run(Misfortune misfortune);
+  interface Script {
+    void run(ScriptedRun scripted);
   }
 
   static LongStream seeds() {
@@ -43,21 +43,21 @@ final class Misfortune {
   }
 
   /** Throws what is broken; else tells how far shard 0 has come by the end. */
-  static long befalls(Scenario scenario, long seed, Course course) {
+  static long run(Scenario scenario, long seed, Script script) {
     try (World world = new World(seed, RunTrace.ofHash())) {
       Coverage coverage = new Coverage();
       Watchers watchers = new Watchers(world, coverage, scenario.bug().lossRules());
       Cluster cluster = new Cluster(world, scenario, watchers);
       cluster.remind();
-      Misfortune misfortune = new Misfortune(world, cluster, scenario);
-      misfortune.awaitWhole();
+      ScriptedRun scripted = new ScriptedRun(world, cluster, scenario);
+      scripted.awaitWhole();
       Workload workload =
           new Workload(world, cluster, scenario, HistoryRecorder.plain(world::nanos), coverage);
       for (int round = 0; round < ROUNDS; round++) {
         world.run(Duration.ofSeconds(1));
-        misfortune.awaitWhole();
-        course.run(misfortune);
-        misfortune.awaitWhole();
+        scripted.awaitWhole();
+        script.run(scripted);
+        scripted.awaitWhole();
       }
       workload.stop();
       return watchers.committedCount(0);

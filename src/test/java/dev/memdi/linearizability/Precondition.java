@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param value null if any value is allowed
  * @param revision {@link CallPart#UNTOLD} if any revision is allowed
  */
-record Demand(Presence presence, @Nullable Bytes value, long revision) {
+record Precondition(Presence presence, @Nullable Bytes value, long revision) {
   enum Presence {
     PRESENT,
     ABSENT,
@@ -25,10 +25,13 @@ record Demand(Presence presence, @Nullable Bytes value, long revision) {
     COUNTED
   }
 
-  static final Demand ANY = new Demand(Presence.EITHER, null, CallPart.UNTOLD);
-  private static final Demand COUNTED = new Demand(Presence.COUNTED, null, CallPart.UNTOLD);
-  private static final Demand ABSENT = new Demand(Presence.ABSENT, null, CallPart.UNTOLD);
-  private static final Demand PRESENT = new Demand(Presence.PRESENT, null, CallPart.UNTOLD);
+  static final Precondition ANY = new Precondition(Presence.EITHER, null, CallPart.UNTOLD);
+  private static final Precondition COUNTED =
+      new Precondition(Presence.COUNTED, null, CallPart.UNTOLD);
+  private static final Precondition ABSENT =
+      new Precondition(Presence.ABSENT, null, CallPart.UNTOLD);
+  private static final Precondition PRESENT =
+      new Precondition(Presence.PRESENT, null, CallPart.UNTOLD);
 
   /** Could a key in this state be what is wanted? */
   boolean metBy(KeyState state) {
@@ -43,12 +46,13 @@ record Demand(Presence presence, @Nullable Bytes value, long revision) {
     };
   }
 
-  static Demand of(CallPart part) {
+  static Precondition of(CallPart part) {
     return switch (part) {
       case CallPart.Check check -> of(check.condition());
       case CallPart.Look look ->
           look.result() instanceof Result.Found found
-              ? new Demand(Presence.PRESENT, look.whole() ? found.value() : null, look.revision())
+              ? new Precondition(
+                  Presence.PRESENT, look.whole() ? found.value() : null, look.revision())
               : ABSENT;
       case CallPart.Population population -> COUNTED;
       case CallPart.Denied denied -> ofDenied(denied);
@@ -61,9 +65,9 @@ record Demand(Presence presence, @Nullable Bytes value, long revision) {
   /**
    * Of parts on one key: the first that wants anything speaks for them until one changes the key.
    */
-  static Demand of(List<CallPart> parts) {
+  static Precondition of(List<CallPart> parts) {
     for (CallPart part : parts) {
-      Demand demand = of(part);
+      Precondition demand = of(part);
       if (!demand.equals(ANY) || part instanceof CallPart.Change || Task.mayChange(part)) {
         return demand;
       }
@@ -71,25 +75,27 @@ record Demand(Presence presence, @Nullable Bytes value, long revision) {
     return ANY;
   }
 
-  private static Demand of(Condition condition) {
+  private static Precondition of(Condition condition) {
     return switch (condition) {
       case Condition.Always always -> ANY;
       case Condition.Absent absent -> ABSENT;
       case Condition.Present present -> PRESENT;
-      case Condition.AtRevision at -> new Demand(Presence.PRESENT, null, at.revision().index());
+      case Condition.AtRevision at ->
+          new Precondition(Presence.PRESENT, null, at.revision().index());
       case Condition.Seen seen -> throw new IllegalArgumentException("there are leaders");
-      case Condition.Holds holds -> new Demand(Presence.PRESENT, holds.value(), CallPart.UNTOLD);
+      case Condition.Holds holds ->
+          new Precondition(Presence.PRESENT, holds.value(), CallPart.UNTOLD);
     };
   }
 
-  private static Demand ofDenied(CallPart.Denied denied) {
+  private static Precondition ofDenied(CallPart.Denied denied) {
     return switch (denied.refusal()) {
       case Refusal refusal when CallPart.Denied.behind(denied.tried()) -> ANY;
       case Refusal.ConditionFailed failed ->
           switch ((int) Math.min(denied.revision(), 1)) {
             case (int) CallPart.UNTOLD -> ANY;
             case 0 -> ABSENT;
-            default -> new Demand(Presence.PRESENT, null, denied.revision());
+            default -> new Precondition(Presence.PRESENT, null, denied.revision());
           };
       case Refusal.NotAnInteger notAnInteger -> PRESENT;
       case Refusal.Overflow overflow -> PRESENT;
@@ -98,16 +104,16 @@ record Demand(Presence presence, @Nullable Bytes value, long revision) {
     };
   }
 
-  private static Demand ofChange(CallPart.Change part) {
+  private static Precondition ofChange(CallPart.Change part) {
     return switch (part.change()) {
       case Operation.Set set -> {
-        Demand demand = of(set.condition());
+        Precondition demand = of(set.condition());
         yield demand.equals(ANY) && part.result() instanceof Result.Written written
             ? written.created() ? ABSENT : PRESENT
             : demand;
       }
       case Operation.Delete delete -> {
-        Demand demand = of(delete.condition());
+        Precondition demand = of(delete.condition());
         yield demand.equals(ANY) && part.result() instanceof Result.Deleted deleted
             ? deleted.existed() ? PRESENT : ABSENT
             : demand;
@@ -119,18 +125,20 @@ record Demand(Presence presence, @Nullable Bytes value, long revision) {
     };
   }
 
-  private static Demand before(Operation.Increment increment, Result.Updated updated) {
+  private static Precondition before(Operation.Increment increment, Result.Updated updated) {
     Long after = Values.integer(updated.value());
     if (after == null || after.equals(increment.delta())) {
       return ANY; // the key may have been absent, or have held 0
     }
-    return new Demand(Presence.PRESENT, Values.decimal(after - increment.delta()), CallPart.UNTOLD);
+    return new Precondition(
+        Presence.PRESENT, Values.decimal(after - increment.delta()), CallPart.UNTOLD);
   }
 
-  private static Demand before(Operation.Append append, Result.Updated updated) {
+  private static Precondition before(Operation.Append append, Result.Updated updated) {
     int length = updated.value().length() - append.suffix().length();
     return length <= 0
         ? ANY // the key may have been absent, or have held nothing
-        : new Demand(Presence.PRESENT, Values.prefix(updated.value(), length), CallPart.UNTOLD);
+        : new Precondition(
+            Presence.PRESENT, Values.prefix(updated.value(), length), CallPart.UNTOLD);
   }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A simulated directory, which maps names to files, now and after a crash. Changes without an fsync
  * become durable in order, so a crash undoes any number of the latest ones.
  */
-final class Names {
+final class SimDirectory {
   private record Change(long moment, TreeMap<String, List<Sectors>> entries) {
     /** A list of one file, or of none for a name that is gone. */
     void applyTo(TreeMap<String, Sectors> directory) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Checks that a response has the kind of result that its request needs, regardless of the store's
  * content.
  */
-final class Shape {
-  private Shape() {}
+final class ResultShape {
+  private ResultShape() {}
 
   /** Returns why the result does not fit the operation, or null if it does. */
   static @Nullable String misfit(Operation operation, Result result, Assurance assurance) {
@@ -35,7 +35,7 @@ final class Shape {
       case Operation.GetMany many ->
           result instanceof Result.Many(var results)
               && results.size() == many.keys().size()
-              && results.stream().allMatch(Shape::isLook);
+              && results.stream().allMatch(ResultShape::isLook);
       case Operation.Scan scan -> result instanceof Result.Page page && fits(scan, page);
       case Operation.Names _,
           Operation.Elements _,

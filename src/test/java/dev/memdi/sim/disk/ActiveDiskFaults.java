@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /** The current faults of a disk. It starts without any, and each can be healed. */
-public final class DiskTroubles {
+public final class ActiveDiskFaults {
   /** More than any test writes. */
   public static final long PLENTY = 1L << 40;
 

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Selects and runs the next step of a {@link World}. */
-final class Clockwork {
+final class StepLoop {
   /** So many tasks in one moment are a loop that would go on forever. */
   private static final int MOST_TASKS_IN_A_MOMENT = 2_000_000;
 
@@ -16,14 +16,14 @@ final class Clockwork {
   private final SplittableRandom taskSeeds;
   private final HomeThread home;
   private final RunTrace trace;
-  private final Agenda agenda = new Agenda();
+  private final FutureEvents agenda = new FutureEvents();
   private final List<Consumer<SimNode>> checks = new ArrayList<>();
 
   private long now;
   private long tasks;
   private int tasksInThisMoment;
 
-  Clockwork(List<SimNode> nodes, SplittableRandom random, HomeThread home, RunTrace trace) {
+  StepLoop(List<SimNode> nodes, SplittableRandom random, HomeThread home, RunTrace trace) {
     this.nodes = nodes;
     this.decisions = random.split();
     this.taskSeeds = random.split();
@@ -39,7 +39,7 @@ final class Clockwork {
     return tasks;
   }
 
-  Agenda agenda() {
+  FutureEvents agenda() {
     return agenda;
   }
 

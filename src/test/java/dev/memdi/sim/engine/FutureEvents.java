@@ -3,7 +3,7 @@ package dev.memdi.sim.engine;
 import java.util.PriorityQueue;
 
 /** The future events that belong to no node: arrivals of messages, and steps of fault scripts. */
-final class Agenda {
+final class FutureEvents {
   private final PriorityQueue<ScheduledEvent> events = new PriorityQueue<>();
   private long planned;
 

@@ -9,11 +9,11 @@ import java.net.http.HttpResponse;
 import java.util.List;
 
 /** Sends operators' commands that change the catalog. Each is sent once, and must be accepted. */
-final class Orders {
+final class CatalogCommands {
   /** The timeout that the command line uses for its commands. */
   private static final String TIMEOUT = "timeout=15s";
 
-  private Orders() {}
+  private CatalogCommands() {}
 
   static void give(Node node, String method, String target, String body) {
     expect(202, node, method, target, body);

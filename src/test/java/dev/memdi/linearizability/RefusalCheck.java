@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * as far as the operation's own earlier changes of that key leave it. The revision that it named is
  * the one that others see only if there are none.
  */
-final class Denial {
+final class RefusalCheck {
   private final KeyModel model;
 
-  Denial(KeyModel model) {
+  RefusalCheck(KeyModel model) {
     this.model = model;
   }
 

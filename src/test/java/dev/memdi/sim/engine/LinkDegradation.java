@@ -3,7 +3,7 @@ package dev.memdi.sim.engine;
 import java.util.function.BiPredicate;
 
 /** A burst of loss, duplication, delay or reordering on some links. */
-record Worsening(BiPredicate<SimNode, SimNode> links, LinkProfile profile) {
+record LinkDegradation(BiPredicate<SimNode, SimNode> links, LinkProfile profile) {
   boolean concerns(SimLink link) {
     return links.test(link.from(), link.to());
   }

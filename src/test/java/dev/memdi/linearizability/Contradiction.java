@@ -12,14 +12,14 @@ import java.util.stream.Collectors;
  * @param keys the keys on which they do
  * @param scope these, and all that tasks tie to them: what has to be looked at to see it again
  */
-record Broken(Set<Key> keys, Set<Key> scope, List<ClientCall> calls, String reason) {
+record Contradiction(Set<Key> keys, Set<Key> scope, List<ClientCall> calls, String reason) {
 
-  Broken(Set<Key> keys, List<ClientCall> calls, String reason) {
+  Contradiction(Set<Key> keys, List<ClientCall> calls, String reason) {
     this(keys, keys, calls, reason);
   }
 
   /** With all keys and calls of the groups that it touches. */
-  Broken within(List<KeyGroups.Group> groups, Universe universe) {
+  Contradiction within(List<KeyGroups.Group> groups, KeyNumbering universe) {
     Set<Key> wider = new LinkedHashSet<>(scope);
     Set<ClientCall> all = new LinkedHashSet<>(calls);
     for (KeyGroups.Group group : groups) {
@@ -31,6 +31,6 @@ record Broken(Set<Key> keys, Set<Key> scope, List<ClientCall> calls, String reas
     }
     List<ClientCall> inOrder =
         all.stream().sorted((a, b) -> Integer.compare(a.began(), b.began())).toList();
-    return new Broken(keys, wider, inOrder, reason);
+    return new Contradiction(keys, wider, inOrder, reason);
   }
 }

@@ -9,29 +9,29 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** A shard is bootstrapped only once: all replicas commit under the same first configuration. */
-public final class OneBirthPerShard implements Invariant {
-  private final Map<Integer, Configuration> births = new HashMap<>();
+public final class OneBootstrapPerShard implements Invariant {
+  private final Map<Integer, Configuration> bootstraps = new HashMap<>();
   private final Map<Integer, NodeId> witnesses = new HashMap<>();
 
   @Override
   public void stepped(int shard, RaftCore before, Input input, StepResult step, Replicas replicas) {
-    Configuration founders = before.log().base().configuration();
+    Configuration initialVoters = before.log().base().configuration();
     boolean firstCommit =
         before.commit() == 0
             && step.next().commit() > 0
             && before.log().baseIndex() == 0
-            && !founders.equals(Configuration.NONE);
+            && !initialVoters.equals(Configuration.NONE);
     if (firstCommit) {
-      Configuration other = births.putIfAbsent(shard, founders);
+      Configuration other = bootstraps.putIfAbsent(shard, initialVoters);
       witnesses.putIfAbsent(shard, before.self());
       Invariant.require(
-          other == null || other.equals(founders),
+          other == null || other.equals(initialVoters),
           "shard %d was born twice: as %s says with %s, as %s says with %s",
           shard,
           witnesses.get(shard),
           other,
           before.self(),
-          founders);
+          initialVoters);
     }
   }
 }

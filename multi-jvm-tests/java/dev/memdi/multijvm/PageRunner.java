@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * It types each command once. Ports and processes are others than on the page; what a command says
  * of them is translated.
  */
-final class Visitor implements ShellPage.Shell, AutoCloseable {
+final class PageRunner implements ShellPage.Shell, AutoCloseable {
   /**
    * A long backup or restore prints its progress, so on a slow machine a small one does as well.
    */
@@ -64,7 +64,7 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
     }
   }
 
-  Visitor(Path directory) throws IOException {
+  PageRunner(Path directory) throws IOException {
     this.directory = directory;
     List<Integer> first = List.of(Ports.free(NODES), Ports.free(NODES), Ports.free(NODES));
     List<Integer> shown = List.of(3001, 6381, 25521);
@@ -113,7 +113,7 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
     read(terminals);
     Terminal terminal = command.startsWith(LOCAL) ? local(command) : type(command);
     boolean goesOn = GOES_ON.matcher(command).matches();
-    Shown expected = new Shown(goesOn ? shown + "…" : shown);
+    ExpectedOutput expected = new ExpectedOutput(goesOn ? shown + "…" : shown);
     Await.until(
         command,
         () ->
@@ -166,7 +166,7 @@ final class Visitor implements ShellPage.Shell, AutoCloseable {
         shown,
         () -> {
           for (Terminal one : open) {
-            if (Shown.isIn(printed(one).substring(read.getOrDefault(one, 0)), shown)) {
+            if (ExpectedOutput.isIn(printed(one).substring(read.getOrDefault(one, 0)), shown)) {
               said.add(one);
             }
           }

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * A TCP proxy for the connections that one node makes to another. While it is cut, connections stay
  * open and nothing gets through, in either direction: what a split of the network looks like.
  */
-final class Wire {
+final class CuttableProxy {
   private static final int CHUNK = 64 * 1024;
 
   private final String from;
@@ -31,7 +31,7 @@ final class Wire {
   private final AtomicLong carried = new AtomicLong();
   private boolean cut;
 
-  private Wire(String from, String to, ServerSocket entrance, InetSocketAddress exit) {
+  private CuttableProxy(String from, String to, ServerSocket entrance, InetSocketAddress exit) {
     this.from = from;
     this.to = to;
     this.entrance = entrance;
@@ -39,10 +39,10 @@ final class Wire {
   }
 
   /** Carries what arrives at {@code host} to the same port of {@code target}. */
-  static Wire open(String from, String to, String host, String target, int port)
+  static CuttableProxy open(String from, String to, String host, String target, int port)
       throws IOException {
     ServerSocket entrance = new ServerSocket(port, 50, InetAddress.getByName(host));
-    Wire wire = new Wire(from, to, entrance, new InetSocketAddress(target, port));
+    CuttableProxy wire = new CuttableProxy(from, to, entrance, new InetSocketAddress(target, port));
     Thread.ofVirtual().start(wire::accept);
     return wire;
   }
@@ -64,7 +64,7 @@ final class Wire {
     set(true);
   }
 
-  void mend() {
+  void heal() {
     set(false);
   }
 
@@ -150,7 +150,7 @@ final class Wire {
     } catch (IOException e) {
       // it is no longer open, which is what was wanted
     }
-    mend();
+    heal();
     sockets.forEach(socket -> end(socket, socket));
   }
 }

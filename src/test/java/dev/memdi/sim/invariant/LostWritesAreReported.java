@@ -26,7 +26,7 @@ import java.util.TreeMap;
  * have been acknowledged, unless the write is done elsewhere. A write that it lists as lost is
  * never done.
  */
-public final class LedgersTellTheTruth implements Invariant {
+public final class LostWritesAreReported implements Invariant {
   private record Write(long incarnation, long sequence) {
     static Write of(LoggedCommand.Client client) {
       return new Write(client.incarnation(), client.sequence());
@@ -77,7 +77,7 @@ public final class LedgersTellTheTruth implements Invariant {
   private long noted;
   private long lost;
 
-  public LedgersTellTheTruth(RemovedWriteRules rules) {
+  public LostWritesAreReported(RemovedWriteRules rules) {
     this.rules = rules;
   }
 

@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
  * Generates a client's next operation. All clients use the same few keys. These change
  * periodically, so that the history of each key stays short enough to check.
  */
-final class Intentions {
+final class ClientOperations {
   private static final int KEYS = 6;
   private static final int WANTS_PER_KEYS = 300;
 
@@ -31,7 +31,7 @@ final class Intentions {
    * @param prefix what all keys begin with
    * @param wants counts what all clients wanted
    */
-  Intentions(String prefix, RandomGenerator random, AtomicLong wants) {
+  ClientOperations(String prefix, RandomGenerator random, AtomicLong wants) {
     this.prefix = prefix;
     this.random = random;
     this.wants = wants;

@@ -25,10 +25,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Operations as HTTP requests, and HTTP answers as outcomes. Keys are of plain letters. */
-final class HttpForm {
+final class HttpMapping {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private HttpForm() {}
+  private HttpMapping() {}
 
   /** A request to {@code node} that gives up some time after the node should have. */
   static HttpRequest request(Node node, Operation operation, Ack ack, Duration timeout) {

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
  * the test waits for their progress, and for a moment after it. So the next fault meets requests in
  * flight. Otherwise they pause after each request.
  */
-final class Pace {
+final class ClientThrottle {
   private static final Duration HURRY = Duration.ofSeconds(1);
   private static final Duration PAUSE = Duration.ofMillis(100);
 

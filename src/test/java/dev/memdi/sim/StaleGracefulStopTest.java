@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A follower stops gracefully and restarts. Later it loses power, and with it entries that only it
  * had acknowledged to the leader. The leader is isolated, and the third node needs a vote.
  */
-class OrderlyStopOfLongAgoTest {
+class StaleGracefulStopTest {
   private static final Scenario SCENARIO = Scenario.threeNodes().ofOneShard().lagging();
   private static final Duration CATCH_UP = Duration.ofMillis(500);
   private static final Duration WRITES = Duration.ofMillis(500);
@@ -47,24 +47,22 @@ class OrderlyStopOfLongAgoTest {
           });
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
-  void itElectsNobodyWhoKnowsLess(long seed) {
-    assertThat(Misfortune.befalls(SCENARIO, seed, OrderlyStopOfLongAgoTest::course))
-        .isGreaterThan(50);
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
+  void noReplicaWithAShorterLogIsElected(long seed) {
+    assertThat(ScriptedRun.run(SCENARIO, seed, StaleGracefulStopTest::course)).isGreaterThan(50);
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.memdi.sim.Misfortune#seeds")
+  @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void itIsNoticedIfItDoes(long seed) {
     assertThatThrownBy(() ->
-            Misfortune.befalls(
-                SCENARIO.with(TRUSTS_ANY_STOP), seed, OrderlyStopOfLongAgoTest::course))
+            ScriptedRun.run(SCENARIO.with(TRUSTS_ANY_STOP), seed, StaleGracefulStopTest::course))
         .isInstanceOf(SimulationFailure.class)
         .message()
         .containsAnyOf("and had acknowledged", "without committed");
   }
 
-  private static void course(Misfortune it) {
+  private static void course(ScriptedRun it) {
     SimNode first = it.cluster.leaderOf(0).orElseThrow();
     SimNode forgets =
         it.world.nodes().stream().filter(node -> node != first).findAny().orElseThrow();

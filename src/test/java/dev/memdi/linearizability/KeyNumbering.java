@@ -13,12 +13,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** All keys that a history names, numbered in their order. No other key can exist. */
-final class Universe {
+final class KeyNumbering {
   private final List<Key> keys;
   private final Map<Key, Integer> numbers = new HashMap<>();
   private final int[] shards;
 
-  Universe(Collection<ClientCall> calls, CheckerRules rules) {
+  KeyNumbering(Collection<ClientCall> calls, CheckerRules rules) {
     TreeSet<Key> named = new TreeSet<>();
     for (ClientCall call : calls) {
       named.addAll(keys(call.operation()));

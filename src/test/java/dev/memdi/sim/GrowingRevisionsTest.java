@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Shards restart empty or lose entries. Revisions must keep growing, and watches must get a gap.
  */
-class NewLifeTest {
+class GrowingRevisionsTest {
   private static final Scenario IN_MEMORY = Scenario.threeNodes().ofOneShard().withoutClients();
   private static final Key LOCK = Key.utf8("lock");
   private static final Duration LATER = Duration.ofMinutes(1);

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * An answer as a page shows it. Some of it is another each time, such as revisions, and three dots
  * at the end of a line stand for anything.
  */
-final class Shown {
+final class ExpectedOutput {
   private static final Pattern VARYING =
       Pattern.compile(
           "(?m)(…$)"
@@ -34,7 +34,7 @@ final class Shown {
   private final List<String> pids = new ArrayList<>();
   private final Pattern pattern;
 
-  Shown(String text) {
+  ExpectedOutput(String text) {
     this.pattern =
         with(
             VARYING,

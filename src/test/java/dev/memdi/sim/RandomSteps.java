@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
  * Splices and decimal additions use only the last key, and copies only the others. If any value
  * could become any other, the checker would have to distinguish all of them.
  */
-final class StepDraws {
+final class RandomSteps {
   private static final int MOST = 4;
 
   private final RandomGenerator random;
@@ -33,7 +33,7 @@ final class StepDraws {
    * @param conditions of any kind, on a key
    * @param watched that a key is as it was last seen
    */
-  StepDraws(
+  RandomSteps(
       RandomGenerator random,
       List<Key> keys,
       Supplier<Bytes> numbers,

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Builds histories for tests, one event per millisecond, with short forms for operations. */
-final class Story {
+final class HistoryBuilder {
   private long now;
   private final HistoryRecorder recorder = HistoryRecorder.plain(() -> now);
 
@@ -31,18 +31,18 @@ final class Story {
         process, new Request(operation, ack, Consistency.LINEARIZABLE, Duration.ofSeconds(1)));
   }
 
-  Story end(long call, Outcome outcome) {
+  HistoryBuilder end(long call, Outcome outcome) {
     now += 1_000_000;
     recorder.completed(call, outcome);
     return this;
   }
 
   /** A call during which nothing else happens. */
-  Story call(int process, Operation operation, Outcome outcome) {
+  HistoryBuilder call(int process, Operation operation, Outcome outcome) {
     return end(ask(process, operation), outcome);
   }
 
-  Story pass(Duration time) {
+  HistoryBuilder pass(Duration time) {
     now += time.toNanos();
     return this;
   }

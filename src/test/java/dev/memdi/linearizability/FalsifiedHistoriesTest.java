@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A valid history with one falsified response always gets a verdict, and is rejected often enough.
  */
 @Execution(ExecutionMode.CONCURRENT)
-class LyingHistoriesTest {
+class FalsifiedHistoriesTest {
   private static final int SEEDS = 6;
 
   /** Ways to lie: the answer instead of a true one, or null if it is not one to lie about. */

@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** Keys that are written only once, so every acknowledged value must still be there. */
-final class Ledger {
+final class WriteOnceKeys {
   private final String prefix;
   private final AtomicLong pages = new AtomicLong();
   private final Map<Key, Bytes> acknowledged = new ConcurrentSkipListMap<>();
 
-  Ledger(String prefix) {
+  WriteOnceKeys(String prefix) {
     this.prefix = prefix;
   }
 

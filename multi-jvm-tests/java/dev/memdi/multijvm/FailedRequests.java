@@ -6,7 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The requests of {@link HttpClients} that failed. */
-final class Troubles {
+final class FailedRequests {
   /** How a request failed. */
   enum Failure {
     NO_CONNECTION,
