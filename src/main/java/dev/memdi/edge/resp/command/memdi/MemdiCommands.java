@@ -6,21 +6,12 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
-import dev.memdi.api.Operation;
-import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.client.protocol.ClientAnswer;
 import dev.memdi.client.protocol.ClientMessage;
-import dev.memdi.client.protocol.ClientQuestion;
-import dev.memdi.client.protocol.ClientRequest;
 import dev.memdi.client.protocol.ClusterMap;
-import dev.memdi.client.protocol.CopiesRequest;
-import dev.memdi.client.protocol.NumberedRequest;
 import dev.memdi.client.protocol.RequestOptions;
-import dev.memdi.client.protocol.UnknownSession;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -31,16 +22,13 @@ import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Errors;
 import dev.memdi.edge.resp.dispatch.PacedRequests;
 import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.dispatch.PushedAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
-import java.util.Optional;
 
 /** {@code MEMDI}: what memdi's Java client sends; see {@link dev.memdi.client.protocol}. */
 public final class MemdiCommands {
-  private static final long OVERHEAD = 64;
+
   private static final Reply NONE = _ -> {};
 
   private MemdiCommands() {}
@@ -112,19 +100,12 @@ public final class MemdiCommands {
     } catch (MalformedBytesException | IllegalArgumentException e) {
       throw new CommandException("ERR malformed request, nothing was done: " + e.getMessage());
     }
-    long each = OVERHEAD + bytes.length() / Math.max(1, requests.size());
+    long each = bytes.length() / Math.max(1, requests.size());
     PacedRequests paced = call.client().answers().requests();
     Runnable work =
         () -> {
           call.backend().clients().countFurther(Math.max(0, requests.size() - 1));
-          for (ClientMessage request : requests) {
-            switch (request) {
-              case ClientRequest asked -> execute(call, asked, each);
-              case NumberedRequest asked -> execute(call, asked, each);
-              case ClientQuestion asked -> ChangesReader.answer(call, asked);
-              case CopiesRequest asked -> CopiesReader.answer(call, asked);
-            }
-          }
+          requests.forEach(new MessageExecutor(call.client(), call.backend(), each)::execute);
         };
     if (paced.isPausing()) { // then the client has to wait with what it sends next
       return new Plan.Later(whenDone ->
@@ -150,63 +131,5 @@ public final class MemdiCommands {
       at += word.length();
     }
     return Bytes.wrap(all);
-  }
-
-  private static void execute(Call call, ClientRequest asked, long bytes) {
-    PushedAnswers answers = call.client().answers();
-    Limits limits = call.backend().settings().limits();
-    RequestCheck check = new RequestCheck(limits);
-    answers.owe();
-    Optional<GuardedRouter> router = call.client().node().router(asked.keyspace());
-    Optional<Refusal> refusal =
-        router.isEmpty()
-            ? Optional.of(Refusal.Invalid.noKeyspace(asked.keyspace()))
-            : check
-                .refuse(asked.request().operation())
-                .or(() ->
-                    FeatureCheck.ofCluster(router.orElseThrow(), asked.request().operation()));
-    if (refusal.isPresent()) {
-      Outcome refused = new Outcome.Refused(refusal.get());
-      answers.end(
-          answers.begin(bytes, false), false, new ClientAnswer(asked.sequence(), false, refused));
-      return;
-    }
-    GuardedRouter to = router.orElseThrow();
-    Request request = check.fitted(asked.request());
-    answers.requests().add(() -> submit(call, to, asked, request, bytes));
-  }
-
-  private static void execute(Call call, NumberedRequest asked, long bytes) {
-    long now = call.backend().clock().nanos();
-    if (call.client().node().accepts(asked.ticket(), call.backend().sessions(), now)) {
-      execute(call, asked.asked(), bytes);
-    } else {
-      PushedAnswers answers = call.client().answers();
-      answers.owe();
-      answers.end(answers.begin(bytes, false), false, new UnknownSession(asked.sequence(), false));
-    }
-  }
-
-  private static void submit(
-      Call call, GuardedRouter to, ClientRequest asked, Request request, long bytes) {
-    PushedAnswers answers = call.client().answers();
-    boolean reads = request.operation() instanceof Operation.Read;
-    long reserved = answers.begin(bytes, reads);
-    to.submit(
-        request,
-        outcome ->
-            answers.end(
-                reserved,
-                reads,
-                new ClientAnswer(asked.sequence(), isMoved(call, to, asked), outcome)));
-  }
-
-  /** Whether another node leads the shard of a request. */
-  static boolean isMoved(Call call, GuardedRouter router, ClientMessage asked) {
-    Keyspace keyspace = router.keyspace();
-    int shard = asked.shard();
-    return shard >= 0
-        && shard < keyspace.shards()
-        && call.backend().redirection().canMove(keyspace.first() + shard);
   }
 }
