@@ -11,7 +11,7 @@ import dev.memdi.api.Request;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.client.protocol.ClientRequest;
 import dev.memdi.client.protocol.ClusterMap;
-import dev.memdi.client.protocol.CopiesRequest;
+import dev.memdi.client.protocol.QuorumReadRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,18 +35,18 @@ import javax.net.ssl.SSLContext;
  * answers. Thread-safe.
  */
 public final class ClusterClient implements AutoCloseable {
-  private static final Duration LOOKS_EVERY = Duration.ofMillis(50);
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TICK_INTERVAL = Duration.ofMillis(50);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(10);
   private static final String CLOSED = "the client is closed";
 
   private final ClientUrl url;
   private final String home;
   private final Dialer dialer;
-  private final Maps maps = new Maps();
+  private final ClusterMaps maps = new ClusterMaps();
   private final WriteSessions sessions =
       new WriteSessions(System::currentTimeMillis, System.nanoTime());
   private final OpenConnections connections = new OpenConnections();
-  private final Queue<PendingCall> stranded = new ConcurrentLinkedQueue<>(); // no node is there
+  private final Queue<PendingCall> unrouted = new ConcurrentLinkedQueue<>(); // no node is there
   private volatile boolean closed;
 
   private ClusterClient(ClientUrl url, SSLContext tls, NodeSocket.Opened first) {
@@ -65,7 +65,7 @@ public final class ClusterClient implements AutoCloseable {
     for (NodeAddress seed : seeds) {
       try {
         ClusterClient client = new ClusterClient(url, tls, NodeSocket.open(seed, url, tls));
-        Thread.ofVirtual().name("memdi-client-looks").start(client::look);
+        Thread.ofVirtual().name("memdi-client-looks").start(client::tick);
         return client;
       } catch (IOException e) {
         failures.add(seed + ": " + e);
@@ -83,9 +83,9 @@ public final class ClusterClient implements AutoCloseable {
   /** Learns of a keyspace; its requests are possible afterwards. */
   public void open(String keyspace) throws NotConnectedException {
     long begun = System.nanoTime();
-    while (System.nanoTime() - begun < PATIENCE.toNanos()) {
+    while (System.nanoTime() - begun < OPEN_TIMEOUT.toNanos()) {
       CompletableFuture<RespMessage> answer = new CompletableFuture<>();
-      connections.any().ifPresent(node -> node.askMap(keyspace, answer::complete));
+      connections.any().ifPresent(node -> node.requestMap(keyspace, answer::complete));
       try {
         learn(NodeSocket.mapOf(answer.get(1, TimeUnit.SECONDS)));
         return;
@@ -128,7 +128,7 @@ public final class ClusterClient implements AutoCloseable {
   private void submitLeaderless(
       String keyspace, Request request, int nodes, Consumer<Outcome> whenDone) {
     long begun = System.nanoTime();
-    String asked = connections.usual().map(NodeConnection::node).orElse("");
+    String asked = connections.sticky().map(NodeConnection::node).orElse("");
     Consumer<Outcome> answered =
         outcome -> {
           Duration left = request.timeout().minusNanos(System.nanoTime() - begun);
@@ -169,7 +169,7 @@ public final class ClusterClient implements AutoCloseable {
     if (closed) {
       whenRefused.accept(new Refusal.Unavailable(CLOSED));
     } else {
-      execute(new PendingQuestion(keyspace, question, whenDone, whenRefused, System.nanoTime()));
+      execute(new PendingChanges(keyspace, question, whenDone, whenRefused, System.nanoTime()));
     }
   }
 
@@ -182,8 +182,8 @@ public final class ClusterClient implements AutoCloseable {
       Consumer<Copies> whenDone,
       Consumer<Refusal> whenRefused) {
     int shard = maps.shardOf(keyspace, new Operation.Get(key));
-    CopiesRequest request = new CopiesRequest(0, keyspace, shard, key, all, timeout);
-    execute(new PendingCopies(request, whenDone, whenRefused, System.nanoTime()));
+    QuorumReadRequest request = new QuorumReadRequest(0, keyspace, shard, key, all, timeout);
+    execute(new PendingQuorumRead(request, whenDone, whenRefused, System.nanoTime()));
   }
 
   private void execute(PendingCall call) {
@@ -193,22 +193,22 @@ public final class ClusterClient implements AutoCloseable {
       node = nodeFor(call);
     }
     if (node.isEmpty()) {
-      stranded.add(call);
+      unrouted.add(call);
       if (closed) {
-        refuseStranded();
+        refuseUnrouted();
       }
     }
   }
 
-  private void refuseStranded() {
-    for (PendingCall call = stranded.poll(); call != null; call = stranded.poll()) {
+  private void refuseUnrouted() {
+    for (PendingCall call = unrouted.poll(); call != null; call = unrouted.poll()) {
       call.giveUp(false, CLOSED);
     }
   }
 
   private Optional<NodeConnection> nodeFor(PendingCall call) {
     if (maps.of(call.keyspace()).leaderless()) {
-      return connections.usual();
+      return connections.sticky();
     }
     String leader = maps.leader(call.keyspace(), call.shard());
     Optional<NodeConnection> there = connections.to(leader);
@@ -216,7 +216,7 @@ public final class ClusterClient implements AutoCloseable {
       return there;
     }
     if (call.shard() != ClientRequest.ANY) {
-      maps.suspect(call.keyspace());
+      maps.markStale(call.keyspace());
       if (there.isEmpty()) {
         maps.address(call.keyspace(), leader).ifPresent(dialer::dial);
       }
@@ -243,7 +243,7 @@ public final class ClusterClient implements AutoCloseable {
   private final class Events implements NodeConnection.Listener {
     @Override
     public void moved(PendingCall call) {
-      maps.suspect(call.keyspace());
+      maps.markStale(call.keyspace());
     }
 
     @Override
@@ -257,19 +257,19 @@ public final class ClusterClient implements AutoCloseable {
     }
   }
 
-  private void look() {
+  private void tick() {
     try {
       while (!closed) {
-        Thread.sleep(LOOKS_EVERY);
-        look(System.nanoTime());
+        Thread.sleep(TICK_INTERVAL);
+        tick(System.nanoTime());
       }
     } catch (InterruptedException e) {
       close();
     }
   }
 
-  private void look(long now) {
-    connections.look(now);
+  private void tick(long now) {
+    connections.tick(now);
     Optional<NodeConnection> any = connections.any();
     if (any.isEmpty()) {
       Set<NodeAddress> all = new LinkedHashSet<>(url.seeds());
@@ -278,17 +278,17 @@ public final class ClusterClient implements AutoCloseable {
     } else if (connections.count() == 1) {
       maps.spare(connections).ifPresent(dialer::dial);
     }
-    for (String keyspace : any.isEmpty() ? List.<String>of() : maps.due(now)) {
-      maps.asked(keyspace, now);
-      any.get().askMap(keyspace, this::learnIfMap);
+    for (String keyspace : any.isEmpty() ? List.<String>of() : maps.dueForRefresh(now)) {
+      maps.refreshStarted(keyspace, now);
+      any.get().requestMap(keyspace, this::learnIfMap);
     }
     if (any.isPresent() && sessions.isDue(now)) {
-      any.get().askMap(home, this::learnIfMap);
+      any.get().requestMap(home, this::learnIfMap);
     }
     Optional<Refusal> denial = any.isEmpty() ? dialer.denial() : Optional.empty();
-    for (int count = stranded.size(); count > 0; count--) {
-      PendingCall call = stranded.poll();
-      if (call != null && !call.isUrgent() && denial.isPresent()) {
+    for (int count = unrouted.size(); count > 0; count--) {
+      PendingCall call = unrouted.poll();
+      if (call != null && !call.expectsPromptAnswer() && denial.isPresent()) {
         call.refuse(denial.get()); // a watch would wait for ever
       } else if (call != null && call.isExpired(now)) {
         call.giveUp(false, "no node can be reached; the last one was " + dialer.lastFailure());
@@ -310,6 +310,6 @@ public final class ClusterClient implements AutoCloseable {
   public void close() {
     closed = true;
     connections.close(CLOSED);
-    refuseStranded();
+    refuseUnrouted();
   }
 }

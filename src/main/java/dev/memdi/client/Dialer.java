@@ -13,7 +13,7 @@ final class Dialer {
   private final ClientUrl url;
   private final SSLContext tls;
   private final Consumer<NodeSocket.Opened> whenOpened;
-  private final Map<NodeAddress, Pause> pauses = new ConcurrentHashMap<>();
+  private final Map<NodeAddress, Backoff> backoffs = new ConcurrentHashMap<>();
   private final Map<NodeAddress, Boolean> dialing = new ConcurrentHashMap<>();
   private volatile String lastFailure = "none was tried yet";
   private volatile Optional<Refusal> denial = Optional.empty();
@@ -37,30 +37,30 @@ final class Dialer {
   /** Connects to a node, unless that is being tried, or was in vain a moment ago. */
   void dial(NodeAddress address) {
     long now = System.nanoTime();
-    Pause pause = pauses.computeIfAbsent(address, first -> Pause.none(now));
-    if (pause.isOver(now) && dialing.putIfAbsent(address, true) == null) {
-      Thread.ofVirtual().name("memdi-client-connects").start(() -> attempt(address, pause));
+    Backoff backoff = backoffs.computeIfAbsent(address, first -> Backoff.none(now));
+    if (backoff.isOver(now) && dialing.putIfAbsent(address, true) == null) {
+      Thread.ofVirtual().name("memdi-client-connects").start(() -> attempt(address, backoff));
     }
   }
 
-  private void attempt(NodeAddress address, Pause pause) {
+  private void attempt(NodeAddress address, Backoff backoff) {
     try {
       NodeSocket.Opened opened = NodeSocket.open(address, url, tls);
-      pauses.remove(address);
+      backoffs.remove(address);
       denial = Optional.empty();
       whenOpened.accept(opened);
     } catch (NotConnectedException e) {
       denial = Optional.of(e.refusal());
-      failed(address, pause, e);
+      failed(address, backoff, e);
     } catch (IOException | RuntimeException e) {
-      failed(address, pause, e);
+      failed(address, backoff, e);
     } finally {
       dialing.remove(address);
     }
   }
 
-  private void failed(NodeAddress address, Pause pause, Exception why) {
+  private void failed(NodeAddress address, Backoff backoff, Exception why) {
     lastFailure = address + ": " + why.getMessage();
-    pauses.put(address, pause.longer(System.nanoTime()));
+    backoffs.put(address, backoff.longer(System.nanoTime()));
   }
 }

@@ -30,19 +30,19 @@ final class NodeConnection {
     void closed(NodeConnection connection);
   }
 
-  private static final long LISTENS_FOR = Duration.ofSeconds(1).toNanos();
+  private static final long IDLE_PING_AFTER = Duration.ofSeconds(1).toNanos();
 
   private final NodeSocket socket;
-  private final ClusterMap greeting;
+  private final ClusterMap handshake;
   private final Listener listener;
   private final Outbox outbox = new Outbox();
-  private final Queue<Outbox.Question> asked = new ConcurrentLinkedQueue<>();
+  private final Queue<Outbox.RedisCommand> awaitingReply = new ConcurrentLinkedQueue<>();
   private volatile boolean silent;
   private long owedSince = System.nanoTime(); // for the thread that looks
 
   private NodeConnection(NodeSocket.Opened opened, Listener listener) {
     this.socket = opened.socket();
-    this.greeting = opened.map();
+    this.handshake = opened.map();
     this.listener = listener;
   }
 
@@ -56,12 +56,12 @@ final class NodeConnection {
 
   /** The name of the node. */
   String node() {
-    return greeting.self();
+    return handshake.self();
   }
 
   /** See {@link ClusterMap#level}. */
   int level() {
-    return greeting.level();
+    return handshake.level();
   }
 
   /** Whether the node answers, as far as it owes answers. */
@@ -71,26 +71,26 @@ final class NodeConnection {
 
   /** Sends a call as soon as possible; false if the connection is closed. */
   boolean execute(PendingCall call) {
-    if (greeting.level() < call.level()) {
+    if (handshake.level() < call.level()) {
       call.refuse(new Refusal.Invalid("%s is too old for this: upgrade it".formatted(node())));
       return true;
     }
-    call.chosen(greeting.level());
+    call.chosen(handshake.level());
     return outbox.add(call);
   }
 
   /** Asks for the map of a keyspace. There is no answer if the connection closes. */
-  void askMap(String keyspace, Consumer<RespMessage> whenAnswered) {
-    outbox.add(new Outbox.Question(NodeSocket.mapQuestion(Optional.of(keyspace)), whenAnswered));
+  void requestMap(String keyspace, Consumer<RespMessage> whenAnswered) {
+    outbox.add(new Outbox.RedisCommand(NodeSocket.mapCommand(Optional.of(keyspace)), whenAnswered));
   }
 
   private void send() {
-    RequestWriter writer = new RequestWriter(socket, greeting, outbox);
+    RequestWriter writer = new RequestWriter(socket, handshake, outbox);
     try {
       for (Outbox.Work work = outbox.take(); work != null; work = outbox.take()) {
-        for (Outbox.Question question : work.questions()) {
-          asked.add(question);
-          socket.command(question.words());
+        for (Outbox.RedisCommand command : work.commands()) {
+          awaitingReply.add(command);
+          socket.command(command.words());
         }
         writer.write(work.calls());
         socket.flush();
@@ -103,14 +103,14 @@ final class NodeConnection {
   }
 
   private void receive() {
-    boolean farewell = false;
+    boolean stopping = false;
     String why;
     try {
-      while (!farewell) {
+      while (!stopping) {
         RespMessage message = socket.next();
         silent = false;
         if (message instanceof RespMessage.Push push) {
-          farewell = take(push.words());
+          stopping = take(push.words());
         } else {
           reply(message);
         }
@@ -119,7 +119,7 @@ final class NodeConnection {
     } catch (IOException | RuntimeException e) {
       why = String.valueOf(e.getMessage());
     }
-    close(why, farewell);
+    close(why, stopping);
   }
 
   /** Returns whether the node does nothing more. */
@@ -145,9 +145,9 @@ final class NodeConnection {
   }
 
   private void reply(RespMessage message) throws IOException {
-    Outbox.Question question = asked.poll();
-    if (question != null) {
-      question.whenAnswered().accept(message);
+    Outbox.RedisCommand command = awaitingReply.poll();
+    if (command != null) {
+      command.whenAnswered().accept(message);
     } else if (message instanceof RespMessage.Failure failure) {
       throw new IOException(failure.line()); // to calls, which have no replies otherwise
     }
@@ -159,17 +159,17 @@ final class NodeConnection {
   }
 
   /** Looks after the connection; to be called by one thread, again and again. */
-  void look(long now) {
+  void tick(long now) {
     outbox.expire(now, node());
     // what waits counts too: the thread that sends may be stuck, since the node takes nothing
-    boolean asks = !asked.isEmpty() || outbox.hasQuestions();
+    boolean asks = !awaitingReply.isEmpty() || outbox.hasCommands();
     if (!asks && isIdle()) {
       owedSince = now;
-      if (!outbox.isEmpty() && now - socket.heardAt() > LISTENS_FOR) {
+      if (!outbox.isEmpty() && now - socket.lastReadAt() > IDLE_PING_AFTER) {
         ping(); // somebody watches, and would not notice that the node has gone
       }
     }
-    switch (NodeSilence.of(owedSince, socket.heardAt(), now)) {
+    switch (Silence.of(owedSince, socket.lastReadAt(), now)) {
       case NONE -> silent = false; // its last message may have come during the last look
       case DOUBTFUL -> {
         silent = true;
@@ -188,7 +188,7 @@ final class NodeConnection {
   }
 
   private void ping() {
-    outbox.add(new Outbox.Question(List.of("PING"), reply -> {}));
+    outbox.add(new Outbox.RedisCommand(List.of("PING"), reply -> {}));
   }
 
   void close(String why) {
@@ -210,7 +210,7 @@ final class NodeConnection {
   }
 
   /** Decides when a node that owes an answer has been silent for too long. */
-  private enum NodeSilence {
+  private enum Silence {
     NONE,
     /**
      * Time to send a PING, which the node answers even if a shard has no leader. Until then, other
@@ -220,16 +220,16 @@ final class NodeConnection {
     /** Other nodes get what can be repeated, too. */
     LONG;
 
-    private static final long ASKS_AFTER = Duration.ofMillis(500).toNanos();
-    private static final long ENDS_AFTER = Duration.ofSeconds(2).toNanos();
+    private static final long PING_AFTER = Duration.ofMillis(500).toNanos();
+    private static final long GIVE_UP_AFTER = Duration.ofSeconds(2).toNanos();
 
     /**
      * @param owedSince since when the node owes any answer
-     * @param heardAt when it last sent anything
+     * @param lastReadAt when it last sent anything
      */
-    static NodeSilence of(long owedSince, long heardAt, long now) {
-      long silent = Math.min(now - owedSince, now - heardAt);
-      return silent < ASKS_AFTER ? NONE : silent < ENDS_AFTER ? DOUBTFUL : LONG;
+    static Silence of(long owedSince, long lastReadAt, long now) {
+      long silent = Math.min(now - owedSince, now - lastReadAt);
+      return silent < PING_AFTER ? NONE : silent < GIVE_UP_AFTER ? DOUBTFUL : LONG;
     }
   }
 }

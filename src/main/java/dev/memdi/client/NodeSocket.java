@@ -23,17 +23,17 @@ import javax.net.ssl.SSLSocket;
  * A socket to a node that has accepted the client. One thread may write while another one reads.
  */
 final class NodeSocket {
-  private static final int PATIENCE_MILLIS = (int) Duration.ofSeconds(2).toMillis();
+  private static final int TIMEOUT_MILLIS = (int) Duration.ofSeconds(2).toMillis();
 
   /** A node hashes a password slowly, and after the other attempts from the same address. */
-  private static final int PASSWORD_PATIENCE_MILLIS = (int) Duration.ofSeconds(10).toMillis();
+  private static final int PASSWORD_TIMEOUT_MILLIS = (int) Duration.ofSeconds(10).toMillis();
 
   private static final String GENERATED_SECRET = "mdi_";
   private static final byte[] END = {'\r', '\n'};
 
   private final Socket plain;
   private final OutputStream out;
-  private final HeardStream heard;
+  private final TimedInput input;
   private final RespReader in;
 
   /**
@@ -43,8 +43,8 @@ final class NodeSocket {
   private NodeSocket(Socket plain, Socket socket) throws IOException {
     this.plain = plain;
     this.out = new BufferedOutputStream(socket.getOutputStream(), 64 * 1024);
-    this.heard = new HeardStream(socket.getInputStream());
-    this.in = new RespReader(heard);
+    this.input = new TimedInput(socket.getInputStream());
+    this.in = new RespReader(input);
   }
 
   /** A new socket, and what the node has said about its default keyspace. */
@@ -61,10 +61,10 @@ final class NodeSocket {
     Socket socket = new Socket();
     try {
       socket.setTcpNoDelay(true);
-      socket.setSoTimeout(PATIENCE_MILLIS);
-      socket.connect(new InetSocketAddress(address.host(), address.port()), PATIENCE_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
+      socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
       NodeSocket node = new NodeSocket(socket, url.tls() ? secured(socket, address, tls) : socket);
-      ClusterMap map = node.greet(url);
+      ClusterMap map = node.handshake(url);
       socket.setSoTimeout(0);
       return new Opened(node, map);
     } catch (IOException | NotConnectedException | RuntimeException e) {
@@ -85,9 +85,9 @@ final class NodeSocket {
     return secure;
   }
 
-  private ClusterMap greet(ClientUrl url) throws IOException, NotConnectedException {
+  private ClusterMap handshake(ClientUrl url) throws IOException, NotConnectedException {
     if (!url.user().isEmpty() && !url.secret().startsWith(GENERATED_SECRET)) {
-      plain.setSoTimeout(PASSWORD_PATIENCE_MILLIS);
+      plain.setSoTimeout(PASSWORD_TIMEOUT_MILLIS);
     }
     command(
         url.user().isEmpty()
@@ -95,7 +95,7 @@ final class NodeSocket {
             : List.of("HELLO", "3", "AUTH", url.user(), url.secret()));
     flush();
     accepted(in.next());
-    command(mapQuestion(Optional.empty()));
+    command(mapCommand(Optional.empty()));
     flush();
     return mapOf(accepted(in.next()));
   }
@@ -118,14 +118,14 @@ final class NodeSocket {
   }
 
   /** The command that asks for the map of a keyspace; for that of the node's default one. */
-  static List<String> mapQuestion(Optional<String> keyspace) {
+  static List<String> mapCommand(Optional<String> keyspace) {
     String version = Integer.toString(ClusterMap.VERSION_WITH_LEADERLESS);
     return keyspace
         .map(name -> List.of("MEMDI", "HELLO", version, name))
         .orElse(List.of("MEMDI", "HELLO", version));
   }
 
-  /** Reads the reply to {@link #mapQuestion}. */
+  /** Reads the reply to {@link #mapCommand}. */
   static ClusterMap mapOf(RespMessage reply) throws NotConnectedException {
     if (reply instanceof RespMessage.Bulk bulk) {
       try {
@@ -182,8 +182,8 @@ final class NodeSocket {
   }
 
   /** When the node last sent anything, also a part of a message. */
-  long heardAt() {
-    return heard.at();
+  long lastReadAt() {
+    return input.at();
   }
 
   /** Does not say goodbye in TLS: that would wait for a thread that is stuck while it writes. */
@@ -196,10 +196,10 @@ final class NodeSocket {
   }
 
   /** The input from a node; knows when the last of it came. */
-  private static final class HeardStream extends FilterInputStream {
+  private static final class TimedInput extends FilterInputStream {
     private volatile long at = System.nanoTime();
 
-    HeardStream(InputStream in) {
+    TimedInput(InputStream in) {
       super(in);
     }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 final class OpenConnections {
   private final Map<String, NodeConnection> open = new ConcurrentHashMap<>(); // by name of the node
   private final Set<NodeConnection> replaced = ConcurrentHashMap.newKeySet(); // until they are idle
-  private final AtomicReference<String> usual = new AtomicReference<>("");
+  private final AtomicReference<String> sticky = new AtomicReference<>("");
 
   /** Returns false if the node has a connection that works. */
   boolean add(NodeConnection connection) {
@@ -56,14 +56,14 @@ final class OpenConnections {
    * The same node each time while it answers, and then another one. In a keyspace without leaders,
    * an application reads there what it has written.
    */
-  Optional<NodeConnection> usual() {
-    String name = usual.get();
+  Optional<NodeConnection> sticky() {
+    String name = sticky.get();
     Optional<NodeConnection> there = to(name).filter(NodeConnection::isResponsive);
     if (there.isPresent()) {
       return there;
     }
     Optional<NodeConnection> next = any();
-    return next.isEmpty() || usual.compareAndSet(name, next.get().node()) ? next : usual();
+    return next.isEmpty() || sticky.compareAndSet(name, next.get().node()) ? next : sticky();
   }
 
   /** Uses another node from now on. Returns false if there is none. */
@@ -72,7 +72,7 @@ final class OpenConnections {
         open.values().stream()
             .filter(each -> each.isResponsive() && !each.node().equals(node))
             .findAny();
-    other.ifPresent(next -> usual.compareAndSet(node, next.node()));
+    other.ifPresent(next -> sticky.compareAndSet(node, next.node()));
     return other.isPresent();
   }
 
@@ -82,9 +82,9 @@ final class OpenConnections {
   }
 
   /** Looks after all connections; to be called by one thread, again and again. */
-  void look(long now) {
-    open.values().forEach(connection -> connection.look(now));
-    replaced.forEach(connection -> connection.look(now));
+  void tick(long now) {
+    open.values().forEach(connection -> connection.tick(now));
+    replaced.forEach(connection -> connection.tick(now));
     for (NodeConnection idle : replaced.stream().filter(NodeConnection::isIdle).toList()) {
       replaced.remove(idle);
       idle.close("there is a newer one");

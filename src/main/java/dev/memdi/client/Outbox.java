@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
 
 /** What one connection has to send, and the calls that it has sent. Thread-safe. */
 final class Outbox {
-  private static final int MOST = 1024;
+  private static final int MAX_BATCH = 1024;
 
   /** A command that has a reply. */
-  record Question(List<String> words, Consumer<RespMessage> whenAnswered) {}
+  record RedisCommand(List<String> words, Consumer<RespMessage> whenAnswered) {}
 
   /** A call with the number that its answer will have. */
   record Numbered(long sequence, PendingCall call) {}
 
   /** What to send together. */
-  record Work(List<Question> questions, List<Numbered> calls) {}
+  record Work(List<RedisCommand> commands, List<Numbered> calls) {}
 
   private final Queue<PendingCall> waiting = new ConcurrentLinkedQueue<>();
-  private final Queue<Question> questions = new ConcurrentLinkedQueue<>();
+  private final Queue<RedisCommand> commands = new ConcurrentLinkedQueue<>();
   private final Map<Long, PendingCall> sent = new ConcurrentHashMap<>();
   private final Doorbell bell = new Doorbell();
   private final ReentrantLock moving =
@@ -45,13 +45,13 @@ final class Outbox {
     return true;
   }
 
-  void add(Question question) {
-    questions.add(question);
+  void add(RedisCommand command) {
+    commands.add(command);
     bell.ring();
   }
 
   private boolean hasWork() {
-    return closed || hasCalls() || hasQuestions();
+    return closed || hasCalls() || hasCommands();
   }
 
   /** Waits until there is something to send, and counts it as sent; null if it is closed. */
@@ -62,7 +62,7 @@ final class Outbox {
     }
     moving.lock();
     try {
-      return closed ? null : new Work(takeAll(questions), number());
+      return closed ? null : new Work(takeAll(commands), number());
     } finally {
       moving.unlock();
     }
@@ -81,7 +81,7 @@ final class Outbox {
 
   private List<Numbered> number() {
     List<Numbered> calls = new ArrayList<>();
-    while (calls.size() < MOST) {
+    while (calls.size() < MAX_BATCH) {
       PendingCall call = waiting.poll();
       if (call == null) {
         break;
@@ -107,7 +107,7 @@ final class Outbox {
 
   /** Whether the node has urgent calls without an answer. */
   boolean isOwed() {
-    return sent.values().stream().anyMatch(PendingCall::isUrgent);
+    return sent.values().stream().anyMatch(PendingCall::expectsPromptAnswer);
   }
 
   /** Whether the node has any calls without an answer. */
@@ -121,8 +121,8 @@ final class Outbox {
   }
 
   /** Whether questions wait to be sent. */
-  boolean hasQuestions() {
-    return !questions.isEmpty();
+  boolean hasCommands() {
+    return !commands.isEmpty();
   }
 
   /**
@@ -135,10 +135,10 @@ final class Outbox {
     try {
       List<PendingCall> calls = takeAll(waiting);
       sent.forEach((number, call) -> {
-        boolean mayLeave = all || call.mayBeRepeated();
+        boolean mayLeave = all || call.mayBeRetried();
         if (mayLeave && sent.remove(number) != null) { // else it has just been answered
           if (!all) {
-            call.mayBeDone();
+            call.markMaybeDone();
           }
           calls.add(call);
         }

@@ -22,15 +22,15 @@ sealed interface PendingCall permits PendingRequest, PendingRead {
   int level();
 
   /** Whether a node that is well answers soon, so that its silence means something. */
-  boolean isUrgent();
+  boolean expectsPromptAnswer();
 
   boolean isExpired(long now);
 
   /** Whether another node may get it although one that does not answer may have done it. */
-  boolean mayBeRepeated();
+  boolean mayBeRetried();
 
   /** Notes that a node which will not answer may have done it. */
-  void mayBeDone();
+  void markMaybeDone();
 
   /**
    * A node that does not know its session has not done it. Returns whether any node may do it, now

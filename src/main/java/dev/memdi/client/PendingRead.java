@@ -12,7 +12,8 @@ import java.util.function.Consumer;
  * A question that changes nothing, until it is answered. Without an answer, it ends with {@link
  * #nothing}.
  */
-abstract sealed class PendingRead<T> implements PendingCall permits PendingCopies, PendingQuestion {
+abstract sealed class PendingRead<T> implements PendingCall
+    permits PendingQuorumRead, PendingChanges {
   private final long deadline;
   private final Consumer<T> whenDone;
   private final Consumer<Refusal> whenRefused;
@@ -35,7 +36,7 @@ abstract sealed class PendingRead<T> implements PendingCall permits PendingCopie
 
   /** It may wait for other nodes. */
   @Override
-  public final boolean isUrgent() {
+  public final boolean expectsPromptAnswer() {
     return false;
   }
 
@@ -45,7 +46,7 @@ abstract sealed class PendingRead<T> implements PendingCall permits PendingCopie
   }
 
   @Override
-  public final boolean mayBeRepeated() {
+  public final boolean mayBeRetried() {
     return true;
   }
 
@@ -60,7 +61,7 @@ abstract sealed class PendingRead<T> implements PendingCall permits PendingCopie
   }
 
   @Override
-  public final void mayBeDone() {
+  public final void markMaybeDone() {
     // it changes nothing
   }
 

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /** A request until its outcome is known. Thread-safe. */
 final class PendingRequest implements PendingCall {
   /** The node itself answers at the timeout; its answer needs this long to arrive. */
-  private static final long ON_ITS_WAY = Duration.ofSeconds(1).toNanos();
+  private static final long ANSWER_GRACE = Duration.ofSeconds(1).toNanos();
 
   private final String keyspace;
   private final int shard;
@@ -93,22 +93,22 @@ final class PendingRequest implements PendingCall {
   }
 
   @Override
-  public boolean isUrgent() {
+  public boolean expectsPromptAnswer() {
     return true;
   }
 
   @Override
   public boolean isExpired(long now) {
-    return now - deadline > ON_ITS_WAY;
+    return now - deadline > ANSWER_GRACE;
   }
 
   @Override
-  public boolean mayBeRepeated() {
-    return numbered || Repetition.isHarmless(request.operation());
+  public boolean mayBeRetried() {
+    return numbered || RetryRules.isIdempotent(request.operation());
   }
 
   @Override
-  public void mayBeDone() {
+  public void markMaybeDone() {
     maybeDone = true;
   }
 
@@ -141,7 +141,9 @@ final class PendingRequest implements PendingCall {
         session.ifPresent(used -> used.end(number));
       }
       whenDone.accept(
-          maybeDone ? Repetition.ofAll(request.operation(), numbered, outcome) : outcome);
+          maybeDone
+              ? RetryRules.outcomeOfAllAttempts(request.operation(), numbered, outcome)
+              : outcome);
     }
   }
 

@@ -40,20 +40,20 @@ final class CacheStatistics implements CacheStatisticsMXBean {
     enabled = on;
   }
 
-  void looked(boolean hit, long since) {
+  void recordGet(boolean hit, long since) {
     if (enabled) {
       (hit ? hits : misses).add(1, 0);
       gets.add(1, System.nanoTime() - since);
     }
   }
 
-  void put(long since) {
+  void recordPut(long since) {
     if (enabled) {
       puts.add(1, System.nanoTime() - since);
     }
   }
 
-  void removed(long since) {
+  void recordRemoval(long since) {
     if (enabled) {
       removals.add(1, System.nanoTime() - since);
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * written meanwhile. Otherwise it begins again.
  */
 final class EntryChanges<K, V> {
-  enum Act {
+  enum Action {
     NOTHING,
     /** The entry was read, which may change when it expires. */
     ACCESS,
@@ -24,21 +24,21 @@ final class EntryChanges<K, V> {
   }
 
   /** What to do with an entry, and what to return if it was done. */
-  record Decision<V, R extends @Nullable Object>(Act act, @Nullable V value, R result) {
+  record Decision<V, R extends @Nullable Object>(Action action, @Nullable V value, R result) {
     static <V, R extends @Nullable Object> Decision<V, R> nothing(R result) {
-      return new Decision<>(Act.NOTHING, null, result);
+      return new Decision<>(Action.NOTHING, null, result);
     }
 
     static <V, R extends @Nullable Object> Decision<V, R> access(R result) {
-      return new Decision<>(Act.ACCESS, null, result);
+      return new Decision<>(Action.ACCESS, null, result);
     }
 
     static <V, R extends @Nullable Object> Decision<V, R> set(V value, R result) {
-      return new Decision<>(Act.SET, value, result);
+      return new Decision<>(Action.SET, value, result);
     }
 
     static <V, R extends @Nullable Object> Decision<V, R> remove(R result) {
-      return new Decision<>(Act.REMOVE, null, result);
+      return new Decision<>(Action.REMOVE, null, result);
     }
   }
 
@@ -68,7 +68,7 @@ final class EntryChanges<K, V> {
       Optional<Stored<K, V>> present = entries.get(key);
       Decision<V, R> decision = decide.apply(present.map(Stored::value).orElse(null));
       if (make(decision, key, present, begun)) {
-        statistics.looked(present.isPresent(), begun);
+        statistics.recordGet(present.isPresent(), begun);
         return decision.result();
       }
     }
@@ -76,7 +76,7 @@ final class EntryChanges<K, V> {
 
   /** Returns false if somebody else has changed the entry. */
   private boolean make(Decision<V, ?> decision, K key, Optional<Stored<K, V>> present, long begun) {
-    return switch (decision.act()) {
+    return switch (decision.action()) {
       case NOTHING -> true;
       case ACCESS -> {
         present.ifPresent(this::accessed);
@@ -106,7 +106,7 @@ final class EntryChanges<K, V> {
       Optional<Expiry> lasts = expiry.afterCreation();
       if (lasts.isPresent()) {
         entries.set(key, value, lasts.get(), Condition.ALWAYS);
-        statistics.put(begun);
+        statistics.recordPut(begun);
       } else {
         entries.delete(key);
       }
@@ -123,7 +123,7 @@ final class EntryChanges<K, V> {
     if (listeners.isEmpty()) {
       boolean existed = entries.delete(key);
       if (existed) {
-        statistics.removed(begun);
+        statistics.recordRemoval(begun);
       }
       return existed;
     }
@@ -143,7 +143,7 @@ final class EntryChanges<K, V> {
     if (!entries.set(key, value, lasts.get(), unchanged(present))) {
       return false;
     }
-    statistics.put(begun);
+    statistics.recordPut(begun);
     listeners.written(key, present.map(Stored::value).orElse(null), value);
     return true;
   }
@@ -155,7 +155,7 @@ final class EntryChanges<K, V> {
     if (!entries.delete(key, unchanged(present))) {
       return false;
     }
-    statistics.removed(begun);
+    statistics.recordRemoval(begun);
     listeners.removed(key, present.get().value());
     return true;
   }

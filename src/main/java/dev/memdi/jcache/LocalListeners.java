@@ -26,19 +26,19 @@ final class LocalListeners<K, V> {
   }
 
   /**
-   * @param turn runs the calls of a listener that is not synchronous, one after the other
+   * @param executor runs the calls of a listener that is not synchronous, one after the other
    */
   private record Registration<K, V>(
       CacheEntryListenerConfiguration<K, V> configuration,
       CacheEntryListener<? super K, ? super V> listener,
       @Nullable CacheEntryEventFilter<? super K, ? super V> filter,
-      ExecutorService turn) {
+      ExecutorService executor) {
 
-    void tell(CacheEntryEvent<K, V> event) {
+    void deliver(CacheEntryEvent<K, V> event) {
       if (configuration.isSynchronous()) {
         call(event);
       } else {
-        turn.execute(() -> call(event));
+        executor.execute(() -> call(event));
       }
     }
 
@@ -70,7 +70,7 @@ final class LocalListeners<K, V> {
     }
 
     void close() {
-      turn.shutdown();
+      executor.shutdown();
       Closing.close(listener);
       Closing.close(filter);
     }
@@ -106,17 +106,17 @@ final class LocalListeners<K, V> {
   }
 
   void written(K key, @Nullable V old, V value) {
-    tell(old == null ? EventType.CREATED : EventType.UPDATED, key, old, value);
+    publish(old == null ? EventType.CREATED : EventType.UPDATED, key, old, value);
   }
 
   void removed(K key, V old) {
-    tell(EventType.REMOVED, key, old, old);
+    publish(EventType.REMOVED, key, old, old);
   }
 
-  private void tell(EventType type, K key, @Nullable V old, V value) {
+  private void publish(EventType type, K key, @Nullable V old, V value) {
     if (!registrations.isEmpty()) {
       EntryEvent<K, V> event = new EntryEvent<>(cache, type, key, old, value);
-      registrations.forEach(registration -> registration.tell(event));
+      registrations.forEach(registration -> registration.deliver(event));
     }
   }
 

@@ -90,7 +90,7 @@ final class MemdiCache<K, V> implements Cache<K, V> {
     List<Optional<Stored<K, V>>> found = entries.getAll(order);
     for (int i = 0; i < order.size(); i++) {
       Optional<Stored<K, V>> entry = found.get(i);
-      statistics.looked(entry.isPresent(), begun);
+      statistics.recordGet(entry.isPresent(), begun);
       if (entry.isPresent()) {
         changes.accessed(entry.get());
         values.put(order.get(i), entry.get().value());
@@ -389,7 +389,7 @@ final class MemdiCache<K, V> implements Cache<K, V> {
       }
       Stored<K, V> next = rest.next();
       last = next.key();
-      statistics.looked(true, begun);
+      statistics.recordGet(true, begun);
       changes.accessed(next);
       return new CacheEntry<>(next.key(), next.value());
     }

@@ -1,6 +1,6 @@
 package dev.memdi.jcache;
 
-import dev.memdi.jcache.EntryChanges.Act;
+import dev.memdi.jcache.EntryChanges.Action;
 import dev.memdi.jcache.EntryChanges.Decision;
 import java.util.Objects;
 import javax.cache.processor.MutableEntry;
@@ -12,7 +12,7 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
   private final boolean existed;
   private final ReadThrough<K, V> loader;
   private @Nullable V value;
-  private Act act = Act.NOTHING;
+  private Action action = Action.NOTHING;
 
   ProcessedEntry(K key, @Nullable V present, ReadThrough<K, V> loader) {
     this.key = key;
@@ -22,7 +22,7 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
   }
 
   <R extends @Nullable Object> Decision<V, R> decision(R result) {
-    return new Decision<>(act, value, result);
+    return new Decision<>(action, value, result);
   }
 
   @Override
@@ -37,12 +37,12 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
 
   @Override
   public @Nullable V getValue() {
-    if (act == Act.NOTHING) {
+    if (action == Action.NOTHING) {
       if (existed) {
-        act = Act.ACCESS;
+        action = Action.ACCESS;
       } else {
         value = loader.read(key);
-        act = value == null ? Act.NOTHING : Act.LOAD;
+        action = value == null ? Action.NOTHING : Action.LOAD;
       }
     }
     return value;
@@ -51,13 +51,13 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
   @Override
   public void setValue(V replacement) {
     value = Objects.requireNonNull(replacement, "value");
-    act = Act.SET;
+    action = Action.SET;
   }
 
   @Override
   public void remove() {
     value = null;
-    act = existed || act == Act.NOTHING ? Act.REMOVE : Act.NOTHING;
+    action = existed || action == Action.NOTHING ? Action.REMOVE : Action.NOTHING;
   }
 
   @Override

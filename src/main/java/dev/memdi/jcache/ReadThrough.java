@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * background, so the loader may be in use when the cache is closed.
  */
 final class ReadThrough<K, V> {
-  private static final long PATIENCE_SECONDS = 10;
+  private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
   private final @Nullable CacheLoader<K, V> loader;
   private final boolean always;
@@ -81,7 +81,7 @@ final class ReadThrough<K, V> {
     try {
       unused =
           use.getReadHoldCount() == 0
-              && use.writeLock().tryLock(PATIENCE_SECONDS, TimeUnit.SECONDS);
+              && use.writeLock().tryLock(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

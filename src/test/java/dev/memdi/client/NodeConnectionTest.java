@@ -77,11 +77,11 @@ class NodeConnectionTest {
       Quiet listener = new Quiet();
       NodeConnection connection = connect(node, "memdi://", SSLContext.getDefault(), listener);
       long begun = System.nanoTime();
-      connection.look(begun);
+      connection.tick(begun);
       CompletableFuture<Outcome> write = execute(connection, Operation.Set.of(KEY, LARGE));
       assertThat(node.client().getInputStream().read()).as("it is being sent").isEqualTo('*');
       for (int at = 0; at < 20_000 && !listener.closed.isDone(); at += 50) {
-        connection.look(begun + at * MILLI);
+        connection.tick(begun + at * MILLI);
         assertThat(connection.isResponsive()).as("after %d ms", at).isEqualTo(at < 500);
       }
       assertThat(write.get()).isInstanceOf(Outcome.Unknown.class);
@@ -152,15 +152,15 @@ class NodeConnectionTest {
     try (SilentNode node = new SilentNode(ServerSocketFactory.getDefault())) {
       NodeConnection connection = connect(node, "memdi://", SSLContext.getDefault(), new Quiet());
       long begun = System.nanoTime();
-      connection.look(begun);
+      connection.tick(begun);
       var _ = execute(connection, new Operation.Get(KEY));
-      connection.look(begun + 500 * MILLI);
+      connection.tick(begun + 500 * MILLI);
       assertThat(connection.isResponsive()).isFalse();
       node.client()
           .getOutputStream()
           .write(">2\r\n$5\r\nmemdi\r\n$1000\r\nbegins".getBytes(StandardCharsets.US_ASCII));
       while (!connection.isResponsive()) {
-        connection.look(begun + 500 * MILLI);
+        connection.tick(begun + 500 * MILLI);
       }
     }
   }

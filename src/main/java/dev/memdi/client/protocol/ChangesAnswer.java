@@ -7,7 +7,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.ChangesCodec;
 
 /**
- * The answer to a {@link ClientQuestion} that is not refused.
+ * The answer to a {@link ChangesRequest} that is not refused.
  *
  * @param changes with the number of the shard in the cluster
  */

@@ -7,7 +7,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OutcomeCodec;
 
-/** The answer to a {@link ClientRequest}, or why a {@link ClientQuestion} is refused. */
+/** The answer to a {@link ClientRequest}, or why a {@link ChangesRequest} is refused. */
 public record ClientAnswer(long sequence, boolean moved, Outcome outcome) implements NodeAnswer {
   @Override
   public Bytes toBytes() {

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** What a client wants from a node. The {@link NodeAnswer} repeats its sequence number. */
 public sealed interface ClientMessage
-    permits ClientRequest, NumberedRequest, ClientQuestion, CopiesRequest {
+    permits ClientRequest, NumberedRequest, ChangesRequest, QuorumReadRequest {
   long sequence();
 
   String keyspace();
@@ -29,9 +29,9 @@ public sealed interface ClientMessage
       messages.add(
           switch (kind) {
             case ClientRequest.KIND -> ClientRequest.read(in);
-            case ClientQuestion.KIND -> ClientQuestion.read(in);
+            case ChangesRequest.KIND -> ChangesRequest.read(in);
             case NumberedRequest.KIND -> NumberedRequest.read(in);
-            case CopiesRequest.KIND -> CopiesRequest.read(in);
+            case QuorumReadRequest.KIND -> QuorumReadRequest.read(in);
             default -> throw new MalformedBytesException("unknown kind of request " + kind);
           });
     }

@@ -41,11 +41,11 @@ public record ClusterMap(
    */
   public static final int VERSION_WITH_LEADERLESS = 2;
 
-  /** The lowest level of a node that answers a {@link ClientQuestion}. */
+  /** The lowest level of a node that answers a {@link ChangesRequest}. */
   public static final int WATCHES = 1;
 
-  /** The lowest level of a node that answers a {@link CopiesRequest}. */
-  public static final int COPIES = 2;
+  /** The lowest level of a node that answers a {@link QuorumReadRequest}. */
+  public static final int QUORUM_READS = 2;
 
   /** The lowest level of a node that answers a {@link NumberedRequest}. */
   public static final int SESSIONS = 3;

@@ -7,7 +7,7 @@ import dev.memdi.api.codec.MalformedBytesException;
 
 /** The answer to a {@link ClientMessage}: its number, a byte of flags, and the content. */
 public sealed interface NodeAnswer
-    permits ClientAnswer, ChangesAnswer, CopiesAnswer, UnknownSession {
+    permits ClientAnswer, ChangesAnswer, QuorumReadAnswer, UnknownSession {
   /** The first word of each push message with answers. */
   Bytes PUSH = Bytes.utf8("memdi");
 
@@ -20,8 +20,8 @@ public sealed interface NodeAnswer
   /** The changes have causes. */
   int CAUSES = 4;
 
-  /** The content is a {@link CopiesAnswer}. */
-  int COPIES = 8;
+  /** The content is a {@link QuorumReadAnswer}. */
+  int QUORUM_READ = 8;
 
   /** There is no content: see {@link UnknownSession}. */
   int NO_SESSION = 16;
@@ -44,7 +44,7 @@ public sealed interface NodeAnswer
       case CHANGES -> ChangesAnswer.read(sequence, moved, false, in);
       case CHANGES | CAUSES -> ChangesAnswer.read(sequence, moved, true, in);
       case NO_SESSION -> new UnknownSession(sequence, moved);
-      case COPIES -> CopiesAnswer.read(sequence, moved, in);
+      case QUORUM_READ -> QuorumReadAnswer.read(sequence, moved, in);
       default -> throw new MalformedBytesException("unknown kind of answer " + flags);
     };
   }

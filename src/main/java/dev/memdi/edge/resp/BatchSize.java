@@ -5,23 +5,23 @@ package dev.memdi.edge.resp;
  * all in memory at the same time, and their size is not known in advance.
  */
 final class BatchSize {
-  private static final int LEAST = 16;
-  private static final int MOST = 1024;
+  private static final int MIN = 16;
+  private static final int MAX = 1024;
   private static final int SMALL = 1 << 20;
   private static final int LARGE = 4 << 20;
 
-  private int most = 128;
+  private int limit = 128;
 
-  int most() {
-    return most;
+  int limit() {
+    return limit;
   }
 
   /** Adjusts the limit after a batch whose replies took {@code bytes}. */
-  void learn(int bytes) {
+  void adapt(int bytes) {
     if (bytes > LARGE) {
-      most = Math.max(LEAST, most / 2);
+      limit = Math.max(MIN, limit / 2);
     } else if (bytes < SMALL) {
-      most = Math.min(MOST, most * 2);
+      limit = Math.min(MAX, limit * 2);
     }
   }
 }

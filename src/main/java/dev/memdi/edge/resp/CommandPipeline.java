@@ -4,15 +4,15 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
-import dev.memdi.edge.resp.dispatch.Client;
-import dev.memdi.edge.resp.dispatch.ClientStats;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.dispatch.Command;
-import dev.memdi.edge.resp.dispatch.CommandBatch;
 import dev.memdi.edge.resp.dispatch.CommandDispatcher;
-import dev.memdi.edge.resp.dispatch.Errors;
-import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.dispatch.RespBackend;
-import dev.memdi.edge.resp.dispatch.StepAnswers;
+import dev.memdi.edge.resp.plan.CommandBatch;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.plan.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
@@ -49,8 +49,8 @@ final class CommandPipeline {
   private final RequestQueue inbox;
   private final ChannelHandlerContext context;
   private final Runnable whenDone;
-  private final long mostWaiting;
-  private final BatchSize size = new BatchSize();
+  private final long maxBatchBytes;
+  private final BatchSize batchSize = new BatchSize();
   private boolean busy; // a batch is being executed
   private int unanswered; // commands of that batch
   private boolean flushing; // a flush is scheduled
@@ -69,7 +69,7 @@ final class CommandPipeline {
     this.inbox = inbox;
     this.context = context;
     this.whenDone = whenDone;
-    this.mostWaiting = backend.settings().node().resp().inFlightBytes();
+    this.maxBatchBytes = backend.settings().node().resp().inFlightBytes();
   }
 
   boolean isBusy() {
@@ -86,7 +86,7 @@ final class CommandPipeline {
     busy = false;
     ReplyWriter out = new ReplyWriter(client.version());
     for (int i = 0; i < unanswered; i++) {
-      answer(CommandPipeline::unknown, out);
+      writeReply(CommandPipeline::unknown, out);
     }
     var _ = context.write(out.toBuffer(context.alloc()), context.voidPromise());
   }
@@ -96,9 +96,9 @@ final class CommandPipeline {
   }
 
   /** Starts the next batch. The queue must not be empty. */
-  void next() {
+  void startBatch() {
     busy = true;
-    CommandBatch batch = new CommandBatch(client.router(), client.wish());
+    CommandBatch batch = new CommandBatch(client.router(), client.options());
     Router.@Nullable Glance[] glances = new Router.Glance[client.router().shards()];
     ReplyWriter out = new ReplyWriter(client.version(), usualBytes);
     List<Supplier<Reply>> waiting = new ArrayList<>(); // all replies from the first pending one on
@@ -106,29 +106,31 @@ final class CommandPipeline {
     long weight = 0;
     int taken = 0;
     boolean more = true;
-    while (more && !inbox.isEmpty() && taken < size.most() && out.length() < LARGE) {
+    while (more && !inbox.isEmpty() && taken < batchSize.limit() && out.length() < LARGE) {
       WireRequest request = inbox.first();
       Optional<Command> found = backend.commands().find(request);
-      boolean together = found.isEmpty() || found.get().turn() == Command.Turn.TOGETHER;
+      boolean batched = found.isEmpty() || found.get().mode() == Command.Mode.BATCHED;
       weight += request.weight();
-      if (taken > 0 && (!together || weight > mostWaiting)) {
+      if (taken > 0 && (!batched || weight > maxBatchBytes)) {
         break;
       }
       inbox.removeFirst();
       taken++;
-      client.facts().doing(found.isEmpty() ? ClientStats.NO_COMMAND : found.get().name(), now);
+      client
+          .stats()
+          .recordCommand(found.isEmpty() ? ClientStats.NO_COMMAND : found.get().name(), now);
       Plan plan = CommandDispatcher.plan(found, request, client, backend);
       switch (plan) {
         case Plan.Now(var reply) -> {
           if (waiting.isEmpty()) {
-            answer(reply, out);
+            writeReply(reply, out);
           } else {
             waiting.add(reply);
           }
         }
         case Plan.Keyed keyed -> readOrAdd(keyed, batch, glances, out, waiting);
         case Plan.Later _, Plan.Awaited _ -> {
-          if (together) {
+          if (batched) {
             throw new IllegalStateException("an asynchronous command must run alone: " + found);
           }
           unanswered = 1;
@@ -136,11 +138,11 @@ final class CommandPipeline {
           return;
         }
       }
-      more = together;
+      more = batched;
     }
     int count = taken;
     if (waiting.isEmpty()) {
-      done(out, waiting, count);
+      finishBatch(out, waiting, count);
       return;
     }
     if (out.length() > 0) { // before any message that is pushed to the client in the meantime
@@ -149,7 +151,7 @@ final class CommandPipeline {
       flushSoon();
     }
     unanswered = waiting.size();
-    batch.begin(() -> onThread(context, () -> done(out, waiting, count)));
+    batch.submit(() -> onThread(context, () -> finishBatch(out, waiting, count)));
   }
 
   /** Answers a read from this node's own state if it can. Otherwise adds the steps to the batch. */
@@ -159,9 +161,9 @@ final class CommandPipeline {
       Router.@Nullable Glance[] glances,
       ReplyWriter out,
       List<Supplier<Reply>> waiting) {
-    Outcome outcome = waiting.isEmpty() ? glance(keyed.steps(), batch.wish(), glances) : null;
+    Outcome outcome = waiting.isEmpty() ? glance(keyed.steps(), batch.options(), glances) : null;
     if (outcome != null) {
-      answer(keyed.replyTo(new StepAnswers(outcome)), out);
+      writeReply(keyed.replyTo(new StepAnswers(outcome)), out);
       return;
     }
     Optional<Refusal> refusal = client.router().refuse(keyed.steps());
@@ -175,7 +177,7 @@ final class CommandPipeline {
 
   private void runAlone(Plan plan, ReplyWriter out) {
     switch (plan) {
-      case Plan.Now(var reply) -> done(out, List.of(reply), 1);
+      case Plan.Now(var reply) -> finishBatch(out, List.of(reply), 1);
       case Plan.Later(var work) -> runAlone(Plan.after(work, Plan::now), out);
       case Plan.Awaited(var work) -> {
         var _ =
@@ -184,19 +186,19 @@ final class CommandPipeline {
                     () -> {
                       throw new IllegalStateException("an asynchronous command failed", failure);
                     })
-                .thenAccept(rest -> onThread(context, () -> goOn(rest, out)));
+                .thenAccept(rest -> onThread(context, () -> resume(rest, out)));
       }
       case Plan.Keyed _ -> throw new IllegalStateException("steps must begin their command");
     }
   }
 
-  private void goOn(Supplier<Plan> rest, ReplyWriter out) {
+  private void resume(Supplier<Plan> rest, ReplyWriter out) {
     try {
       if (busy) {
         runAlone(rest.get(), out);
       }
     } catch (RuntimeException e) {
-      done(out, List.of(() -> Errors.reply(e)), 1);
+      finishBatch(out, List.of(() -> Errors.reply(e)), 1);
     }
   }
 
@@ -205,7 +207,7 @@ final class CommandPipeline {
    * can share one glance at a shard, since their requests had arrived before it.
    */
   private @Nullable Outcome glance(
-      List<Step> steps, CommandBatch.Wish wish, Router.@Nullable Glance[] glances) {
+      List<Step> steps, CommandBatch.Options options, Router.@Nullable Glance[] glances) {
     Operation.Read read = steps.size() == 1 ? CommandBatch.readOf(steps.getFirst()) : null;
     if (read == null) {
       return null;
@@ -213,7 +215,7 @@ final class CommandPipeline {
     int shard = client.router().shardOf(CommandBatch.firstKey(steps.getFirst()));
     Router.Glance glance = glances[shard];
     if (glance == null) {
-      glance = client.router().glance(shard, wish.consistencyOf(shard));
+      glance = client.router().glance(shard, options.consistencyOf(shard));
       glances[shard] = glance;
     }
     return glance == null ? null : glance.read(read);
@@ -228,7 +230,7 @@ final class CommandPipeline {
     }
   }
 
-  private void done(ReplyWriter out, List<Supplier<Reply>> waiting, int requests) {
+  private void finishBatch(ReplyWriter out, List<Supplier<Reply>> waiting, int requests) {
     if (!busy) {
       return; // giveUp() has answered it
     }
@@ -238,10 +240,10 @@ final class CommandPipeline {
     if (!context.channel().isActive()) {
       return;
     }
-    for (Supplier<Reply> making : waiting) {
-      answer(making, out);
+    for (Supplier<Reply> reply : waiting) {
+      writeReply(reply, out);
     }
-    size.learn(out.length());
+    batchSize.adapt(out.length());
     usualBytes = Math.min(out.length(), LARGE);
     var _ = context.write(out.toBuffer(context.alloc()), context.voidPromise());
     flushSoon();
@@ -266,13 +268,13 @@ final class CommandPipeline {
     }
   }
 
-  private void answer(Supplier<Reply> making, ReplyWriter out) {
-    answer(Errors.replyOrError(making), out);
+  private void writeReply(Supplier<Reply> reply, ReplyWriter out) {
+    writeReply(Errors.replyOrError(reply), out);
   }
 
-  private void answer(Reply reply, ReplyWriter out) {
-    out.speak(client.version());
-    if (client.takesReply() || reply instanceof Reply.Pushed) {
+  private void writeReply(Reply reply, ReplyWriter out) {
+    out.setVersion(client.version());
+    if (client.wantsNextReply() || reply instanceof Reply.Pushed) {
       reply.write(out);
     }
   }

@@ -4,12 +4,12 @@ import static dev.memdi.edge.resp.CommandPipeline.onThread;
 
 import dev.memdi.access.Need;
 import dev.memdi.access.Origin;
-import dev.memdi.edge.resp.dispatch.Client;
-import dev.memdi.edge.resp.dispatch.ClientStats;
-import dev.memdi.edge.resp.dispatch.GuardedNode;
-import dev.memdi.edge.resp.dispatch.PushedAnswers;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.client.GuardedNode;
+import dev.memdi.edge.resp.client.PushedAnswers;
+import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.dispatch.RespBackend;
-import dev.memdi.edge.resp.dispatch.UnguardedNode;
 import dev.memdi.edge.resp.protocol.ConnectionActivity;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
@@ -43,7 +43,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private long stalls; // how often the output buffer was full
   private @Nullable Client client;
   private @Nullable CommandPipeline pipeline;
-  private @Nullable ShutdownNotice plannedEnd;
+  private @Nullable GracefulClose gracefulClose;
 
   Connection(RespBackend backend, UnguardedNode node) {
     this.backend = backend;
@@ -53,7 +53,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             backend.live(),
             backend.clients().unparsed(),
             backend.clients().input(),
-            this::isStranger);
+            this::isUnauthenticated);
   }
 
   @Override
@@ -77,10 +77,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 () -> onThread(context, () -> pushAnswers(context))),
             () -> close(context));
     client = opened;
-    CommandPipeline doing =
-        new CommandPipeline(backend, opened, inbox, context, () -> goOn(context));
-    pipeline = doing;
-    plannedEnd = new ShutdownNotice(context, inbox, doing, opened.answers());
+    CommandPipeline commands =
+        new CommandPipeline(backend, opened, inbox, context, () -> afterBatch(context));
+    pipeline = commands;
+    gracefulClose = new GracefulClose(context, inbox, commands, opened.answers());
     backend.clients().add(opened);
     context.fireChannelActive();
   }
@@ -108,7 +108,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             : String.valueOf(address));
   }
 
-  private boolean isStranger() {
+  private boolean isUnauthenticated() {
     return !client().node().meets(Need.USER);
   }
 
@@ -120,8 +120,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return opened(pipeline);
   }
 
-  ShutdownNotice plannedEnd() {
-    return opened(plannedEnd);
+  GracefulClose gracefulClose() {
+    return opened(gracefulClose);
   }
 
   private static <T> T opened(@Nullable T part) {
@@ -176,16 +176,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
           context
               .executor()
               .schedule(
-                  () -> cutOffIfStalled(context, stall), patienceMillis(), TimeUnit.MILLISECONDS);
+                  () -> disconnectIfStalled(context, stall),
+                  slowReaderMillis(),
+                  TimeUnit.MILLISECONDS);
     }
     super.channelWritabilityChanged(context);
   }
 
-  private long patienceMillis() {
+  private long slowReaderMillis() {
     return backend.settings().node().resp().slowReader().toMillis();
   }
 
-  private void cutOff(ChannelHandlerContext context, String why) {
+  private void disconnect(ChannelHandlerContext context, String why) {
     LOG.warn("disconnected client {} at {}: it {}", client().id(), client().address(), why);
     backend.clients().countCutOff();
     close(context);
@@ -195,12 +197,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     var _ = context.close();
   }
 
-  private void cutOffIfStalled(ChannelHandlerContext context, long stall) {
+  private void disconnectIfStalled(ChannelHandlerContext context, long stall) {
     if (stall == stalls && context.channel().isActive() && !context.channel().isWritable()) {
-      cutOff(
+      disconnect(
           context,
           "has not read its replies for %d ms, and %d bytes of its requests are waiting"
-              .formatted(patienceMillis(), inbox.parsed() + inbox.unparsed()));
+              .formatted(slowReaderMillis(), inbox.parsed() + inbox.unparsed()));
     }
   }
 
@@ -221,17 +223,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     if (!inbox.isEmpty()) {
-      pipeline().next();
+      pipeline().startBatch();
     } else if (inbox.protocolError().isPresent()) {
       refuse(context, inbox.protocolError().get());
-    } else if (client().facts().wire().isOver()) {
+    } else if (client().stats().connection().isInputClosed()) {
       end(context);
     }
   }
 
   /** Replies with a protocol error and ends the connection. */
   private void refuse(ChannelHandlerContext context, String line) {
-    if (backend.clients().tellsOfError(backend.clock().epochMillis())) {
+    if (backend.clients().shouldLogError(backend.clock().epochMillis())) {
       LOG.warn(
           "disconnected client {} at {}: {} (logged at most once a minute)",
           client().id(),
@@ -243,9 +245,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /** Called after each batch. */
-  private void goOn(ChannelHandlerContext context) {
+  private void afterBatch(ChannelHandlerContext context) {
     if (inbox.isClosed()) {
-      plannedEnd().goOn();
+      gracefulClose().closeIfDone();
       return;
     }
     if (client().isClosing()) {
@@ -256,7 +258,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (inbox.takesMoreAgain()) {
       context.channel().config().setAutoRead(true);
     }
-    if (!inbox.isEmpty() || inbox.protocolError().isPresent() || client().facts().wire().isOver()) {
+    if (!inbox.isEmpty()
+        || inbox.protocolError().isPresent()
+        || client().stats().connection().isInputClosed()) {
       onThread(context, () -> advance(context)); // queued, so that other connections get their turn
     }
   }
@@ -273,9 +277,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (inbox.isClosed() || !context.channel().isActive()) {
       return;
     }
-    long most = backend.settings().limits().sessionPendingBytes();
-    if (context.channel().bytesBeforeWritable() > most) {
-      cutOff(context, "reads messages too slowly: more than " + most + " bytes are waiting");
+    long limit = backend.settings().limits().sessionPendingBytes();
+    if (context.channel().bytesBeforeWritable() > limit) {
+      disconnect(context, "reads messages too slowly: more than " + limit + " bytes are waiting");
       return;
     }
     write(context, push);
@@ -283,7 +287,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Sends the answers that are there, as long as the client reads them. */
   private void pushAnswers(ChannelHandlerContext context) {
-    while (context.channel().isWritable() && !plannedEnd().isOver()) { // false too if it is closed
+    while (context.channel().isWritable()
+        && !gracefulClose().isOver()) { // false too if it is closed
       Reply answers = client().answers().take();
       if (answers == null) {
         break;
@@ -291,8 +296,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
       write(context, answers);
     }
     if (context.channel().isActive()) {
-      client().answers().requests().goOn();
-      plannedEnd().goOn();
+      client().answers().requests().resume();
+      gracefulClose().closeIfDone();
     }
   }
 

@@ -8,18 +8,18 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.OpenFiles;
 import dev.memdi.config.Settings;
-import dev.memdi.edge.resp.dispatch.Clients;
+import dev.memdi.edge.resp.client.Clients;
+import dev.memdi.edge.resp.client.SessionNumbers;
+import dev.memdi.edge.resp.client.UnguardedNode;
+import dev.memdi.edge.resp.cluster.Redirection;
+import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.dispatch.DenialLog;
-import dev.memdi.edge.resp.dispatch.EventClasses;
-import dev.memdi.edge.resp.dispatch.KeyspaceEvents;
-import dev.memdi.edge.resp.dispatch.Redirection;
 import dev.memdi.edge.resp.dispatch.RespBackend;
-import dev.memdi.edge.resp.dispatch.SessionNumbers;
-import dev.memdi.edge.resp.dispatch.Subscriptions;
-import dev.memdi.edge.resp.dispatch.Topology;
-import dev.memdi.edge.resp.dispatch.UnguardedNode;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
+import dev.memdi.edge.resp.pubsub.EventClasses;
+import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
+import dev.memdi.edge.resp.pubsub.Subscriptions;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.LeaderDirectory;
@@ -87,7 +87,7 @@ public final class RespEdge {
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private volatile boolean stopping;
   private volatile boolean ending;
-  private volatile boolean turningAway;
+  private volatile boolean rejecting;
 
   private RespEdge(RespBackend backend, UnguardedNode node, EventLoopGroup threads, ClientTls tls) {
     this.backend = backend;
@@ -141,14 +141,14 @@ public final class RespEdge {
         .register(meters);
     channels.listen(subscriptions::audience);
     EventClasses.parse(resp.notifyKeyspaceEvents())
-        .ifPresent(classes -> backend.events().tell(classes, () -> {}));
+        .ifPresent(classes -> backend.events().configure(classes, () -> {}));
     UnguardedNode node =
         new UnguardedNode(
             routers, administration, channels, access, () -> backend.settings().limits());
     RespEdge edge = new RespEdge(backend, node, threads, Tls.of(system).clients());
     EdgeFindings.of(system)
         .watchClients(
-            () -> edge.turningAway && edge.isFull(),
+            () -> edge.rejecting && edge.isFull(),
             "new Redis clients are rejected; raise memdi.node.resp.max-clients or ulimit -n");
     return edge.bind()
         .thenApply(listening -> {
@@ -193,35 +193,36 @@ public final class RespEdge {
   }
 
   private boolean isFull() {
-    return backend.clients().open().size() >= backend.clients().most()
+    return backend.clients().open().size() >= backend.clients().limit()
         || !OpenFiles.OF_PROCESS.haveRoomForClient();
   }
 
   private void accept(Channel channel) {
-    long most = backend.clients().most();
-    boolean many = backend.clients().open().size() >= most;
-    if ((many || !OpenFiles.OF_PROCESS.haveRoomForClient()) && !backend.clients().makeRoom()) {
-      if (!turningAway) { // log once, until there is room again
+    long limit = backend.clients().limit();
+    boolean many = backend.clients().open().size() >= limit;
+    if ((many || !OpenFiles.OF_PROCESS.haveRoomForClient())
+        && !backend.clients().evictUnauthenticated()) {
+      if (!rejecting) { // log once, until there is room again
         LOG.warn(
             "rejecting new clients: {}",
             many
-                ? "the limit of %d is reached (memdi.node.resp.max-clients)".formatted(most)
+                ? "the limit of %d is reached (memdi.node.resp.max-clients)".formatted(limit)
                 : "too few file descriptors are left (raise ulimit -n)");
       }
-      turningAway = true;
+      rejecting = true;
       ReplyWriter out = new ReplyWriter(2);
       out.error("ERR max number of clients reached");
       channel.writeAndFlush(out.toBuffer(channel.alloc())).addListener(ChannelFutureListener.CLOSE);
       return;
     }
-    turningAway = false;
+    rejecting = false;
     channel.pipeline().addLast(new Connection(backend, node));
     connections.add(channel);
     // the shutdown may have missed this connection
     if (ending) {
-      tell(channel, ShutdownNotice::afterAnswers);
+      onConnection(channel, GracefulClose::afterAnswers);
     } else if (stopping) {
-      tell(channel, ShutdownNotice::whenQuiet);
+      onConnection(channel, GracefulClose::whenIdle);
     }
   }
 
@@ -242,7 +243,7 @@ public final class RespEdge {
         .close()
         .addListener(closed -> {
           stopping = true;
-          connections.forEach(channel -> tell(channel, ShutdownNotice::whenQuiet));
+          connections.forEach(channel -> onConnection(channel, GracefulClose::whenIdle));
           shut.complete(Done.getInstance());
         });
     return shut.thenCompose(done -> closed(DRAINS_WITHIN));
@@ -254,10 +255,10 @@ public final class RespEdge {
    */
   private CompletionStage<Done> end() {
     ending = true;
-    connections.forEach(channel -> tell(channel, ShutdownNotice::afterAnswers));
+    connections.forEach(channel -> onConnection(channel, GracefulClose::afterAnswers));
     return closed(ENDS_WITHIN)
         .thenCompose(over -> {
-          connections.forEach(channel -> tell(channel, ShutdownNotice::withoutAnswers));
+          connections.forEach(channel -> onConnection(channel, GracefulClose::withoutAnswers));
           return closed(LAST_MOMENT);
         })
         .thenApply(over -> {
@@ -276,13 +277,13 @@ public final class RespEdge {
   /**
    * Runs on the channel's event loop, since the handler is ready only when the channel is active.
    */
-  private static void tell(Channel channel, Consumer<ShutdownNotice> what) {
+  private static void onConnection(Channel channel, Consumer<GracefulClose> what) {
     channel
         .eventLoop()
         .execute(() -> {
           Connection connection = channel.pipeline().get(Connection.class);
           if (connection != null) {
-            what.accept(connection.plannedEnd());
+            what.accept(connection.gracefulClose());
           }
         });
   }

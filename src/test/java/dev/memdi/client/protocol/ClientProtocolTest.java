@@ -45,9 +45,9 @@ class ClientProtocolTest {
         new NumberedRequest(
             new ClientRequest(4, "default", 3, OPTIONS.with(set).with(new WriteNumber(-7, 12, 9))),
             new SessionTicket(-7, 8)),
-        new CopiesRequest(9, "default", 3, Key.utf8("k"), true, Duration.ofMillis(250)),
-        new ClientQuestion(2, "default", new ChangesQuestion(3, 11, Bytes.utf8("k"), 7)),
-        new ClientQuestion(3, "", new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 0)));
+        new QuorumReadRequest(9, "default", 3, Key.utf8("k"), true, Duration.ofMillis(250)),
+        new ChangesRequest(2, "default", new ChangesQuestion(3, 11, Bytes.utf8("k"), 7)),
+        new ChangesRequest(3, "", new ChangesQuestion(0, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 0)));
   }
 
   private static byte[] encoded() {
@@ -126,7 +126,7 @@ class ClientProtocolTest {
             new ClientAnswer(1, true, new Outcome.Unknown("why")),
             new ClientAnswer(2, false, new Outcome.Unknown("")),
             new UnknownSession(6, true),
-            new CopiesAnswer(5, true, new Copies(3, copies)),
+            new QuorumReadAnswer(5, true, new Copies(3, copies)),
             new ChangesAnswer(3, true, new Changes(5, 8, 12, false, events)),
             new ChangesAnswer(4, false, new Changes(5, 8, 12, true, List.of())));
     assertThat(answers).allSatisfy(one -> assertThat(NodeAnswer.of(one.toBytes())).isEqualTo(one));

@@ -21,14 +21,14 @@ import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.client.protocol.ChangesAnswer;
 import dev.memdi.client.protocol.ChangesQuestion;
+import dev.memdi.client.protocol.ChangesRequest;
 import dev.memdi.client.protocol.ClientAnswer;
-import dev.memdi.client.protocol.ClientQuestion;
 import dev.memdi.client.protocol.ClientRequest;
 import dev.memdi.client.protocol.ClusterMap;
-import dev.memdi.client.protocol.CopiesAnswer;
-import dev.memdi.client.protocol.CopiesRequest;
 import dev.memdi.client.protocol.NodeAnswer;
 import dev.memdi.client.protocol.NumberedRequest;
+import dev.memdi.client.protocol.QuorumReadAnswer;
+import dev.memdi.client.protocol.QuorumReadRequest;
 import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.client.protocol.UnknownSession;
 import dev.memdi.testing.SharesClusters;
@@ -192,13 +192,14 @@ class MemdiCommandsTest {
     assertThat(ask(Operation.Set.of(KEY, Bytes.utf8("new")))).isInstanceOf(Outcome.Done.class);
     assertThat(copies(KEY))
         .isInstanceOfSatisfying(
-            CopiesAnswer.class, answer -> assertThat(answer.copies().mostUpToDate()).isPresent());
+            QuorumReadAnswer.class,
+            answer -> assertThat(answer.copies().mostUpToDate()).isPresent());
     assertThat(copies(Key.utf8("other"))).isInstanceOf(ClientAnswer.class);
   }
 
   private NodeAnswer copies(Key key) {
     ByteWriter out = new ByteWriter();
-    new CopiesRequest(7, "default", 0, key, false, Duration.ofSeconds(30)).write(out);
+    new QuorumReadRequest(7, "default", 0, key, false, Duration.ofSeconds(30)).write(out);
     return answer(client.call("MEMDI", "DO", latin(out.toBytes())));
   }
 
@@ -219,7 +220,7 @@ class MemdiCommandsTest {
 
   private NodeAnswer watch(ChangesQuestion question) {
     ByteWriter out = new ByteWriter();
-    new ClientQuestion(7, "default", question).write(out);
+    new ChangesRequest(7, "default", question).write(out);
     return answer(client.call("MEMDI", "DO", latin(out.toBytes())));
   }
 

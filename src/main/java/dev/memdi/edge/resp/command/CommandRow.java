@@ -6,9 +6,9 @@ import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Action;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
-import dev.memdi.edge.resp.dispatch.Command.Turn;
+import dev.memdi.edge.resp.dispatch.Command.Mode;
 import dev.memdi.edge.resp.dispatch.CommandTable;
-import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -29,7 +29,7 @@ public final class CommandRow {
   private final Set<Category> categories = EnumSet.noneOf(Category.class);
   private Need needs = Need.USER;
   private Keys keys = Keys.NONE;
-  private Turn turn = Turn.TOGETHER;
+  private Mode mode = Mode.BATCHED;
   private @Nullable String group; // null: that of the other rows of its class
   private boolean isParent;
 
@@ -125,21 +125,21 @@ public final class CommandRow {
     return this;
   }
 
-  /** See {@link Turn#ALONE}. */
+  /** See {@link Mode#ALONE}. */
   public CommandRow alone() {
-    turn = Turn.ALONE;
+    mode = Mode.ALONE;
     return this;
   }
 
-  /** See {@link Turn#NO_MULTI}. */
+  /** See {@link Mode#NO_MULTI}. */
   public CommandRow noMulti() {
-    turn = Turn.NO_MULTI;
+    mode = Mode.NO_MULTI;
     return this;
   }
 
-  /** See {@link Turn#TRANSACTION}. */
+  /** See {@link Mode#NEVER_QUEUED}. */
   public CommandRow neverQueued() {
-    turn = Turn.TRANSACTION;
+    mode = Mode.NEVER_QUEUED;
     return this;
   }
 
@@ -163,7 +163,7 @@ public final class CommandRow {
     }
     String in = group == null ? ofClass : group;
     return new Command(
-        name, arity, flags, needs, keys, in, Category.of(flags, named), summary, turn, action);
+        name, arity, flags, needs, keys, in, Category.of(flags, named), summary, mode, action);
   }
 
   public String name() {

@@ -3,7 +3,7 @@ package dev.memdi.edge.resp.command;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Errors;
+import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +13,11 @@ public final class KeyList {
   private static final int OVERHEAD = 16;
 
   private final List<Reply> keys = new ArrayList<>();
-  private final long most;
+  private final long limit;
   private long bytes;
 
-  private KeyList(long most) {
-    this.most = most;
+  private KeyList(long limit) {
+    this.limit = limit;
   }
 
   public static KeyList of(Call call) {
@@ -28,7 +28,7 @@ public final class KeyList {
   public boolean add(Bytes key) {
     bytes += key.length() + OVERHEAD;
     keys.add(Reply.bulk(key));
-    return bytes <= most;
+    return bytes <= limit;
   }
 
   public int size() {
@@ -41,7 +41,7 @@ public final class KeyList {
 
   /** The error reply if the keys did not fit. */
   public Reply tooLarge(String advice) {
-    Refusal refusal = new Refusal.TooLarge("the answer", bytes, most);
+    Refusal refusal = new Refusal.TooLarge("the answer", bytes, limit);
     return Reply.error(Errors.line(refusal) + ": " + advice);
   }
 }

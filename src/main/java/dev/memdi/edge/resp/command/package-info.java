@@ -1,4 +1,7 @@
-/** The Redis commands. Each class has one group of commands and its rows of the command table. */
+/**
+ * The Redis commands. Each class in the packages below has one group of commands, and declares them
+ * with {@link dev.memdi.edge.resp.command.CommandRow}.
+ */
 @NullMarked
 package dev.memdi.edge.resp.command;
 

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.plan.Plan;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +20,7 @@ import java.util.Set;
  * @param group the group in Redis' documentation
  * @param categories the ACL categories in Redis
  * @param summary a sentence for {@code COMMAND DOCS}, {@code HELP} and docs/redis.md
- * @param turn whether it can run in a batch with other commands
+ * @param mode whether it can run in a batch with other commands
  * @param action what it does; a command with only subcommands does nothing
  */
 public record Command(
@@ -31,7 +32,7 @@ public record Command(
     String group,
     Set<Category> categories,
     String summary,
-    Turn turn,
+    Mode mode,
     Action action) {
   public Command {
     flags = Collections.unmodifiableSet(flags); // a copy would lose the order of the enum
@@ -59,9 +60,9 @@ public record Command(
   }
 
   /** Whether a command can be batched with others of its connection. */
-  public enum Turn {
+  public enum Mode {
     /** Can be in a batch with other commands. */
-    TOGETHER,
+    BATCHED,
     /** Runs after the replies to earlier commands, and before later commands start. */
     ALONE,
 
@@ -72,7 +73,7 @@ public record Command(
     NO_MULTI,
 
     /** Like {@link #ALONE}, but never queued, since it controls the transaction. */
-    TRANSACTION
+    NEVER_QUEUED
   }
 
   /**
@@ -105,7 +106,7 @@ public record Command(
 
   /** Plans a call. */
   public interface Action {
-    /** Throws {@link CommandException} if the arguments are invalid. */
+    /** Throws {@code CommandException} if the arguments are invalid. */
     Plan plan(Call call);
   }
 
@@ -123,7 +124,7 @@ public record Command(
 
   /** Whether it reads keys that it does not name, such as {@code DBSIZE}. */
   boolean readsAllKeys() {
-    return turn == Turn.ALONE && needs == Need.READ;
+    return mode == Mode.ALONE && needs == Need.READ;
   }
 
   public boolean isSubcommand() {

@@ -1,6 +1,11 @@
 package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.api.Refusal;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.Transaction;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.Optional;
@@ -16,7 +21,7 @@ public final class CommandDispatcher {
    * The commands that a subscribed client may send in version 2 of the protocol, which can't
    * distinguish messages from replies.
    */
-  private static final Set<String> MEANWHILE =
+  private static final Set<String> WHILE_SUBSCRIBED =
       Set.of(
           "subscribe",
           "psubscribe",
@@ -41,7 +46,9 @@ public final class CommandDispatcher {
       }
       Call call = new Call(command, request.words(), client, backend);
       call.checkRights();
-      if (client.isSubscribed() && client.version() == 2 && !MEANWHILE.contains(command.name())) {
+      if (client.isSubscribed()
+          && client.version() == 2
+          && !WHILE_SUBSCRIBED.contains(command.name())) {
         throw new CommandException(
             ("ERR Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
                     + " are allowed in this context")
@@ -52,10 +59,10 @@ public final class CommandDispatcher {
         backend.redirection().check(call.keys(), client, command.has(Command.Flag.READONLY));
       }
       boolean queued =
-          client.transaction().isPresent() && command.turn() != Command.Turn.TRANSACTION;
+          client.transaction().isPresent() && command.mode() != Command.Mode.NEVER_QUEUED;
       return queued ? queue(call) : command.action().plan(call);
     } catch (CommandException e) {
-      client.transaction().ifPresent(Transaction::breakUp);
+      client.transaction().ifPresent(Transaction::abort);
       return Plan.now(Reply.error(e.line()));
     } catch (RuntimeException e) {
       LOG.error("the command {} failed with an internal error", request.name(), e);
@@ -66,7 +73,7 @@ public final class CommandDispatcher {
   /**
    * Plans a command and throws {@link CommandException} if its user may not do one of its steps.
    */
-  public static Plan allowed(Call call) {
+  public static Plan planIfAllowed(Call call) {
     Plan plan = call.command().action().plan(call);
     if (plan instanceof Plan.Keyed keyed) {
       call.client().router().refuse(keyed.steps()).ifPresent(Errors::raise);
@@ -80,7 +87,7 @@ public final class CommandDispatcher {
       return;
     }
     try {
-      var _ = allowed(call);
+      var _ = planIfAllowed(call);
     } catch (CommandException e) {
       if (e.isDenial()) {
         throw e;
@@ -94,7 +101,7 @@ public final class CommandDispatcher {
   }
 
   private static Plan queue(Call call) {
-    if (call.command().turn() == Command.Turn.NO_MULTI && !isQueuedAuth(call)) {
+    if (call.command().mode() == Command.Mode.NO_MULTI && !isQueuedAuth(call)) {
       throw new CommandException("ERR Command not allowed inside a transaction");
     }
     if (call.lacksRoom()) {

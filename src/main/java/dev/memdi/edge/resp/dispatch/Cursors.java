@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.protocol.Numbers;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.LinkedHashMap;

@@ -5,10 +5,16 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.resp.client.Clients;
+import dev.memdi.edge.resp.client.SessionNumbers;
+import dev.memdi.edge.resp.cluster.Redirection;
+import dev.memdi.edge.resp.cluster.Topology;
+import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
+import dev.memdi.edge.resp.pubsub.Subscriptions;
 
 /**
  * The services and settings that all commands share. The store, the cluster and the channels are
- * not among them: a command reaches those through the {@link GuardedNode} of its client.
+ * not among them: a command reaches those through the {@code GuardedNode} of its client.
  */
 public record RespBackend(
     NodeId self,

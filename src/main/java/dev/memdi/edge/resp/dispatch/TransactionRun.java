@@ -9,6 +9,14 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.Transaction;
+import dev.memdi.edge.resp.client.WatchedKeys;
+import dev.memdi.edge.resp.plan.CommandBatch;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.plan.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import java.util.ArrayList;
@@ -44,7 +52,7 @@ public final class TransactionRun {
     if (calls.stream().anyMatch(Call::lacksRoom)) {
       throw Errors.aborted(Refusal.Busy.FULL);
     }
-    if (transaction.isBroken()) {
+    if (transaction.isAborted()) {
       throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
     }
     List<Bytes> keys = calls.stream().flatMap(call -> call.keys().stream()).toList();
@@ -55,7 +63,7 @@ public final class TransactionRun {
   private static Plan plan(Call call) {
     try {
       call.checkRights(); // the user may have changed since
-      return CommandDispatcher.allowed(call);
+      return CommandDispatcher.planIfAllowed(call);
     } catch (CommandException e) {
       return Plan.now(Reply.error(e.line()));
     }
@@ -88,9 +96,9 @@ public final class TransactionRun {
     ReplyWriter out = new ReplyWriter(client.version());
     reply.write(out);
     long bytes = listed + out.length();
-    long most = call.backend().settings().limits().sessionPendingBytes();
-    if (bytes > most) {
-      return Reply.error(Errors.line(new Refusal.TooLarge("the answer", bytes, most)));
+    long limit = call.backend().settings().limits().sessionPendingBytes();
+    if (bytes > limit) {
+      return Reply.error(Errors.line(new Refusal.TooLarge("the answer", bytes, limit)));
     }
     listed = bytes;
     return reply;
@@ -111,13 +119,13 @@ public final class TransactionRun {
       // a check, even one that always holds, makes the steps atomic
       checks = List.of(new Operation.Check(steps.getFirst().keys().getFirst(), Condition.ALWAYS));
     }
-    CommandBatch.Wish wish = client.wish();
+    CommandBatch.Options options = client.options();
     Request request =
         new Request(
             new Operation.Steps(checks, steps),
-            wish.ack(),
+            options.ack(),
             Consistency.LINEARIZABLE,
-            wish.timeout());
+            options.timeout());
     return Plan.<Outcome>after(
         whenDone -> client.router().submit(request, whenDone), this::written);
   }

@@ -1,4 +1,7 @@
-/** Finds and plans the command of a request, and keeps each client's state. */
+/**
+ * Finds the command of a request in the command table and checks it. Then it plans the command, or
+ * queues it until {@code EXEC}.
+ */
 @NullMarked
 package dev.memdi.edge.resp.dispatch;
 

@@ -23,7 +23,7 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox) {
   }
 
   /** Whether the client has closed its output; it may still read replies. */
-  public boolean isOver() {
+  public boolean isInputClosed() {
     return channel instanceof DuplexChannel duplex && duplex.isInputShutdown();
   }
 

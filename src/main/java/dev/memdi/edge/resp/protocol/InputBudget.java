@@ -30,15 +30,15 @@ public final class InputBudget {
 
     /** Whether this input is large, and the others leave it no room. One alone always fits. */
     boolean isTooMuch() {
-      return counted > 0 && held.get() - counted > most;
+      return counted > 0 && held.get() - counted > limit;
     }
   }
 
   private final AtomicLong held = new AtomicLong();
-  private final long most;
+  private final long limit;
 
-  InputBudget(long most) {
-    this.most = most;
+  InputBudget(long limit) {
+    this.limit = limit;
   }
 
   /** A quarter of the heap. By default, the data may take half. */

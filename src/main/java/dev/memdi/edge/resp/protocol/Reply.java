@@ -8,8 +8,8 @@ import java.util.Map;
 public interface Reply {
   Reply OK = ReplyWriter::ok;
   Reply QUEUED = simple("QUEUED");
-  Reply NULL = ReplyWriter::nothing;
-  Reply NULL_ARRAY = ReplyWriter::noArray;
+  Reply NULL = ReplyWriter::nullValue;
+  Reply NULL_ARRAY = ReplyWriter::nullArray;
 
   void write(ReplyWriter out);
 

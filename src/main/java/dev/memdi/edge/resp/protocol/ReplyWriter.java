@@ -52,7 +52,7 @@ public final class ReplyWriter {
   }
 
   /** Changes the protocol version for all later replies. */
-  public void speak(int other) {
+  public void setVersion(int other) {
     version = other;
   }
 
@@ -78,7 +78,7 @@ public final class ReplyWriter {
     end();
   }
 
-  void nothing() {
+  void nullValue() {
     if (version == 3) {
       line('_', "");
     } else {
@@ -86,7 +86,7 @@ public final class ReplyWriter {
     }
   }
 
-  void noArray() {
+  void nullArray() {
     if (version == 3) {
       line('_', "");
     } else {

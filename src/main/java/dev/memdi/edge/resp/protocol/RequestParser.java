@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestParser {
   private static final int LONGEST_LINE = 64 * 1024;
-  private static final int MOST_WORDS = 1024 * 1024;
+  private static final int MAX_WORDS = 1024 * 1024;
   private static final int USUAL_WORDS = 8;
   private static final int USUAL_DIGITS = 5;
   private static final int NONE = -1;
 
   /** The most words of a request, and the longest one, before the client has signed in. */
-  private static final int STRANGERS_WORDS = 10;
+  private static final int UNAUTHENTICATED_WORDS = 10;
 
-  private static final int STRANGERS_BULK = 16 * 1024;
+  private static final int UNAUTHENTICATED_BULK = 16 * 1024;
 
   /** The first byte of a TLS connection; no command starts with it. */
   private static final int TLS = 0x16;
@@ -38,13 +38,13 @@ final class RequestParser {
 
   private final IntSupplier longestBulk;
   private final long longestRequest;
-  private final BooleanSupplier isStranger;
+  private final BooleanSupplier isUnauthenticated;
 
   private List<Bytes> words = List.of();
   private int missing; // words that the current array still needs
   private int bulk = NONE; // length of the current word
   private long weight;
-  private int looked; // bytes already searched for the end of a line
+  private int searched; // bytes already searched for the end of a line
 
   /**
    * @param longestBulk the longest word, in bytes
@@ -54,12 +54,12 @@ final class RequestParser {
   RequestParser(IntSupplier longestBulk, long longestRequest, BooleanSupplier isStranger) {
     this.longestBulk = longestBulk;
     this.longestRequest = longestRequest;
-    this.isStranger = isStranger;
+    this.isUnauthenticated = isStranger;
   }
 
   /** Removes the next request from {@code in}; null if it is incomplete. */
   @Nullable WireRequest next(InputBuffer in) throws ProtocolException {
-    WireRequest whole = missing == 0 && looked == 0 ? takeWhole(in) : null;
+    WireRequest whole = missing == 0 && searched == 0 ? takeWhole(in) : null;
     return whole != null ? whole : takePiecewise(in);
   }
 
@@ -79,7 +79,7 @@ final class RequestParser {
       return null;
     }
     at += 4;
-    int longest = Math.min(longestBulk.getAsInt(), STRANGERS_BULK);
+    int longest = Math.min(longestBulk.getAsInt(), UNAUTHENTICATED_BULK);
     Bytes[] taken = new Bytes[count];
     long bytes = 0;
     for (int i = 0; i < count; i++) {
@@ -163,10 +163,10 @@ final class RequestParser {
     }
     long count = number(in.array, in.from + 1, withoutReturn(in, end));
     in.from = end + 1;
-    if (count > MOST_WORDS || count == Long.MIN_VALUE) {
+    if (count > MAX_WORDS || count == Long.MIN_VALUE) {
       throw new ProtocolException("invalid multibulk length");
     }
-    if (count > STRANGERS_WORDS && isStranger.getAsBoolean()) {
+    if (count > UNAUTHENTICATED_WORDS && isUnauthenticated.getAsBoolean()) {
       throw new ProtocolException("unauthenticated multibulk length");
     }
     missing = (int) Math.max(count, 0);
@@ -192,7 +192,7 @@ final class RequestParser {
       if (length < 0 || length > longestBulk.getAsInt()) {
         throw new ProtocolException("invalid bulk length");
       }
-      if (length > STRANGERS_BULK && isStranger.getAsBoolean()) {
+      if (length > UNAUTHENTICATED_BULK && isUnauthenticated.getAsBoolean()) {
         throw new ProtocolException("unauthenticated bulk length");
       }
       weight += length;
@@ -219,16 +219,16 @@ final class RequestParser {
   private int endOfLine(InputBuffer in, String tooLong) throws ProtocolException {
     byte[] array = in.array;
     int until = Math.min(in.to, in.from + LONGEST_LINE);
-    for (int at = in.from + looked; at < until; at++) {
+    for (int at = in.from + searched; at < until; at++) {
       if (array[at] == '\n') {
-        looked = 0;
+        searched = 0;
         return at;
       }
     }
     if (until - in.from == LONGEST_LINE) {
       throw new ProtocolException(tooLong);
     }
-    looked = until - in.from;
+    searched = until - in.from;
     return NONE;
   }
 

@@ -19,10 +19,10 @@ public final class RequestQueue {
   private static final int PART_OF_MEMORY = 4;
 
   private final RequestParser parser;
-  private final long mostWaiting;
-  private final long mostUnparsed;
+  private final long maxWaiting;
+  private final long maxUnparsed;
   private final AtomicLong unparsedOfAll;
-  private final long mostUnparsedOfAll;
+  private final long maxUnparsedOfAll;
   private final InputBudget.Part budget;
   private final Deque<WireRequest> queue = new ArrayDeque<>();
   private final InputBuffer unread = new InputBuffer();
@@ -32,7 +32,7 @@ public final class RequestQueue {
   private final AtomicLong begun = new AtomicLong(); // words of an incomplete request
   private final AtomicLong unparsed = new AtomicLong();
 
-  private final BooleanSupplier isStranger;
+  private final BooleanSupplier isUnauthenticated;
   private boolean pausing; // until the last request is executed, which may sign the client in
   private boolean behind; // the unparsed bytes may contain complete requests
   private @Nullable String protocolError;
@@ -49,17 +49,17 @@ public final class RequestQueue {
       InputBudget budget,
       BooleanSupplier isStranger) {
     Settings settings = live.get();
-    this.isStranger = isStranger;
+    this.isUnauthenticated = isStranger;
     this.budget = budget.part();
     this.unparsedOfAll = unparsedOfAll;
-    this.mostUnparsedOfAll = settings.limits().memory() / PART_OF_MEMORY;
+    this.maxUnparsedOfAll = settings.limits().memory() / PART_OF_MEMORY;
     this.parser =
         new RequestParser(
             () -> Math.max(live.get().limits().value(), live.get().limits().key()),
             settings.limits().sessionPendingBytes(),
             isStranger);
-    this.mostWaiting = settings.node().resp().inFlightBytes();
-    this.mostUnparsed = settings.limits().sessionPendingBytes();
+    this.maxWaiting = settings.node().resp().inFlightBytes();
+    this.maxUnparsed = settings.limits().sessionPendingBytes();
   }
 
   /** Adds input; ignores it after a protocol error or after {@link #close}. */
@@ -84,7 +84,7 @@ public final class RequestQueue {
   /** Parses requests until too many of them wait. */
   private void parse() {
     try {
-      boolean oneByOne = isStranger.getAsBoolean();
+      boolean oneByOne = isUnauthenticated.getAsBoolean();
       WireRequest next = pausing ? null : parser.next(unread);
       while (next != null) {
         queue.add(next);
@@ -149,11 +149,11 @@ public final class RequestQueue {
   }
 
   private boolean isFull() {
-    return pausing || waiting.getPlain() > mostWaiting;
+    return pausing || waiting.getPlain() > maxWaiting;
   }
 
   private boolean hasRoom() {
-    return !pausing && waiting.getPlain() <= mostWaiting / 2;
+    return !pausing && waiting.getPlain() <= maxWaiting / 2;
   }
 
   /** Goes on after the requests that were taken from the queue are executed. */
@@ -171,7 +171,7 @@ public final class RequestQueue {
   public boolean takesMore(boolean answersAreRead) {
     return (answersAreRead || pausing)
         ? !behind && !isFull()
-        : unread.length() < mostUnparsed && unparsedOfAll.get() < mostUnparsedOfAll;
+        : unread.length() < maxUnparsed && unparsedOfAll.get() < maxUnparsedOfAll;
   }
 
   /** Whether few enough requests wait to resume reading. */

@@ -10,9 +10,9 @@ import dev.memdi.api.Step;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.dispatch.StepAnswers;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.plan.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.HashSet;
 import java.util.List;
@@ -26,15 +26,15 @@ public final class ExpiryCommands {
 
   public static List<CommandRow> rows() {
     return List.of(
-        write("expire", -3, call -> retime(call, Times.SECONDS.anyFromNow(call, 2))).fast(),
-        write("pexpire", -3, call -> retime(call, Times.MILLIS.anyFromNow(call, 2))).fast(),
-        write("expireat", -3, call -> retime(call, Times.SECONDS.until(call, 2))).fast(),
-        write("pexpireat", -3, call -> retime(call, Times.MILLIS.until(call, 2))).fast(),
+        write("expire", -3, call -> retime(call, TtlUnit.SECONDS.anyFromNow(call, 2))).fast(),
+        write("pexpire", -3, call -> retime(call, TtlUnit.MILLIS.anyFromNow(call, 2))).fast(),
+        write("expireat", -3, call -> retime(call, TtlUnit.SECONDS.until(call, 2))).fast(),
+        write("pexpireat", -3, call -> retime(call, TtlUnit.MILLIS.until(call, 2))).fast(),
         write("persist", 2, ExpiryCommands::persist).fast(),
-        read("ttl", 2, call -> left(call, Times.SECONDS, false)).fast(),
-        read("pttl", 2, call -> left(call, Times.MILLIS, false)).fast(),
-        read("expiretime", 2, call -> left(call, Times.SECONDS, true)).fast(),
-        read("pexpiretime", 2, call -> left(call, Times.MILLIS, true)).fast(),
+        read("ttl", 2, call -> ttl(call, TtlUnit.SECONDS, false)).fast(),
+        read("pttl", 2, call -> ttl(call, TtlUnit.MILLIS, false)).fast(),
+        read("expiretime", 2, call -> ttl(call, TtlUnit.SECONDS, true)).fast(),
+        read("pexpiretime", 2, call -> ttl(call, TtlUnit.MILLIS, true)).fast(),
         write("getex", -2, ExpiryCommands::getex).fast().group("string", Category.STRING));
   }
 
@@ -77,7 +77,7 @@ public final class ExpiryCommands {
         new Step.Retime(call.key(1), Optional.empty(), Step.When.SOME), StepAnswers::oneIfHeld);
   }
 
-  private static Plan left(Call call, Times times, boolean absolute) {
+  private static Plan ttl(Call call, TtlUnit unit, boolean absolute) {
     Step peek = new Step.Peek(call.key(1));
     long asked = call.backend().clock().epochMillis();
     // The exact answer comes through the log, which a client that reads locally does not want.
@@ -93,7 +93,7 @@ public final class ExpiryCommands {
           }
           long base = absolute ? asked : 0;
           return Reply.integer(
-              found.ttl().map(ttl -> times.tell(base + ttl.toMillis())).orElse(-1L));
+              found.ttl().map(ttl -> unit.fromMillis(base + ttl.toMillis())).orElse(-1L));
         });
   }
 

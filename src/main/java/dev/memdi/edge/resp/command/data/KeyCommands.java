@@ -14,9 +14,9 @@ import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.dispatch.StepAnswers;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.plan.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -56,7 +56,7 @@ public final class KeyCommands {
     return new Plan.Keyed(
         steps,
         answers -> {
-          answers.all();
+          answers.checkAllDone();
           return Reply.integer(
               IntStream.range(0, answers.size()).filter(at -> counts.test(answers, at)).count());
         });
@@ -90,7 +90,7 @@ public final class KeyCommands {
     return Plan.one(
         move(call, false),
         answers -> {
-          if (answers.lacked(0)) {
+          if (answers.keyWasMissing(0)) {
             throw noSuchKey();
           }
           return answers.oneIfHeld();

@@ -19,12 +19,12 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
-import dev.memdi.edge.resp.dispatch.CommandBatch;
-import dev.memdi.edge.resp.dispatch.CommandException;
 import dev.memdi.edge.resp.dispatch.Cursors;
-import dev.memdi.edge.resp.dispatch.Errors;
-import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.dispatch.StepAnswers;
+import dev.memdi.edge.resp.plan.CommandBatch;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.plan.StepAnswers;
 import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
@@ -113,7 +113,7 @@ public final class KeyspaceCommands {
   private static void page(
       Call call, Glob glob, Optional<Key> after, KeyList found, Consumer<Reply> whenDone) {
     int limit = Math.min(PAGE, call.backend().settings().limits().scan());
-    ask(
+    submitRead(
         call,
         names(call, glob.prefix(), after, limit),
         whenDone,
@@ -148,7 +148,7 @@ public final class KeyspaceCommands {
 
   /** Picks one of the next keys, or one of the first keys if none follows. */
   private static void randomKey(Call call, Optional<Key> after, Consumer<Reply> whenDone) {
-    ask(
+    submitRead(
         call,
         names(call, Bytes.EMPTY, after, SAMPLE),
         whenDone,
@@ -167,27 +167,27 @@ public final class KeyspaceCommands {
 
   /** Plans a command that is one read, and not a step of a batch. */
   static Plan later(Call call, Operation read, Function<Result, Reply> reply) {
-    return new Plan.Later(
-        whenDone -> ask(call, read, whenDone, result -> whenDone.accept(reply.apply(result))));
+    return new Plan.Later(whenDone ->
+        submitRead(call, read, whenDone, result -> whenDone.accept(reply.apply(result))));
   }
 
   /** Passes the result of a read to {@code next}, or replies with the error. */
-  private static void ask(
+  private static void submitRead(
       Call call, Operation read, Consumer<Reply> whenDone, Consumer<Result> next) {
-    ask(call, read, call.client().wish().consistency(), whenDone, next);
+    submitRead(call, read, call.client().options().consistency(), whenDone, next);
   }
 
-  private static void ask(
+  private static void submitRead(
       Call call,
       Operation read,
       Consistency consistency,
       Consumer<Reply> whenDone,
       Consumer<Result> next) {
-    CommandBatch.Wish wish = call.client().wish();
+    CommandBatch.Options options = call.client().options();
     call.client()
         .router()
         .submit(
-            new Request(read, wish.ack(), consistency, wish.timeout()),
+            new Request(read, options.ack(), consistency, options.timeout()),
             outcome -> {
               switch (outcome) {
                 case Outcome.Done done -> next.accept(done.result());
@@ -224,7 +224,7 @@ public final class KeyspaceCommands {
     }
     List<Bytes> others = prefixes.subList(1, prefixes.size());
     int limit = Math.min(PAGE, call.backend().settings().limits().scan());
-    ask(
+    submitRead(
         call,
         names(call, prefixes.getFirst(), after, limit),
         call.client().router().keyspace().isLeaderless()
@@ -241,9 +241,9 @@ public final class KeyspaceCommands {
           page.entries()
               .forEach(entry -> deletes.add(new Step.Make(Operation.Delete.of(entry.key()))));
           Key last = page.entries().getLast().key();
-          CommandBatch batch = new CommandBatch(call.client().router(), call.client().wish());
+          CommandBatch batch = new CommandBatch(call.client().router(), call.client().options());
           int all = batch.add(deletes);
-          batch.begin(() -> {
+          batch.submit(() -> {
             Optional<Reply> error = error(batch.answers(all));
             if (error.isPresent()) {
               whenDone.accept(error.get());
@@ -258,7 +258,7 @@ public final class KeyspaceCommands {
 
   private static Optional<Reply> error(StepAnswers answers) {
     try {
-      answers.all();
+      answers.checkAllDone();
       return Optional.empty();
     } catch (CommandException e) {
       return Optional.of(Reply.error(e.line()));

@@ -2,7 +2,7 @@ package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.protocol.Glob;
 
 /**

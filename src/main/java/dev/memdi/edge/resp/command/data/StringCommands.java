@@ -14,10 +14,10 @@ import dev.memdi.api.Step;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Errors;
-import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.dispatch.StepAnswers;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.plan.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,8 +36,8 @@ public final class StringCommands {
         read("get", 2, StringCommands::get).fast(),
         write("set", -3, SetCommand::plan).denyOom(),
         write("setnx", 3, StringCommands::setnx).denyOom().fast(),
-        write("setex", 4, call -> setex(call, Times.SECONDS)).denyOom(),
-        write("psetex", 4, call -> setex(call, Times.MILLIS)).denyOom(),
+        write("setex", 4, call -> setex(call, TtlUnit.SECONDS)).denyOom(),
+        write("psetex", 4, call -> setex(call, TtlUnit.MILLIS)).denyOom(),
         write("getset", 3, StringCommands::getset).denyOom().fast(),
         write("getdel", 2, StringCommands::getdel).fast(),
         read("mget", -2, StringCommands::mget).keys(Keys.ALL).fast(),
@@ -60,8 +60,8 @@ public final class StringCommands {
     return Plan.one(step, StepAnswers::oneIfHeld);
   }
 
-  private static Plan setex(Call call, Times times) {
-    Expiry expiry = new Expiry.After(times.fromNow(call, 2).left());
+  private static Plan setex(Call call, TtlUnit unit) {
+    Expiry expiry = new Expiry.After(unit.fromNow(call, 2).left());
     Step step =
         new Step.Make(new Operation.Set(call.key(1), call.word(3), expiry, Condition.ALWAYS));
     return Plan.one(step, StepAnswers::ok);
@@ -84,7 +84,7 @@ public final class StringCommands {
 
   /** Replies with the value that the first step has found, if all steps were done. */
   private static Reply before(StepAnswers answers) {
-    answers.all();
+    answers.checkAllDone();
     return answers.value(0);
   }
 

@@ -3,7 +3,7 @@ package dev.memdi.edge.resp.command.data;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Step;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.CommandException;
+import dev.memdi.edge.resp.plan.CommandException;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -16,10 +16,10 @@ record Ttl(Duration left, OptionalLong from) {
   /** Parses the option {@code EX}, {@code PX}, {@code EXAT} or {@code PXAT} and the next word. */
   static Ttl ofOption(Call call, int at) {
     return switch (call.option(at)) {
-      case "EX" -> Times.SECONDS.fromNow(call, at + 1);
-      case "PX" -> Times.MILLIS.fromNow(call, at + 1);
-      case "EXAT" -> Times.SECONDS.untilPositive(call, at + 1);
-      case "PXAT" -> Times.MILLIS.untilPositive(call, at + 1);
+      case "EX" -> TtlUnit.SECONDS.fromNow(call, at + 1);
+      case "PX" -> TtlUnit.MILLIS.fromNow(call, at + 1);
+      case "EXAT" -> TtlUnit.SECONDS.untilPositive(call, at + 1);
+      case "PXAT" -> TtlUnit.MILLIS.untilPositive(call, at + 1);
       default -> throw CommandException.syntax();
     };
   }

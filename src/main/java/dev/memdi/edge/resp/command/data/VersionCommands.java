@@ -11,8 +11,8 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.List;
@@ -52,8 +52,8 @@ public final class VersionCommands {
     }
     Ttl ttl =
         switch (call.option(4)) {
-          case "EX" -> Times.SECONDS.fromNow(call, 5);
-          case "PX" -> Times.MILLIS.fromNow(call, 5);
+          case "EX" -> TtlUnit.SECONDS.fromNow(call, 5);
+          case "PX" -> TtlUnit.MILLIS.fromNow(call, 5);
           default -> throw CommandException.syntax();
         };
     return new Expiry.After(ttl.left());

@@ -14,14 +14,14 @@ import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.client.protocol.RequestOptions;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
+import dev.memdi.edge.resp.client.PacedRequests;
+import dev.memdi.edge.resp.cluster.RedisNode;
+import dev.memdi.edge.resp.cluster.SlotMap;
 import dev.memdi.edge.resp.command.CommandRow;
-import dev.memdi.edge.resp.command.server.RedisNode;
-import dev.memdi.edge.resp.command.server.SlotMap;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Errors;
-import dev.memdi.edge.resp.dispatch.PacedRequests;
-import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
@@ -79,9 +79,9 @@ public final class MemdiCommands {
         limits.sessionPendingBytes(),
         map.self().name(),
         map.nodes().stream().map(MemdiCommands::node).toList(),
-        map.runs().stream().map(run -> run.known() ? run.leader().name() : "").toList(),
+        map.ranges().stream().map(range -> range.known() ? range.leader().name() : "").toList(),
         ClusterMap.COLLECTIONS,
-        call.client().node().offer(call.backend().sessions()),
+        call.client().node().offerSession(call.backend().sessions()),
         keyspace.isLeaderless());
   }
 
@@ -104,7 +104,7 @@ public final class MemdiCommands {
     PacedRequests paced = call.client().answers().requests();
     Runnable work =
         () -> {
-          call.backend().clients().countFurther(Math.max(0, requests.size() - 1));
+          call.backend().clients().countExtraRequests(Math.max(0, requests.size() - 1));
           requests.forEach(new MessageExecutor(call.client(), call.backend(), each)::execute);
         };
     if (paced.isPausing()) { // then the client has to wait with what it sends next

@@ -8,17 +8,17 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.client.protocol.ChangesAnswer;
 import dev.memdi.client.protocol.ChangesQuestion;
+import dev.memdi.client.protocol.ChangesRequest;
 import dev.memdi.client.protocol.ClientAnswer;
 import dev.memdi.client.protocol.ClientMessage;
-import dev.memdi.client.protocol.ClientQuestion;
 import dev.memdi.client.protocol.ClientRequest;
-import dev.memdi.client.protocol.CopiesAnswer;
-import dev.memdi.client.protocol.CopiesRequest;
 import dev.memdi.client.protocol.NodeAnswer;
 import dev.memdi.client.protocol.NumberedRequest;
+import dev.memdi.client.protocol.QuorumReadAnswer;
+import dev.memdi.client.protocol.QuorumReadRequest;
 import dev.memdi.client.protocol.UnknownSession;
-import dev.memdi.edge.resp.dispatch.Client;
-import dev.memdi.edge.resp.dispatch.PushedAnswers;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.QuorumRead;
@@ -52,13 +52,15 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes) {
     switch (message) {
       case ClientRequest request -> submit(request, router.get());
       case NumberedRequest numbered -> submit(numbered.asked(), router.get());
-      case ClientQuestion poll -> pollChanges(poll, router.get());
-      case CopiesRequest read -> readQuorum(read, router.get());
+      case ChangesRequest poll -> pollChanges(poll, router.get());
+      case QuorumReadRequest read -> readQuorum(read, router.get());
     }
   }
 
   private boolean isInSession(NumberedRequest request) {
-    return client.node().accepts(request.ticket(), backend.sessions(), backend.clock().nanos());
+    return client
+        .node()
+        .acceptsSession(request.ticket(), backend.sessions(), backend.clock().nanos());
   }
 
   private void submit(ClientRequest message, GuardedRouter router) {
@@ -86,7 +88,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes) {
         });
   }
 
-  private void readQuorum(CopiesRequest message, GuardedRouter router) {
+  private void readQuorum(QuorumReadRequest message, GuardedRouter router) {
     Optional<Refusal> refusal =
         router
             .keyspace()
@@ -103,18 +105,19 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes) {
           long reserved = answers().begin(OVERHEAD + message.key().bytes().length(), true);
           backend
               .topology()
-              .ask(
+              .readQuorum(
                   read,
                   router,
                   replicas -> {
                     NodeAnswer answer =
-                        new CopiesAnswer(message.sequence(), isMoved(message, router), replicas);
+                        new QuorumReadAnswer(
+                            message.sequence(), isMoved(message, router), replicas);
                     answers().end(reserved, true, answer);
                   });
         });
   }
 
-  private void pollChanges(ClientQuestion message, GuardedRouter router) {
+  private void pollChanges(ChangesRequest message, GuardedRouter router) {
     ChangesQuestion poll = message.question();
     int number = router.keyspace().first() + poll.shard();
     Optional<Refusal> refusal = check(poll, router);

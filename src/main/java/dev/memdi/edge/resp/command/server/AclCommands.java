@@ -9,16 +9,16 @@ import dev.memdi.access.AuditLog;
 import dev.memdi.access.Need;
 import dev.memdi.access.User;
 import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Client;
-import dev.memdi.edge.resp.dispatch.ClientStats;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandDispatcher;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.dispatch.PushedAnswers;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.security.SecureRandom;
@@ -183,11 +183,11 @@ public final class AclCommands {
     if (call.size() == 3 && call.option(2).equals("RESET")) {
       return Plan.ok(() -> call.backend().denials().reset());
     }
-    long most = call.size() == 3 ? Math.max(call.integer(2), 0) : USUAL_ENTRIES;
+    long limit = call.size() == 3 ? Math.max(call.integer(2), 0) : USUAL_ENTRIES;
     return new Plan.Now(() -> {
       long now = call.backend().clock().epochMillis();
       List<AuditLog.Entry> entries = call.backend().denials().entries();
-      return Reply.array(entries.stream().limit(most).map(entry -> describe(entry, now)).toList());
+      return Reply.array(entries.stream().limit(limit).map(entry -> describe(entry, now)).toList());
     });
   }
 
@@ -234,8 +234,8 @@ public final class AclCommands {
             client.id(),
             client.address(),
             client.local(),
-            new ClientStats(client.facts().wire(), asked.backend().clock().epochMillis()),
-            client.node().tried(user),
+            new ClientStats(client.stats().connection(), asked.backend().clock().epochMillis()),
+            client.node().forDryRun(user),
             client.router().keyspace().name(),
             asked.backend().live(),
             _ -> {},
@@ -248,7 +248,7 @@ public final class AclCommands {
       return Optional.of(e.line());
     }
     try {
-      var _ = CommandDispatcher.allowed(call);
+      var _ = CommandDispatcher.planIfAllowed(call);
       return Optional.empty();
     } catch (CommandException e) {
       return Optional.of(e.line()).filter(_ -> e.isDenial());

@@ -10,15 +10,15 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Client;
-import dev.memdi.edge.resp.dispatch.ClientStats.Mark;
 import dev.memdi.edge.resp.dispatch.Command;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Errors;
-import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -44,8 +44,8 @@ public final class ClientCommands {
         server("client|info", 2, ClientList::info).noScript(),
         server("client|list", -2, ClientList::list).admin(Need.STATUS),
         server("client|kill", -3, ClientKill::plan).admin(Need.OPERATE),
-        server("client|no-evict", 3, call -> onOrOff(call, Mark.NO_EVICT)).admin(Need.USER),
-        server("client|no-touch", 3, call -> onOrOff(call, Mark.NO_TOUCH)).noScript(),
+        server("client|no-evict", 3, call -> onOrOff(call, ClientFlag.NO_EVICT)).admin(Need.USER),
+        server("client|no-touch", 3, call -> onOrOff(call, ClientFlag.NO_TOUCH)).noScript(),
         server("client|reply", 3, ClientCommands::reply).noScript().noMulti(),
         help("client"),
         setting("client|ack", ClientCommands::ack),
@@ -91,8 +91,8 @@ public final class ClientCommands {
     String option = call.option(2);
     Consumer<String> setter =
         switch (option) {
-          case "LIB-NAME" -> call.client().facts()::setLibrary;
-          case "LIB-VER" -> call.client().facts()::setLibraryVersion;
+          case "LIB-NAME" -> call.client().stats()::setLibrary;
+          case "LIB-VER" -> call.client().stats()::setLibraryVersion;
           default -> throw new CommandException("ERR Unrecognized option '" + call.text(2) + "'");
         };
     if (!isPlain(call.word(3))) {
@@ -103,14 +103,14 @@ public final class ClientCommands {
     return Plan.ok(() -> setter.accept(WireRequest.text(call.word(3))));
   }
 
-  private static Plan onOrOff(Call call, Mark mark) {
+  private static Plan onOrOff(Call call, ClientFlag flag) {
     boolean on =
         switch (call.option(2)) {
           case "ON" -> true;
           case "OFF" -> false;
           default -> throw CommandException.syntax();
         };
-    return Plan.ok(() -> call.client().facts().mark(mark, on));
+    return Plan.ok(() -> call.client().stats().set(flag, on));
   }
 
   private static Plan reply(Call call) {
@@ -165,7 +165,7 @@ public final class ClientCommands {
             .router(call.text(2))
             .orElseThrow(
                 () -> new CommandException("ERR there is no keyspace '" + call.text(2) + "'"));
-    return Plan.ok(() -> call.client().goTo(router));
+    return Plan.ok(() -> call.client().selectKeyspace(router));
   }
 
   private static <E extends Enum<E>> E choice(Call call, E[] choices) {

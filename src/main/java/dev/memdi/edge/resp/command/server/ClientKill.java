@@ -1,9 +1,9 @@
 package dev.memdi.edge.resp.command.server;
 
+import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Client;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Numbers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;

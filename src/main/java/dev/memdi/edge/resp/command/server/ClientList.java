@@ -1,12 +1,12 @@
 package dev.memdi.edge.resp.command.server;
 
+import dev.memdi.edge.resp.client.ChannelKind;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.ChannelKind;
-import dev.memdi.edge.resp.dispatch.Client;
-import dev.memdi.edge.resp.dispatch.ClientStats;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.dispatch.Transaction;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.ConnectionActivity;
 import dev.memdi.edge.resp.protocol.Numbers;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -74,20 +74,20 @@ final class ClientList {
    * The fields of Redis in its order, then the keyspace. Fields that do not apply to memdi are 0.
    */
   private static String fields(Client client, long now) {
-    ClientStats facts = client.facts();
-    ConnectionActivity wire = facts.wire();
-    long unparsed = wire.inbox().unparsed();
-    long parsed = wire.inbox().parsed();
-    long unsent = wire.unsent();
+    ClientStats stats = client.stats();
+    ConnectionActivity connection = stats.connection();
+    long unparsed = connection.inbox().unparsed();
+    long parsed = connection.inbox().parsed();
+    long unsent = connection.unsent();
     long queued = client.transaction().map(Transaction::weight).orElse(0L);
     return Stream.<Map.Entry<String, Object>>of(
             Map.entry("id", client.id()),
             Map.entry("addr", client.address()),
             Map.entry("laddr", client.local()),
-            Map.entry("fd", wire.descriptor()),
+            Map.entry("fd", connection.descriptor()),
             Map.entry("name", client.name()),
-            Map.entry("age", facts.age(now) / 1000),
-            Map.entry("idle", facts.millisSinceCommand(now) / 1000),
+            Map.entry("age", stats.age(now) / 1000),
+            Map.entry("idle", stats.millisSinceCommand(now) / 1000),
             Map.entry("flags", flags(client)),
             Map.entry("db", 0),
             Map.entry("sub", client.channels().names(ChannelKind.CHANNEL).size()),
@@ -104,13 +104,13 @@ final class ClientList {
             Map.entry("oll", 0),
             Map.entry("omem", unsent),
             Map.entry("tot-mem", unparsed + parsed + queued + unsent),
-            Map.entry("events", (wire.reads() ? "r" : "") + (unsent > 0 ? "w" : "")),
-            Map.entry("cmd", facts.command()),
+            Map.entry("events", (connection.reads() ? "r" : "") + (unsent > 0 ? "w" : "")),
+            Map.entry("cmd", stats.command()),
             Map.entry("user", AclRules.nameOf(client.node().user())),
             Map.entry("redir", -1),
             Map.entry("resp", client.version()),
-            Map.entry("lib-name", facts.library()),
-            Map.entry("lib-ver", facts.libraryVersion()),
+            Map.entry("lib-name", stats.library()),
+            Map.entry("lib-ver", stats.libraryVersion()),
             Map.entry("keyspace", client.router().keyspace().name()))
         .map(field -> field.getKey() + "=" + field.getValue())
         .collect(Collectors.joining(" "));
@@ -120,9 +120,9 @@ final class ClientList {
     String flags =
         (client.isSubscribed() ? "P" : "")
             + (client.transaction().isPresent() ? "x" : "")
-            + Arrays.stream(ClientStats.Mark.values())
-                .filter(client.facts()::is)
-                .map(ClientStats.Mark::letter)
+            + Arrays.stream(ClientStats.ClientFlag.values())
+                .filter(client.stats()::is)
+                .map(ClientStats.ClientFlag::letter)
                 .collect(Collectors.joining());
     return flags.isEmpty() ? "N" : flags;
   }

@@ -9,15 +9,17 @@ import dev.memdi.access.Need;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.config.TlsSettings;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.cluster.Redirection;
+import dev.memdi.edge.resp.cluster.RedisNode;
+import dev.memdi.edge.resp.cluster.SlotMap;
+import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Client;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
-import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.dispatch.Redirection;
-import dev.memdi.edge.resp.dispatch.Topology;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -72,16 +74,16 @@ public final class ClusterCommands {
   }
 
   private static Reply slots(SlotMap map) {
-    List<Reply> runs = new ArrayList<>();
-    for (SlotMap.Run run : map.runs()) {
+    List<Reply> ranges = new ArrayList<>();
+    for (SlotMap.Range range : map.ranges()) {
       List<Reply> about = new ArrayList<>();
-      about.add(Reply.integer(run.from()));
-      about.add(Reply.integer(run.to()));
-      about.add(node(run.leader()));
-      run.copies().forEach(copy -> about.add(node(copy)));
-      runs.add(Reply.array(about));
+      about.add(Reply.integer(range.from()));
+      about.add(Reply.integer(range.to()));
+      about.add(node(range.leader()));
+      range.replicas().forEach(replica -> about.add(node(replica)));
+      ranges.add(Reply.array(about));
     }
-    return Reply.array(runs);
+    return Reply.array(ranges);
   }
 
   private static Reply node(RedisNode node) {
@@ -102,19 +104,20 @@ public final class ClusterCommands {
 
   private static Reply shards(SlotMap map, boolean hasTls) {
     List<Reply> shards = new ArrayList<>();
-    for (SlotMap.Run run : map.runs()) {
+    for (SlotMap.Range range : map.ranges()) {
       List<Reply> nodes = new ArrayList<>();
-      nodes.add(member(run.leader(), "master", run, hasTls));
-      run.copies().forEach(copy -> nodes.add(member(copy, "replica", run, hasTls)));
+      nodes.add(member(range.leader(), "master", range, hasTls));
+      range.replicas().forEach(replica -> nodes.add(member(replica, "replica", range, hasTls)));
       Map<String, Reply> shard = new LinkedHashMap<>();
-      shard.put("slots", Reply.array(List.of(Reply.integer(run.from()), Reply.integer(run.to()))));
+      shard.put(
+          "slots", Reply.array(List.of(Reply.integer(range.from()), Reply.integer(range.to()))));
       shard.put("nodes", Reply.array(nodes));
       shards.add(Reply.map(shard));
     }
     return Reply.array(shards);
   }
 
-  private static Reply member(RedisNode node, String role, SlotMap.Run run, boolean hasTls) {
+  private static Reply member(RedisNode node, String role, SlotMap.Range range, boolean hasTls) {
     Map<String, Reply> about = new LinkedHashMap<>();
     about.put("id", Reply.bulk(node.id()));
     about.put("port", Reply.integer(node.address().port()));
@@ -124,7 +127,7 @@ public final class ClusterCommands {
     about.put("ip", Reply.bulk(node.address().host()));
     about.put("endpoint", Reply.bulk(node.address().host()));
     about.put("role", Reply.bulk(role));
-    about.put("replication-offset", Reply.integer(run.shard().commitIndex()));
+    about.put("replication-offset", Reply.integer(range.shard().commitIndex()));
     about.put("health", Reply.bulk("online"));
     return Reply.map(about);
   }
@@ -149,33 +152,34 @@ public final class ClusterCommands {
       text.append(node.id()).append(' ').append(node.address()).append('@').append(node.bus());
       text.append(node.equals(map.self()) ? " myself,master" : " master");
       text.append(" - 0 0 ").append(epoch(map.ledBy(node))).append(" connected");
-      ranges(map.ledBy(node), text);
+      appendRanges(map.ledBy(node), text);
       text.append('\n');
     }
     return Reply.verbatim(text.toString());
   }
 
-  private static long epoch(List<SlotMap.Run> runs) {
-    return runs.stream().mapToLong(run -> run.shard().term()).max().orElse(0);
+  private static long epoch(List<SlotMap.Range> ranges) {
+    return ranges.stream().mapToLong(range -> range.shard().term()).max().orElse(0);
   }
 
   /** Merges adjacent ranges. */
-  private static void ranges(List<SlotMap.Run> runs, StringBuilder text) {
+  private static void appendRanges(List<SlotMap.Range> ranges, StringBuilder text) {
     int at = 0;
-    while (at < runs.size()) {
-      int from = runs.get(at).from();
-      while (at + 1 < runs.size() && runs.get(at + 1).from() == runs.get(at).to() + 1) {
+    while (at < ranges.size()) {
+      int from = ranges.get(at).from();
+      while (at + 1 < ranges.size() && ranges.get(at + 1).from() == ranges.get(at).to() + 1) {
         at++;
       }
-      int to = runs.get(at).to();
+      int to = ranges.get(at).to();
       text.append(' ').append(from).append(from == to ? "" : "-" + to);
       at++;
     }
   }
 
   private static Reply info(SlotMap map) {
-    int led = map.runs().stream().filter(SlotMap.Run::known).mapToInt(SlotMap.Run::slots).sum();
-    long leaders = map.runs().stream().map(SlotMap.Run::leader).distinct().count();
+    int led =
+        map.ranges().stream().filter(SlotMap.Range::known).mapToInt(SlotMap.Range::slots).sum();
+    long leaders = map.ranges().stream().map(SlotMap.Range::leader).distinct().count();
     StringBuilder text = new StringBuilder();
     line(text, "cluster_state", led == HashSlot.SLOTS ? "ok" : "fail");
     line(text, "cluster_slots_assigned", HashSlot.SLOTS);
@@ -184,7 +188,7 @@ public final class ClusterCommands {
     line(text, "cluster_slots_fail", 0);
     line(text, "cluster_known_nodes", map.nodes().size());
     line(text, "cluster_size", leaders);
-    line(text, "cluster_current_epoch", epoch(map.runs()));
+    line(text, "cluster_current_epoch", epoch(map.ranges()));
     line(text, "cluster_my_epoch", epoch(map.ledBy(map.self())));
     return Reply.verbatim(text.toString());
   }

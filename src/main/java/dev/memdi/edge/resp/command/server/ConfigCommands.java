@@ -8,14 +8,14 @@ import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.EventClasses;
-import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.edge.resp.protocol.Numbers;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.edge.resp.pubsub.EventClasses;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,11 +26,11 @@ import java.util.TreeMap;
 /** {@code CONFIG}: the parameters of Redis that have a meaning in memdi. */
 public final class ConfigCommands {
   private static final String EVENTS = "notify-keyspace-events";
-  private static final String MOST_CLIENTS = "maxclients";
+  private static final String MAX_CLIENTS = "maxclients";
   private static final long MOST = 4294967295L;
 
   /** The parameters that tell of the node rather than of what a client may expect. */
-  private static final Set<String> OF_THE_NODE = Set.of(MOST_CLIENTS, "maxmemory", "port");
+  private static final Set<String> OF_THE_NODE = Set.of(MAX_CLIENTS, "maxmemory", "port");
 
   private ConfigCommands() {}
 
@@ -51,10 +51,10 @@ public final class ConfigCommands {
     all.put("appendfsync", onDisk ? "always" : "no");
     all.put("cluster-enabled", backend.redirection().isOn() ? "yes" : "no");
     all.put("databases", "1");
-    all.put(MOST_CLIENTS, Long.toString(backend.clients().most()));
+    all.put(MAX_CLIENTS, Long.toString(backend.clients().limit()));
     all.put("maxmemory", Long.toString(backend.settings().limits().memory()));
     all.put("maxmemory-policy", "noeviction");
-    all.put(EVENTS, backend.events().classes().shown());
+    all.put(EVENTS, backend.events().classes().text());
     all.put("port", Integer.toString(backend.settings().node().resp().port()));
     all.put("proto-max-bulk-len", Integer.toString(backend.settings().limits().value()));
     all.put("save", "");
@@ -100,33 +100,33 @@ public final class ConfigCommands {
       }
     }
     wanted.keySet().stream()
-        .filter(name -> !name.equals(EVENTS) && !name.equals(MOST_CLIENTS))
+        .filter(name -> !name.equals(EVENTS) && !name.equals(MAX_CLIENTS))
         .findFirst()
         .ifPresent(name -> {
           throw failed(name, "can't set immutable config");
         });
-    long most =
-        wanted.containsKey(MOST_CLIENTS)
-            ? mostClients(wanted.get(MOST_CLIENTS))
-            : call.backend().clients().most();
+    long limit =
+        wanted.containsKey(MAX_CLIENTS)
+            ? maxClients(wanted.get(MAX_CLIENTS))
+            : call.backend().clients().limit();
     EventClasses classes =
         wanted.containsKey(EVENTS)
             ? classes(wanted.get(EVENTS))
             : call.backend().events().classes();
     return new Plan.Later(whenDone -> {
-      call.backend().clients().setMost(most);
-      call.backend().events().tell(classes, () -> whenDone.accept(Reply.OK));
+      call.backend().clients().setLimit(limit);
+      call.backend().events().configure(classes, () -> whenDone.accept(Reply.OK));
     });
   }
 
-  private static long mostClients(String text) {
-    long most =
+  private static long maxClients(String text) {
+    long limit =
         Numbers.integer(Bytes.utf8(text))
-            .orElseThrow(() -> failed(MOST_CLIENTS, "argument couldn't be parsed into an integer"));
-    if (most < 1 || most > MOST) {
-      throw failed(MOST_CLIENTS, "argument must be between 1 and " + MOST + " inclusive");
+            .orElseThrow(() -> failed(MAX_CLIENTS, "argument couldn't be parsed into an integer"));
+    if (limit < 1 || limit > MOST) {
+      throw failed(MAX_CLIENTS, "argument must be between 1 and " + MOST + " inclusive");
     }
-    return most;
+    return limit;
   }
 
   private static EventClasses classes(String text) {
@@ -140,6 +140,6 @@ public final class ConfigCommands {
   }
 
   private static Plan resetStat(Call call) {
-    return Plan.ok(() -> call.backend().clients().countAnew());
+    return Plan.ok(() -> call.backend().clients().resetStats());
   }
 }

@@ -6,17 +6,17 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.client.ChannelKind;
+import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.ChannelKind;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
-import dev.memdi.edge.resp.dispatch.GuardedNode;
-import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.dispatch.Subscriptions;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.pubsub.Subscriptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -77,12 +77,14 @@ public final class PubSubCommands {
     List<Bytes> names = call.words().subList(1, call.size());
     names.forEach(name -> call.client().node().checkSubscribe(kind, name)); // all or nothing
     return new Plan.Now(() -> {
-      List<Reply> told = new ArrayList<>();
+      List<Reply> replies = new ArrayList<>();
       for (Bytes name : names) {
         call.backend().subscriptions().subscribe(call.client(), kind, name);
-        told.add(told(kind.subscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
+        replies.add(
+            confirmation(
+                kind.subscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
       }
-      return new Reply.Pushed(told);
+      return new Reply.Pushed(replies);
     });
   }
 
@@ -93,22 +95,24 @@ public final class PubSubCommands {
   private static Plan unsubscribe(Call call, ChannelKind kind) {
     List<Bytes> named = call.words().subList(1, call.size());
     return new Plan.Now(() -> {
-      Set<Bytes> heard = call.client().channels().names(kind);
-      List<Bytes> names = named.isEmpty() ? List.copyOf(heard) : named;
-      List<Reply> told = new ArrayList<>();
+      Set<Bytes> subscribed = call.client().channels().names(kind);
+      List<Bytes> names = named.isEmpty() ? List.copyOf(subscribed) : named;
+      List<Reply> replies = new ArrayList<>();
       for (Bytes name : names) {
         call.backend().subscriptions().unsubscribe(call.client(), kind, name);
-        told.add(
-            told(kind.unsubscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
+        replies.add(
+            confirmation(
+                kind.unsubscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
       }
       if (names.isEmpty()) {
-        told.add(told(kind.unsubscribe(), Reply.NULL, call.client().channels().countFor(kind)));
+        replies.add(
+            confirmation(kind.unsubscribe(), Reply.NULL, call.client().channels().countFor(kind)));
       }
-      return new Reply.Pushed(told);
+      return new Reply.Pushed(replies);
     });
   }
 
-  private static Reply told(Bytes word, Reply name, int subscribed) {
+  private static Reply confirmation(Bytes word, Reply name, int subscribed) {
     return out -> {
       out.push(3);
       out.bulk(word);
@@ -123,7 +127,7 @@ public final class PubSubCommands {
     return new Plan.Now(() ->
         Reply.array(
             call.backend().subscriptions().names(kind).stream()
-                .filter(name -> glob.matches(name) && call.client().node().hears(name))
+                .filter(name -> glob.matches(name) && call.client().node().mayReceive(name))
                 .map(Reply::bulk)
                 .toList()));
   }

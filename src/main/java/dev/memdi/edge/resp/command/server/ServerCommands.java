@@ -6,14 +6,14 @@ import dev.memdi.access.Need;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.Status;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Client;
-import dev.memdi.edge.resp.dispatch.ClientStats;
-import dev.memdi.edge.resp.dispatch.Clients;
-import dev.memdi.edge.resp.dispatch.Plan;
 import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.Router;
 import java.util.LinkedHashMap;
@@ -155,6 +155,6 @@ public final class ServerCommands {
   }
 
   private static boolean waits(Client client) {
-    return client.facts().is(ClientStats.Mark.WAITS);
+    return client.stats().is(ClientStats.ClientFlag.WAITS);
   }
 }

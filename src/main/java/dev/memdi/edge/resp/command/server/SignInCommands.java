@@ -7,11 +7,11 @@ import dev.memdi.access.Caller;
 import dev.memdi.access.Need;
 import dev.memdi.access.SignIn;
 import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Client;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Numbers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.LinkedHashMap;
@@ -56,7 +56,7 @@ public final class SignInCommands {
     }
     Client client = call.client();
     return new Plan.Awaited(() ->
-        ask(access, client.node().caller(), user, secret)
+        checkSecret(access, client.node().caller(), user, secret)
             .thenApply(answer ->
                 () -> {
                   client.signIn(accepted(answer));
@@ -68,7 +68,7 @@ public final class SignInCommands {
    * Clients that know only a secret send it alone, or with the user default. So it is looked for
    * among the secrets of all users, unless there is a user of that name.
    */
-  private static CompletionStage<SignIn> ask(
+  private static CompletionStage<SignIn> checkSecret(
       Access access, Caller caller, String user, Bytes secret) {
     boolean named =
         !user.equals(DEFAULT)
@@ -111,8 +111,8 @@ public final class SignInCommands {
       }
     }
     String chosen = name;
-    Plan.Now greet = new Plan.Now(() -> greet(call, version, chosen));
-    return secret == 0 ? greet : signIn(call, call.text(secret - 1), call.word(secret), greet);
+    Plan.Now reply = new Plan.Now(() -> helloReply(call, version, chosen));
+    return secret == 0 ? reply : signIn(call, call.text(secret - 1), call.word(secret), reply);
   }
 
   private static int version(Bytes word) {
@@ -126,14 +126,14 @@ public final class SignInCommands {
     return (int) version;
   }
 
-  private static Reply greet(Call call, int version, String name) {
+  private static Reply helloReply(Call call, int version, String name) {
     if (!call.client().node().meets(Need.USER)) {
       throw new CommandException(
           "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"
               + " <proto> AUTH <user> <pass> option can be used to authenticate the client and"
               + " select the RESP protocol version at the same time");
     }
-    call.client().speak(version);
+    call.client().setVersion(version);
     call.client().setName(name);
     Map<String, Reply> about = new LinkedHashMap<>();
     about.put("server", Reply.bulk("memdi"));

@@ -7,9 +7,9 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.edge.resp.command.KeyList;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Errors;
-import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
@@ -66,24 +66,24 @@ final class SlotKeys {
 
   static Plan list(Call call) {
     long slot = call.integer(2);
-    long most = call.integer(3);
-    if (!isSlot(slot) || most < 0) {
+    long limit = call.integer(3);
+    if (!isSlot(slot) || limit < 0) {
       throw new CommandException("ERR Invalid slot or number of keys");
     }
     KeyList keys = KeyList.of(call);
-    if (most == 0) {
+    if (limit == 0) {
       return Plan.now(keys.reply());
     }
     return new Plan.Later(whenDone ->
-        new SlotKeys((int) slot, key -> add(key, keys, most), keys::reply, whenDone)
+        new SlotKeys((int) slot, key -> add(key, keys, limit), keys::reply, whenDone)
             .begin(call.client().router()));
   }
 
-  private static Optional<Reply> add(Bytes key, KeyList keys, long most) {
+  private static Optional<Reply> add(Bytes key, KeyList keys, long limit) {
     if (!keys.add(key)) {
       return Optional.of(keys.tooLarge("ask for fewer"));
     }
-    return keys.size() == most ? Optional.of(keys.reply()) : Optional.empty();
+    return keys.size() == limit ? Optional.of(keys.reply()) : Optional.empty();
   }
 
   private static boolean isSlot(long number) {
@@ -95,24 +95,24 @@ final class SlotKeys {
         HashSlot.shardOf(slot, router.shards()),
         opening -> {
           switch (opening) {
-            case ShardCopy.Opening.Opened(ShardCopy copy) -> next(copy);
+            case ShardCopy.Opening.Opened(ShardCopy snapshot) -> next(snapshot);
             case ShardCopy.Opening.Refused(Refusal refusal) ->
                 whenDone.accept(Reply.error(Errors.line(refusal)));
           }
         });
   }
 
-  private void next(ShardCopy copy) {
-    copy.next(next -> {
+  private void next(ShardCopy snapshot) {
+    snapshot.next(next -> {
       switch (next) {
         case ShardCopy.Next.Page(List<Result.Entry> page, boolean collections, boolean last) -> {
           List<Result.Entry> entries = collections ? CollectionPart.firstOf(page) : page;
-          Optional<Reply> answer = look(entries);
+          Optional<Reply> answer = search(entries);
           if (last || answer.isPresent()) {
-            copy.close();
+            snapshot.close();
             whenDone.accept(answer.orElseGet(atTheEnd));
           } else {
-            next(copy);
+            next(snapshot);
           }
         }
         case ShardCopy.Next.Lost(String why) -> whenDone.accept(Reply.error("CLUSTERDOWN " + why));
@@ -120,7 +120,7 @@ final class SlotKeys {
     });
   }
 
-  private Optional<Reply> look(List<Result.Entry> entries) {
+  private Optional<Reply> search(List<Result.Entry> entries) {
     for (Result.Entry entry : entries) {
       if (HashSlot.of(entry.key()) == slot) {
         Optional<Reply> answer = found.apply(entry.key().bytes());

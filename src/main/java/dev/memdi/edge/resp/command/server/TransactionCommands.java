@@ -4,15 +4,15 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Key;
+import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Plan;
-import dev.memdi.edge.resp.dispatch.Transaction;
 import dev.memdi.edge.resp.dispatch.TransactionRun;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
 
@@ -41,13 +41,13 @@ public final class TransactionCommands {
     if (call.client().transaction().isPresent()) {
       return Plan.now(Reply.error("ERR MULTI calls can not be nested"));
     }
-    call.client().begin();
+    call.client().beginTransaction();
     return Plan.now(Reply.OK);
   }
 
   private static Plan discard(Call call) {
     inTransaction(call, "DISCARD");
-    call.client().end();
+    call.client().endTransaction();
     call.client().unwatch();
     return Plan.now(Reply.OK);
   }
@@ -63,7 +63,7 @@ public final class TransactionCommands {
     try {
       return TransactionRun.exec(transaction, call.client(), call.backend());
     } finally { // only now, so that WAIT is planned as a part of the transaction
-      call.client().end();
+      call.client().endTransaction();
       call.client().unwatch();
     }
   }
@@ -73,9 +73,9 @@ public final class TransactionCommands {
       return Plan.now(Reply.error("ERR WATCH inside MULTI is not allowed"));
     }
     List<Key> keys = call.keys(1);
-    int most = call.backend().settings().limits().batchOperations();
-    if (call.client().watched().size() + keys.size() > most) {
-      throw new CommandException("ERR no more than " + most + " keys are watched at once");
+    int limit = call.backend().settings().limits().batchOperations();
+    if (call.client().watched().size() + keys.size() > limit) {
+      throw new CommandException("ERR no more than " + limit + " keys are watched at once");
     }
     return call.client().watched().add(keys, call.client());
   }

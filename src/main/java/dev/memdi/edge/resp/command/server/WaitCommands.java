@@ -4,13 +4,13 @@ import static dev.memdi.edge.resp.command.CommandRow.plain;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Durability;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Client;
-import dev.memdi.edge.resp.dispatch.ClientStats;
-import dev.memdi.edge.resp.dispatch.CommandException;
-import dev.memdi.edge.resp.dispatch.Errors;
-import dev.memdi.edge.resp.dispatch.Plan;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,7 @@ import java.util.function.LongPredicate;
  * leaders report it.
  */
 public final class WaitCommands {
-  private static final long LOOKS_AGAIN_MILLIS = 20;
+  private static final long POLL_MILLIS = 20;
 
   private WaitCommands() {}
 
@@ -70,31 +70,31 @@ public final class WaitCommands {
     long wished = timeout == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeout);
     long patience = call.client().transaction().isPresent() ? 0 : wished; // as in Redis
     return new Plan.Later(whenDone -> {
-      call.client().facts().mark(ClientStats.Mark.WAITS, true);
-      look(
+      call.client().stats().set(ClientStats.ClientFlag.WAITS, true);
+      poll(
           call,
           held -> enough.test(held) || call.backend().clock().nanos() - begin >= patience,
           answer,
           reply -> {
-            call.client().facts().mark(ClientStats.Mark.WAITS, false);
+            call.client().stats().set(ClientStats.ClientFlag.WAITS, false);
             whenDone.accept(reply);
           });
     });
   }
 
-  private static void look(
+  private static void poll(
       Call call, LongPredicate last, LongFunction<Reply> answer, Consumer<Reply> whenDone) {
     Client client = call.client();
     var _ =
         call.backend()
             .topology()
-            .holders(client.router().keyspace(), client.ack())
+            .upToDateReplicas(client.router().keyspace(), client.ack())
             .thenAccept(held -> {
               if (last.test(held) || isGone(call)) {
                 whenDone.accept(answer.apply(held));
               } else {
-                CompletableFuture.delayedExecutor(LOOKS_AGAIN_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(() -> look(call, last, answer, whenDone));
+                CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS)
+                    .execute(() -> poll(call, last, answer, whenDone));
               }
             });
   }
@@ -104,6 +104,7 @@ public final class WaitCommands {
    * without a timeout could run forever.
    */
   private static boolean isGone(Call call) {
-    return !call.backend().clients().isOpen(call.client()) || call.client().facts().wire().isOver();
+    return !call.backend().clients().isOpen(call.client())
+        || call.client().stats().connection().isInputClosed();
   }
 }

@@ -1,0 +1,26 @@
+package dev.memdi.client;
+
+import java.time.Duration;
+
+/**
+ * Keeps attempts apart: each pause is twice as long as the one before, until something has changed.
+ */
+record Backoff(long until, long next) {
+  private static final long SHORTEST = Duration.ofMillis(50).toNanos();
+  private static final long LONGEST = Duration.ofSeconds(5).toNanos();
+
+  /** Lets the first attempt begin at once. */
+  static Backoff none(long now) {
+    return new Backoff(now, SHORTEST);
+  }
+
+  boolean isOver(long now) {
+    return now - until >= 0;
+  }
+
+  /** The pause after an attempt that has changed nothing. The first one in a while is short. */
+  Backoff longer(long now) {
+    long pause = now - until > LONGEST ? SHORTEST : next;
+    return new Backoff(now + pause, Math.min(LONGEST, 2 * pause));
+  }
+}

@@ -1,0 +1,40 @@
+package dev.memdi.client.protocol;
+
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+
+/**
+ * A {@link ChangesQuestion} of a client, for nodes of {@link ClusterMap#WATCHES} or later. A node
+ * answers after some seconds if nothing changes. It may stop without an answer.
+ */
+public record ChangesRequest(long sequence, String keyspace, ChangesQuestion question)
+    implements ClientMessage {
+  static final int KIND = 2;
+
+  @Override
+  public int shard() {
+    return question.shard();
+  }
+
+  @Override
+  public void write(ByteWriter out) {
+    out.putByte(KIND);
+    out.putVarint(sequence);
+    out.putText(keyspace);
+    out.putVarint(question.shard());
+    out.putVarint(question.number() + 1L);
+    out.putBytes(question.prefix());
+    out.putVarint(question.from());
+  }
+
+  static ChangesRequest read(ByteReader in) {
+    return new ChangesRequest(
+        in.takeVarint(),
+        in.takeText(),
+        new ChangesQuestion(
+            (int) in.takeUpTo(Integer.MAX_VALUE, "a shard"),
+            (int) in.takeUpTo(Integer.MAX_VALUE, "a shard") - 1,
+            in.takeBytes(),
+            in.takeUpTo(Long.MAX_VALUE, "a revision")));
+  }
+}

@@ -1,0 +1,274 @@
+package dev.memdi.edge.resp.client;
+
+import dev.memdi.access.Caller;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.config.LiveSettings;
+import dev.memdi.config.RequestDefaults;
+import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
+import dev.memdi.edge.resp.plan.CommandBatch;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.guard.GuardedRouter;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** The state of one client connection. Only the connection's thread changes it. */
+public final class Client {
+  private final long id;
+  private final String address;
+  private final String local;
+  private final ClientStats stats;
+  private final LiveSettings settings;
+  private final GuardedNode anonymous;
+  private final String home;
+
+  private WatchedKeys watched = new WatchedKeys();
+  private final Runnable close;
+  private final Consumer<Reply> pushes;
+  private final PushedAnswers answers;
+  private final ClientChannels channels = new ClientChannels();
+  private volatile String name = "";
+  private volatile int version = 2;
+  private volatile GuardedNode node;
+  private volatile GuardedRouter router;
+  private @Nullable Ack ack; // if it has chosen one
+  private @Nullable Consistency read;
+  private IntPredicate readsLocally = _ -> false;
+  private boolean silent;
+  private int skipped; // how many of the next replies are left out
+  private volatile Optional<Transaction> transaction = Optional.empty();
+
+  /**
+   * @param anonymous the node as the client may use it until it signs in
+   * @param home the keyspace that it starts in
+   */
+  public Client(
+      long id,
+      String address,
+      String local,
+      ClientStats stats,
+      GuardedNode anonymous,
+      String home,
+      LiveSettings settings,
+      Consumer<Reply> pushes,
+      PushedAnswers answers,
+      Runnable close) {
+    this.id = id;
+    this.address = address;
+    this.local = local;
+    this.stats = stats;
+    this.settings = settings;
+    this.anonymous = anonymous;
+    this.home = home;
+    this.node = anonymous;
+    this.router = node.router(home).orElseThrow();
+    this.pushes = pushes;
+    this.answers = answers;
+    this.close = close;
+  }
+
+  /** Resets the state to that of a new connection, except for its subscriptions. */
+  public void reset() {
+    name = "";
+    version = 2;
+    node = anonymous;
+    selectKeyspace(node.router(home).orElseThrow());
+    readAtLeaders();
+    stats.set(ClientFlag.NO_EVICT, false);
+    stats.set(ClientFlag.NO_TOUCH, false);
+    silent = false;
+    skipped = 0;
+    unwatch();
+    endTransaction();
+  }
+
+  public long id() {
+    return id;
+  }
+
+  public String address() {
+    return address;
+  }
+
+  public String local() {
+    return local;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public void setName(String chosen) {
+    name = chosen;
+  }
+
+  public ClientStats stats() {
+    return stats;
+  }
+
+  /** The version of the protocol, 2 or 3. */
+  public int version() {
+    return version;
+  }
+
+  public void setVersion(int chosen) {
+    version = chosen;
+  }
+
+  public CommandBatch.Options options() {
+    int first = router.keyspace().first();
+    RequestDefaults defaults = defaults();
+    return new CommandBatch.Options(
+        ack == null ? defaults.ack() : ack,
+        read == null ? defaults.read() : read,
+        shard -> readsLocally.test(first + shard),
+        defaults.timeout());
+  }
+
+  /** Whether it may read this node's replica of a shard. */
+  public boolean readsLocally(int shard) {
+    return readsLocally.test(shard);
+  }
+
+  /** Whether all its reads are linearizable. */
+  public boolean readsAtLeaders() {
+    return read() == Consistency.LINEARIZABLE && !stats.is(ClientFlag.READ_ONLY);
+  }
+
+  public void readLocally(IntPredicate shards) {
+    readsLocally = shards;
+    stats.set(ClientFlag.READ_ONLY, true);
+  }
+
+  public void readAtLeaders() {
+    readsLocally = _ -> false;
+    stats.set(ClientFlag.READ_ONLY, false);
+  }
+
+  /** The node as this client's user may use it. */
+  public GuardedNode node() {
+    return node;
+  }
+
+  /** From now on, the client is this caller. All that it has chosen stays. */
+  public void signIn(Caller caller) {
+    node = anonymous.of(caller);
+    router = router.of(caller); // also if its keyspace was dropped
+  }
+
+  /** The router of the selected keyspace. */
+  public GuardedRouter router() {
+    return router;
+  }
+
+  /** Selects another keyspace, with its default ack and consistency. */
+  public void selectKeyspace(GuardedRouter other) {
+    router = other;
+    ack = null;
+    read = null;
+  }
+
+  /** Whether the keyspace has leaders, and all nodes have at least that level. */
+  public boolean leadersHave(int level) {
+    return !router.keyspace().isLeaderless() && router.level() >= level;
+  }
+
+  private RequestDefaults defaults() {
+    return settings.requests(router.keyspace());
+  }
+
+  public Ack ack() {
+    return ack == null ? defaults().ack() : ack;
+  }
+
+  public void setAck(Ack chosen) {
+    ack = chosen;
+  }
+
+  public Consistency read() {
+    return read == null ? defaults().read() : read;
+  }
+
+  public void setRead(Consistency chosen) {
+    read = chosen;
+  }
+
+  /** Turns replies off or on, from the reply to the current command on. */
+  public void silence(boolean on) {
+    silent = on;
+    skipped = 0;
+  }
+
+  /** Leaves out the replies to the current command and to the next one. */
+  public void skipNext() {
+    skipped = 2;
+  }
+
+  /** Whether to send the next reply; must be called exactly once per reply. */
+  public boolean wantsNextReply() {
+    boolean skip = skipped > 0;
+    skipped = skip ? skipped - 1 : 0;
+    return !silent && !skip;
+  }
+
+  public Optional<Transaction> transaction() {
+    return transaction;
+  }
+
+  public void beginTransaction() {
+    transaction = Optional.of(new Transaction());
+  }
+
+  public void endTransaction() {
+    transaction = Optional.empty();
+  }
+
+  public WatchedKeys watched() {
+    return watched;
+  }
+
+  public void unwatch() {
+    watched = new WatchedKeys();
+  }
+
+  public ClientChannels channels() {
+    return channels;
+  }
+
+  /** Whether the client has any subscription. */
+  public boolean isSubscribed() {
+    return !channels.isEmpty();
+  }
+
+  /**
+   * Sends a message to the client if it is still subscribed to {@code name} by then. Thread-safe.
+   */
+  public void push(ChannelKind kind, Bytes name, Reply message) {
+    pushes.accept(out -> {
+      if (channels.names(kind).contains(name)) {
+        message.write(out);
+      }
+    });
+  }
+
+  public PushedAnswers answers() {
+    return answers;
+  }
+
+  /** Closes the connection after the pending replies. */
+  public void closeSoon() {
+    stats.set(ClientFlag.ENDS, true);
+  }
+
+  public boolean isClosing() {
+    return stats.is(ClientFlag.ENDS);
+  }
+
+  /** Closes the connection. Thread-safe. */
+  public void close() {
+    close.run();
+  }
+}

@@ -1,0 +1,102 @@
+package dev.memdi.edge.resp.client;
+
+import dev.memdi.edge.resp.protocol.ConnectionActivity;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Details of a client that only {@code CLIENT LIST} shows; no command depends on them. Thread-safe.
+ */
+public final class ClientStats {
+  /** What Redis shows as the last command of a client that has sent no valid one. */
+  public static final String NO_COMMAND = "NULL";
+
+  /** The flags of a client, in the order of {@code CLIENT LIST}. */
+  public enum ClientFlag {
+    /** The client waits for replicas, as in {@code WAIT}. */
+    WAITS("b"),
+    /** The connection closes after the pending replies. */
+    ENDS("c"),
+    READ_ONLY("r"),
+    NO_EVICT("e"),
+    NO_TOUCH("T");
+
+    private final String letter;
+
+    ClientFlag(String letter) {
+      this.letter = letter;
+    }
+
+    public String letter() {
+      return letter;
+    }
+  }
+
+  private final ConnectionActivity connection;
+  private final long since;
+  private final Set<ClientFlag> flags = ConcurrentHashMap.newKeySet();
+  private volatile String library = "";
+  private volatile String libraryVersion = "";
+  private final AtomicReference<String> command = new AtomicReference<>(NO_COMMAND);
+  private final AtomicLong commandAt;
+
+  /** {@code now} is the time of connection, by the node's wall clock in milliseconds. */
+  public ClientStats(ConnectionActivity connection, long now) {
+    this.connection = connection;
+    this.since = now;
+    this.commandAt = new AtomicLong(now);
+  }
+
+  public ConnectionActivity connection() {
+    return connection;
+  }
+
+  public void set(ClientFlag flag, boolean on) {
+    if (on) {
+      flags.add(flag);
+    } else {
+      flags.remove(flag);
+    }
+  }
+
+  public boolean is(ClientFlag flag) {
+    return flags.contains(flag);
+  }
+
+  public void setLibrary(String chosen) {
+    library = chosen;
+  }
+
+  public String library() {
+    return library;
+  }
+
+  public void setLibraryVersion(String chosen) {
+    libraryVersion = chosen;
+  }
+
+  public String libraryVersion() {
+    return libraryVersion;
+  }
+
+  /** Called for every command, so it uses cheap opaque writes: other threads may see them late. */
+  public void recordCommand(String begun, long now) {
+    command.setOpaque(begun);
+    commandAt.setOpaque(now);
+  }
+
+  /** The last command that was started. */
+  public String command() {
+    return command.getOpaque();
+  }
+
+  public long millisSinceCommand(long now) {
+    return now - commandAt.getOpaque();
+  }
+
+  public long age(long now) {
+    return now - since;
+  }
+}

@@ -1,0 +1,133 @@
+package dev.memdi.edge.resp.client;
+
+import dev.memdi.access.Need;
+import dev.memdi.edge.resp.protocol.InputBudget;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The open client connections of this node, and their statistics. Thread-safe. */
+public final class Clients {
+  private static final long LOG_INTERVAL_MILLIS = 60_000;
+
+  private final ConcurrentNavigableMap<Long, Client> open = new ConcurrentSkipListMap<>();
+  private final AtomicLong lastId = new AtomicLong();
+  private final LongAdder commands = new LongAdder();
+  private final LongAdder requests = new LongAdder(); // since the start
+  private final LongAdder cutOff = new LongAdder();
+  private final AtomicLong errorLoggedAt = new AtomicLong(); // time of the last log line about one
+  private final AtomicLong unparsed = new AtomicLong();
+  private final InputBudget input = InputBudget.ofHeap();
+  private volatile long limit;
+  private volatile long receivedBefore; // at the last reset of the statistics
+
+  /** {@code limit} is the highest number of open connections. */
+  public Clients(long limit) {
+    this.limit = limit;
+  }
+
+  public long limit() {
+    return limit;
+  }
+
+  /** Sets the limit for new connections; open ones stay. */
+  public void setLimit(long chosen) {
+    limit = chosen;
+  }
+
+  public void resetStats() {
+    receivedBefore = lastId.get();
+    commands.reset();
+    cutOff.reset();
+  }
+
+  /** The received bytes of all clients that are not parsed yet. */
+  public AtomicLong unparsed() {
+    return unparsed;
+  }
+
+  public InputBudget input() {
+    return input;
+  }
+
+  public long nextId() {
+    return lastId.incrementAndGet();
+  }
+
+  public void add(Client client) {
+    open.put(client.id(), client);
+  }
+
+  public void remove(Client client) {
+    open.remove(client.id());
+  }
+
+  /**
+   * Disconnects the client that has been there longest without signing in. Otherwise clients that
+   * nobody knows could keep all others out.
+   *
+   * @return false if all have signed in, or need not
+   */
+  public boolean evictUnauthenticated() {
+    Optional<Client> anonymous =
+        open.values().stream().filter(client -> !client.node().meets(Need.USER)).findFirst();
+    anonymous.ifPresent(client -> {
+      remove(client); // at once, so that the next one does not end the same connection
+      client.close();
+    });
+    return anonymous.isPresent();
+  }
+
+  public boolean isOpen(Client client) {
+    return open.containsKey(client.id());
+  }
+
+  /** The open connections, oldest first. */
+  public Collection<Client> open() {
+    return open.values();
+  }
+
+  public void count(int done) {
+    commands.add(done);
+    requests.add(done);
+  }
+
+  /** A command had that many more requests. */
+  public void countExtraRequests(int more) {
+    requests.add(more);
+  }
+
+  /** All requests since the node has started, whatever command they came with. */
+  public long requests() {
+    return requests.sum();
+  }
+
+  public void countCutOff() {
+    cutOff.increment();
+  }
+
+  /**
+   * Whether to log a protocol error. At most one a minute is logged, since a web page can make its
+   * reader's browser cause any number of them.
+   */
+  public boolean shouldLogError(long nowMillis) {
+    long last = errorLoggedAt.get();
+    return Math.abs(nowMillis - last) >= LOG_INTERVAL_MILLIS
+        && errorLoggedAt.compareAndSet(last, nowMillis);
+  }
+
+  public long received() {
+    return lastId.get() - receivedBefore;
+  }
+
+  public long commands() {
+    return commands.sum();
+  }
+
+  public long cutOff() {
+    return cutOff.sum();
+  }
+}

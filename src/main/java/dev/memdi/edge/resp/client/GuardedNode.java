@@ -1,0 +1,247 @@
+package dev.memdi.edge.resp.client;
+
+import dev.memdi.access.AuditLog;
+import dev.memdi.access.Caller;
+import dev.memdi.access.Grants;
+import dev.memdi.access.Need;
+import dev.memdi.access.Origin;
+import dev.memdi.access.Prefixes;
+import dev.memdi.access.SessionSeal;
+import dev.memdi.access.User;
+import dev.memdi.access.Verb;
+import dev.memdi.admin.GuardedAdministration;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Refusal;
+import dev.memdi.client.protocol.SessionTicket;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.protocol.Glob;
+import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.guard.GuardedRouter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** This node as the user of one client may use it: every way into it has a guard. Thread-safe. */
+public final class GuardedNode {
+  private final UnguardedNode node;
+  private final Caller caller;
+  private final AuditLog audit;
+  private final Supplier<List<GuardedRouter>> routers;
+  private final Supplier<List<GuardedRouter>> leaderless;
+  private final Administration administration;
+  private volatile Rights last;
+  private volatile @Nullable Known known;
+
+  /** A session that was found to be the user's. */
+  private record Known(User user, SessionTicket ticket) {}
+
+  /**
+   * The rights of a user that concern no keys.
+   *
+   * @param met a bit for each {@link Need}: each command asks, so a set would take too long
+   */
+  private record Rights(User user, long met, Prefixes publish, Prefixes subscribe) {
+    static Rights of(User user) {
+      long met = 0;
+      for (Need need : Need.values()) {
+        met |= need.isMetBy(user) ? bit(need) : 0;
+      }
+      Grants grants = user.grants();
+      return new Rights(user, met, grants.channels(Verb.PUBLISH), grants.channels(Verb.SUBSCRIBE));
+    }
+
+    @SuppressWarnings("EnumOrdinal") // only for the life of this object
+    private static long bit(Need need) {
+      return 1L << need.ordinal();
+    }
+
+    boolean meets(Need need) {
+      return (met & bit(need)) != 0;
+    }
+  }
+
+  private GuardedNode(UnguardedNode node, Caller caller, AuditLog audit) {
+    this.node = node;
+    this.caller = caller;
+    this.audit = audit;
+    Function<Router, GuardedRouter> guard =
+        router -> new GuardedRouter(router, caller, audit, node.limits());
+    this.routers = node.routers().wrapped(guard);
+    this.leaderless = node.routers().leaderlessWrapped(guard);
+    this.administration =
+        new GuardedAdministration(node.administration(), node.routers()::keyspaces, caller, audit);
+    this.last = Rights.of(caller.user());
+  }
+
+  /** For a client that has sent no secret; its certificate may have named its user. */
+  public static GuardedNode anonymous(
+      UnguardedNode node, Origin origin, Optional<String> certifiedUser) {
+    return new GuardedNode(
+        node, node.access().callerOf(origin, certifiedUser), node.access().audit());
+  }
+
+  /** The same node for another caller. */
+  GuardedNode of(Caller other) {
+    return new GuardedNode(node, other, audit);
+  }
+
+  /** The same node for a user who only tries what it may do: that is not recorded. */
+  public GuardedNode forDryRun(User user) {
+    return new GuardedNode(node, new Caller(caller.origin(), () -> user), AuditLog.NONE);
+  }
+
+  /** The present rights. The list of users may change at any time. */
+  @SuppressWarnings("ReferenceEquality") // fast, and a needless change does no harm
+  private Rights rights() {
+    Rights known = last;
+    User user = caller.user();
+    if (known.user() != user) {
+      known = Rights.of(user);
+      last = known;
+    }
+    return known;
+  }
+
+  public User user() {
+    return caller.user();
+  }
+
+  /** A session for this client, if its user can have one. */
+  public Optional<SessionTicket> offerSession(SessionNumbers numbers) {
+    SessionSeal seal = user().seal();
+    if (!seal.isUsable()) {
+      return Optional.empty();
+    }
+    long session = numbers.next();
+    return Optional.of(new SessionTicket(session, seal.on(session)));
+  }
+
+  /**
+   * Whether the client may write in this session: a node has given it to a client of the same user,
+   * and there are not too many.
+   */
+  @SuppressWarnings("ReferenceEquality") // fast, and a needless check does no harm
+  public boolean acceptsSession(SessionTicket ticket, SessionNumbers numbers, long now) {
+    User user = user();
+    Known last = known;
+    if (last != null && last.user() == user && last.ticket().equals(ticket)) {
+      return true;
+    }
+    boolean fits = user.seal().fits(ticket.session(), ticket.seal()) && numbers.admit(now);
+    if (fits) {
+      known = new Known(user, ticket);
+    }
+    return fits;
+  }
+
+  public Caller caller() {
+    return caller;
+  }
+
+  /** The number of shards of all keyspaces. */
+  public int shards() {
+    return node.routers().keyspaces().shards();
+  }
+
+  public Optional<GuardedRouter> router(String keyspace) {
+    return Stream.concat(routers.get().stream(), leaderless.get().stream())
+        .filter(router -> router.keyspace().name().equals(keyspace))
+        .findFirst();
+  }
+
+  public Administration administration() {
+    return administration;
+  }
+
+  public boolean mayRead(Keyspace keyspace, Key key) {
+    return router(keyspace.name()).filter(router -> router.reads(key)).isPresent();
+  }
+
+  public boolean meets(Need need) {
+    return rights().meets(need);
+  }
+
+  /** Throws {@link CommandException} unless the user has what a command needs. */
+  public void check(String command, Need need, List<Bytes> words) {
+    if (!meets(need)) {
+      throw denied(command, need);
+    }
+    if (need == Need.OPERATE || need == Need.MANAGE) {
+      audit.record(caller, command, target(command, words), AuditLog.Outcome.DONE);
+    }
+  }
+
+  /** The first argument of an operator's command. The words after it may be secret. */
+  private static String target(String command, List<Bytes> words) {
+    int first = command.contains("|") ? 2 : 1; // after the name of a subcommand
+    return words.size() > first ? WireRequest.shortened(words.get(first)) : "";
+  }
+
+  private CommandException denied(String command, Need need) {
+    User user = user();
+    if (mustSignIn(user)) {
+      return new CommandException("NOAUTH Authentication required.");
+    }
+    audit.record(caller, command, "", AuditLog.Outcome.DENIED);
+    String name = command.replace('|', ' ').toUpperCase(Locale.ROOT);
+    String grants =
+        user.grants().list().stream().map(Object::toString).collect(Collectors.joining(", "));
+    return Errors.of(
+        Refusal.Invalid.denied(
+            "%s may not use %s, which needs '%s'; it may %s"
+                .formatted(
+                    user.isAnonymous() ? "a client that has not signed in" : user.name(),
+                    name,
+                    need.name().toLowerCase(Locale.ROOT),
+                    grants.isEmpty() ? "do nothing" : grants)));
+  }
+
+  private static boolean mustSignIn(User user) {
+    return user.isAnonymous() && user.grants().list().isEmpty();
+  }
+
+  /** Returns the number of receivers at this node; see {@link dev.memdi.pubsub.Channels}. */
+  public long publish(boolean sharded, Bytes channel, Bytes message) {
+    checkPublish(channel);
+    return node.channels().publish(sharded, channel, message);
+  }
+
+  /** Throws {@link CommandException} if the user may not publish on this channel. */
+  public void checkPublish(Bytes channel) {
+    check(rights().publish(), Verb.PUBLISH, channel, channel);
+  }
+
+  /** Throws {@link CommandException} unless the user may hear everything that this name matches. */
+  public void checkSubscribe(ChannelKind kind, Bytes name) {
+    Bytes least = kind == ChannelKind.PATTERN ? Glob.of(name).prefix() : name;
+    check(rights().subscribe(), Verb.SUBSCRIBE, least, name);
+  }
+
+  private void check(Prefixes allowed, Verb verb, Bytes least, Bytes name) {
+    if (!allowed.contains(least)) {
+      Refusal refusal = user().denied(verb, name.utf8());
+      audit.record(caller, verb.word(), name.utf8(), AuditLog.Outcome.DENIED);
+      throw Errors.of(refusal);
+    }
+  }
+
+  /** Whether the user may not hear any channel. */
+  public boolean mayNotSubscribe() {
+    return rights().subscribe().isEmpty();
+  }
+
+  /** Whether the user may hear the messages of a channel. */
+  public boolean mayReceive(Bytes channel) {
+    return rights().subscribe().contains(channel);
+  }
+}

@@ -1,0 +1,149 @@
+package dev.memdi.edge.resp.client;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.client.protocol.NodeAnswer;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers to the requests of a client that do not wait for each other: each is pushed as soon as it
+ * is there. Thread-safe, but only the channel's thread takes messages.
+ */
+public final class PushedAnswers {
+  private static final int LARGE = 256 * 1024;
+
+  /** What the answer to a read is expected to take before the first one is there. */
+  private static final long FIRST_GUESS = 256 * 1024;
+
+  /** The weight of a small answer in what is expected of the next ones. */
+  private static final int SMOOTHING = 16;
+
+  private final Runnable whenReady;
+  private final PacedRequests requests;
+  private final long limit;
+  private final Queue<Bytes> ready = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger owed = new AtomicInteger();
+  private final AtomicLong held = new AtomicLong();
+  private final AtomicBoolean announced = new AtomicBoolean();
+  private volatile long expected = FIRST_GUESS;
+  private volatile boolean used;
+
+  /**
+   * @param limit the bytes that requests and answers may take before further requests wait
+   * @param whenReady runs on any thread when there is something to take
+   */
+  public PushedAnswers(long limit, Runnable whenReady) {
+    this.whenReady = whenReady;
+    this.limit = limit;
+    this.requests = new PacedRequests(this);
+  }
+
+  /** The requests that are to be answered. */
+  public PacedRequests requests() {
+    return requests;
+  }
+
+  /**
+   * The bytes of all started requests without an answer, those that their answers are expected to
+   * take, and those of the answers that wait to be sent.
+   */
+  public long held() {
+    return held.get();
+  }
+
+  /** Whether the client waits for an answer. */
+  public boolean areOwed() {
+    return owed.get() > 0;
+  }
+
+  /** Counts a request, for which {@link #begin} and {@link #end} must follow. */
+  public void owe() {
+    used = true;
+    owed.incrementAndGet();
+  }
+
+  /**
+   * Lets the node stop without an answer to a request that may wait for long. When there is an
+   * answer, {@link #owe} counts it again.
+   */
+  public void waive() {
+    owed.decrementAndGet();
+  }
+
+  /** Whether there is room for an answer that may be large, and whose size nobody has expected. */
+  public boolean hasRoom() {
+    return held.get() <= limit;
+  }
+
+  /**
+   * Counts the memory of a request that starts now.
+   *
+   * @param reads whether its answer may be large
+   * @return what {@link #end} needs
+   */
+  public long begin(long bytes, boolean reads) {
+    long reserved = bytes + (reads ? expected : 0);
+    held.addAndGet(reserved);
+    return reserved;
+  }
+
+  /** Answers a request for which {@link #begin} has returned {@code reserved}. */
+  public void end(long reserved, boolean reads, NodeAnswer answer) {
+    Bytes encoded = answer.toBytes();
+    if (reads) {
+      updateEstimate(encoded.length());
+    }
+    held.addAndGet(encoded.length() - reserved);
+    ready.add(encoded);
+    if (announced.compareAndSet(false, true)) {
+      whenReady.run();
+    }
+  }
+
+  /** Follows large answers at once and small ones slowly. A lost update does no harm. */
+  private void updateEstimate(int size) {
+    long before = expected;
+    expected = size > before ? size : before - (before - size) / SMOOTHING;
+  }
+
+  /** Removes the next message from those to send; null if there is none. */
+  public @Nullable Reply take() {
+    announced.set(false);
+    List<Bytes> answers = new ArrayList<>();
+    long size = 0;
+    while (size < LARGE) {
+      Bytes answer = ready.poll();
+      if (answer == null) {
+        break;
+      }
+      answers.add(answer);
+      size += answer.length();
+    }
+    held.addAndGet(-size);
+    owed.addAndGet(-answers.size());
+    return answers.isEmpty() ? null : message(answers);
+  }
+
+  /**
+   * Tells the client that this node has not done, and will not do, what it has not answered; null
+   * if the client does not expect that, or if it is not so.
+   */
+  public @Nullable Reply finalPush() {
+    return used && !areOwed() ? message(List.of()) : null;
+  }
+
+  private static Reply message(List<Bytes> answers) {
+    return out -> {
+      out.push(1 + answers.size());
+      out.bulk(NodeAnswer.PUSH);
+      answers.forEach(out::bulk);
+    };
+  }
+}

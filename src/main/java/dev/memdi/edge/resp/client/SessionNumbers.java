@@ -1,0 +1,44 @@
+package dev.memdi.edge.resp.client;
+
+import dev.memdi.api.ClientSession;
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+
+/**
+ * Gives each client of this node a number for its session, and limits how many sessions write
+ * through this node, since shards remember them for some minutes. Thread-safe.
+ */
+public final class SessionNumbers {
+  /** Enough for 10,000 clients that stay. */
+  static final int MOST = 50_000;
+
+  private static final long PERIOD = Duration.ofMinutes(10).toNanos();
+
+  private final RandomGenerator random;
+  private long last;
+  private int count;
+  private long since;
+
+  /**
+   * @param random must differ from that of every other node, and of earlier lives of this one
+   */
+  public SessionNumbers(RandomGenerator random, long now) {
+    this.random = random;
+    this.last = ClientSession.first(random);
+    this.since = now;
+  }
+
+  synchronized long next() {
+    last = ClientSession.isLast(last) ? ClientSession.first(random) : last + 1;
+    return last;
+  }
+
+  /** Whether a connection may write in a further session; false after too many in some minutes. */
+  synchronized boolean admit(long now) {
+    if (now - since >= PERIOD) {
+      since = now;
+      count = 0;
+    }
+    return count++ < MOST;
+  }
+}

@@ -1,0 +1,149 @@
+package dev.memdi.edge.resp.client;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.CollectionRevision;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
+import dev.memdi.edge.resp.plan.CommandBatch;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.plan.StepAnswers;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The keys that a client watches for its next transaction. The write checks their revisions. An
+ * absent key has none, so the shard's history tells whether it was created and deleted again.
+ */
+public final class WatchedKeys {
+  private final Map<Key, Revision> revisions = new LinkedHashMap<>();
+  private final List<Operation.UnchangedSince> absent = new ArrayList<>();
+
+  public int size() {
+    return revisions.size();
+  }
+
+  /** Plans {@code WATCH}. A key that is watched already keeps its first revision. */
+  public Plan add(List<Key> keys, Client client) {
+    boolean isLeaderless = client.router().keyspace().isLeaderless();
+    CommandBatch batch = new CommandBatch(client.router(), client.options());
+    for (Key key : keys) {
+      List<Step> steps = isLeaderless ? withElements(key) : List.of(new Step.Peek(key));
+      var _ = batch.add(steps);
+    }
+    return Plan.<CommandBatch>after(
+        whenDone -> batch.submit(() -> whenDone.accept(batch)),
+        _ -> {
+          Map<Key, Revision> found = new LinkedHashMap<>();
+          for (int i = 0; i < keys.size(); i++) {
+            found.put(keys.get(i), revision(batch.answers(i)));
+          }
+          found.keySet().removeAll(revisions.keySet());
+          return noteAbsent(absentByShard(found, client).iterator(), found, client);
+        });
+  }
+
+  /** Without leaders, the revision of a collection takes in its elements. */
+  private static List<Step> withElements(Key key) {
+    return Stream.<Step>concat(
+            Stream.of(new Step.Peek(key)),
+            Arrays.stream(CollectionType.values())
+                .map(type -> new Operation.Elements(key, type, new ElementQuery.All(true)))
+                .map(Step.Inspect::new))
+        .toList();
+  }
+
+  private static Revision revision(StepAnswers answers) {
+    if (!(answers.result(0) instanceof Result.Found found)) {
+      return Revision.NONE;
+    }
+    for (int step = 1; step < answers.size(); step++) {
+      if (!answers.isOfWrongType(step)) {
+        return CollectionRevision.of(found.revision(), answers.elements(step));
+      }
+    }
+    return found.revision();
+  }
+
+  private static Iterable<List<Key>> absentByShard(Map<Key, Revision> found, Client client) {
+    if (!client.leadersHave(ClusterView.Node.UNCHANGED_SINCE)) {
+      return List.of();
+    }
+    return found.keySet().stream()
+        .filter(key -> Revision.NONE.equals(found.get(key)))
+        .collect(Collectors.groupingBy(client.router()::shardOf))
+        .values();
+  }
+
+  private Plan noteAbsent(Iterator<List<Key>> byShard, Map<Key, Revision> found, Client client) {
+    if (!byShard.hasNext()) {
+      revisions.putAll(found);
+      return Plan.now(Reply.OK);
+    }
+    List<Key> keys = byShard.next();
+    return readHistory(
+        new Operation.UnchangedSince(keys, Revision.NONE),
+        client.read(),
+        client,
+        present -> {
+          absent.add(new Operation.UnchangedSince(keys, present));
+          return noteAbsent(byShard, found, client);
+        });
+  }
+
+  /** Goes on with {@code rest}, unless an absent key has existed since it was watched. */
+  public Plan ifStillAbsent(Client client, Supplier<Plan> rest) {
+    return absent.isEmpty()
+        ? rest.get()
+        : readHistory(
+            absent.removeLast(),
+            Consistency.LINEARIZABLE,
+            client,
+            _ -> ifStillAbsent(client, rest));
+  }
+
+  private static Plan readHistory(
+      Operation.UnchangedSince read,
+      Consistency consistency,
+      Client client,
+      Function<Revision, Plan> rest) {
+    Request request = new Request(read, client.ack(), consistency, client.options().timeout());
+    return Plan.<Outcome>after(
+        whenDone -> client.router().submit(request, whenDone),
+        outcome ->
+            outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)
+                ? Plan.now(Reply.NULL_ARRAY)
+                : rest.apply(new Revision(new StepAnswers(outcome).counted(0))));
+  }
+
+  /** The conditions of the transaction's write. */
+  public List<Operation.Check> checks() {
+    List<Operation.Check> checks = new ArrayList<>();
+    revisions.forEach((key, revision) ->
+        checks.add(
+            new Operation.Check(
+                key,
+                revision.equals(Revision.NONE)
+                    ? Condition.ABSENT
+                    : new Condition.AtRevision(revision))));
+    return checks;
+  }
+}

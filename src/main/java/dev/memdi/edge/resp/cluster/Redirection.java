@@ -1,0 +1,89 @@
+package dev.memdi.edge.resp.cluster;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.NodeId;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.routing.LeaderDirectory;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Redirects clients of Redis Cluster to the leader of a key's shard, if {@code
+ * memdi.node.resp.redirect} is on. If the leader or its address is unknown, this node serves the
+ * command itself, as any node can.
+ */
+public final class Redirection {
+  private final boolean on;
+  private final NodeId self;
+  private final LeaderDirectory leaders;
+
+  public Redirection(boolean on, NodeId self, LeaderDirectory leaders) {
+    this.on = on;
+    this.self = self;
+    this.leaders = leaders;
+  }
+
+  public boolean isOn() {
+    return on;
+  }
+
+  /** The mode that {@code HELLO} and {@code INFO} report. */
+  public String mode() {
+    return on ? "cluster" : "standalone";
+  }
+
+  /**
+   * Throws {@link CommandException} if another node leads the keys, or if they are in different
+   * slots.
+   *
+   * @param reads whether the command only reads, so that a replica may serve it
+   */
+  public void check(List<Bytes> keys, Client client, boolean reads) {
+    if (!on || keys.isEmpty()) {
+      return;
+    }
+    int slot = HashSlot.of(new Key(keys.getFirst()));
+    if (keys.stream().anyMatch(key -> HashSlot.of(new Key(key)) != slot)) {
+      throw new CommandException("CROSSSLOT Keys in request don't hash to the same slot");
+    }
+    Keyspace keyspace = client.router().keyspace();
+    int shard = keyspace.first() + HashSlot.shardOf(slot, keyspace.shards());
+
+    if (!(reads && client.readsLocally(shard))) {
+      elsewhere(shard)
+          .ifPresent(node -> {
+            throw new CommandException("MOVED " + slot + " " + node);
+          });
+    }
+  }
+
+  /** Whether another node is known to lead a shard. */
+  public boolean isLedElsewhere(int shard) {
+    return leaders.leader(shard).filter(leader -> !isSelf(leader)).isPresent();
+  }
+
+  /** Whether another node leads a shard and clients can reach it. */
+  public boolean canMove(int shard) {
+    return elsewhere(shard).isPresent();
+  }
+
+  private boolean isSelf(NodeId node) {
+    return node.name().equals(self.name());
+  }
+
+  /** The address for clients of the shard's leader, if that is another node. */
+  private Optional<RedisAddress> elsewhere(int shard) {
+    return leaders
+        .leader(shard)
+        .filter(leader -> !isSelf(leader))
+        .flatMap(leader -> leaders.view().named(leader.name()))
+        .filter(ClusterView.Node::reachable)
+        .flatMap(ClusterView.Node::resp)
+        .flatMap(RedisAddress::parse);
+  }
+}

@@ -1,0 +1,115 @@
+package dev.memdi.edge.resp.cluster;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Copies;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Status;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.LeaderDirectory;
+import dev.memdi.routing.QuorumRead;
+import dev.memdi.routing.Router;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Where the replicas of shards are. Every signed-in client may know it: clients of Redis Cluster
+ * ask for it when they connect.
+ */
+public final class Topology {
+  private final Administration administration;
+  private final NodeId self;
+  private final LeaderDirectory leaders;
+
+  public Topology(Administration administration, NodeId self, LeaderDirectory leaders) {
+    this.administration = administration;
+    this.self = self;
+    this.leaders = leaders;
+  }
+
+  /** Whether this node has joined its cluster. */
+  public boolean hasJoined() {
+    return !leaders.view().nodes().isEmpty();
+  }
+
+  /** The slots of a keyspace, for a client that has connected to this node at {@code local}. */
+  public CompletionStage<SlotMap> slotMap(Keyspace keyspace, String local) {
+    return shards(keyspace)
+        .thenApply(shards -> {
+          ClusterView view = leaders.view();
+          return SlotMap.of(keyspace, shards, view, RedisNode.self(view, self.name(), local));
+        });
+  }
+
+  /** The shards as this node's own replicas know them; if it has none of some, the cluster's. */
+  private CompletionStage<List<Status.Shard>> shards(Keyspace keyspace) {
+    if (keyspace.isLeaderless()) {
+      return CompletableFuture.completedStage(List.of()); // each node serves all keys
+    }
+    return administration
+        .node()
+        .thenCompose(node -> {
+          List<Status.Shard> here = shards(node, keyspace);
+          return here.size() == keyspace.shards()
+              ? CompletableFuture.completedStage(here)
+              : administration.cluster().thenApply(Status.Cluster::shards);
+        });
+  }
+
+  private static List<Status.Shard> shards(Status.Node node, Keyspace keyspace) {
+    return node.replicas().stream()
+        .filter(replica -> keyspace.holds(replica.shard()))
+        .filter(replica -> replica.role() != Status.Role.UNBORN)
+        .map(replica ->
+            new Status.Shard(
+                replica.shard(),
+                replica.role() == Status.Role.LEADER ? Optional.of(node.id()) : replica.leader(),
+                replica.term(),
+                replica.commitIndex(),
+                replica.peers()))
+        .toList();
+  }
+
+  /** Asks the copies of a key that the client may read. */
+  public void readQuorum(QuorumRead read, Router router, Consumer<Copies> whenDone) {
+    read.start(administration, router, whenDone);
+  }
+
+  /**
+   * The number of up-to-date replicas besides the leader, in the shard that has the fewest, for
+   * writes that waited for {@code ack}.
+   */
+  public CompletionStage<Long> upToDateReplicas(Keyspace keyspace, Ack ack) {
+    return administration.cluster().thenApply(cluster -> upToDateReplicas(cluster, keyspace, ack));
+  }
+
+  private static long upToDateReplicas(Status.Cluster cluster, Keyspace keyspace, Ack ack) {
+    Set<String> answering =
+        cluster.nodes().stream()
+            .filter(Status.Member::reachable)
+            .map(member -> member.id().name())
+            .collect(Collectors.toSet());
+    long least = Long.MAX_VALUE;
+    for (int number = keyspace.first(); number < keyspace.end(); number++) {
+      Status.Shard shard = cluster.shard(number);
+      long voters = shard.replicas().stream().filter(Status.Peer::voter).count();
+      // a majority has every acknowledged write, and a replica without lag has all writes
+      long answered = ack == Ack.LEADER ? 0 : voters / 2;
+      long caughtUp =
+          shard.replicas().stream()
+              .filter(peer -> answering.contains(peer.node().name()))
+              .filter(peer -> peer.lag().filter(lag -> lag == 0).isPresent())
+              .filter(
+                  peer -> shard.leader().filter(l -> l.name().equals(peer.node().name())).isEmpty())
+              .count();
+      least = Math.min(least, Math.max(answered, caughtUp));
+    }
+    return least;
+  }
+}

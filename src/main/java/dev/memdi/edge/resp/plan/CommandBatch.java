@@ -1,0 +1,266 @@
+package dev.memdi.edge.resp.plan;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.routing.Router;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commands that are executed together, with one write and one read for each shard. Keys that the
+ * batch reads but does not change are read without a log entry.
+ */
+public final class CommandBatch {
+  /**
+   * The ack, consistency and timeout that a client has chosen.
+   *
+   * @param locally the shards of the keyspace whose replica on this node it may always read
+   */
+  public record Options(Ack ack, Consistency consistency, IntPredicate locally, Duration timeout) {
+    public Consistency consistencyOf(int shard) {
+      return locally.test(shard) ? Consistency.LOCAL : consistency;
+    }
+  }
+
+  /** The steps that one operation contains, by their numbers. */
+  private final class ShardSteps implements Consumer<Outcome> {
+    final int shard;
+    final boolean reads;
+    int[] numbers = new int[USUAL_STEPS];
+    int size;
+
+    ShardSteps(int shard, boolean reads) {
+      this.shard = shard;
+      this.reads = reads;
+    }
+
+    void add(int number) {
+      if (size == numbers.length) {
+        numbers = Arrays.copyOf(numbers, 2 * size);
+      }
+      numbers[size++] = number;
+    }
+
+    ShardSteps part(int from, int to) {
+      ShardSteps part = new ShardSteps(shard, reads);
+      part.numbers = Arrays.copyOfRange(numbers, from, to);
+      part.size = to - from;
+      return part;
+    }
+
+    List<Step> steps() {
+      Step[] chosen = new Step[size];
+      for (int i = 0; i < size; i++) {
+        chosen[i] = steps.get(numbers[i]);
+      }
+      return List.of(chosen);
+    }
+
+    @Override
+    public void accept(Outcome outcome) {
+      onOutcome(this, outcome);
+    }
+  }
+
+  private static final int USUAL_STEPS = 6;
+  private static final int USUAL_COMMANDS = 16;
+  private static final Outcome[] NO_OUTCOMES = {};
+
+  private final Router router;
+  private final Options options;
+  private final ArrayList<Step> steps = new ArrayList<>(USUAL_COMMANDS);
+  private int[] begins = new int[USUAL_COMMANDS]; // first step of each command
+  private int commands;
+  private int readSteps; // steps that only read
+  private Outcome[] outcomes = NO_OUTCOMES; // by step; the last change of waiting publishes them
+  private final AtomicInteger waiting = new AtomicInteger(1);
+  private Runnable whenDone = () -> {};
+
+  public CommandBatch(Router router, Options options) {
+    this.router = router;
+    this.options = options;
+  }
+
+  public Options options() {
+    return options;
+  }
+
+  /** Adds the steps of one command; returns the number for {@link #answers}. */
+  public int add(List<Step> ofCommand) {
+    if (commands == begins.length) {
+      begins = Arrays.copyOf(begins, 2 * commands);
+    }
+    begins[commands] = steps.size();
+    for (int i = 0; i < ofCommand.size(); i++) {
+      Step step = ofCommand.get(i);
+      steps.add(step);
+      readSteps += isRead(step) ? 1 : 0;
+    }
+    return commands++;
+  }
+
+  /** The outcomes of a command's steps; valid when the batch is done. */
+  public StepAnswers answers(int command) {
+    int end = command + 1 < commands ? begins[command + 1] : steps.size();
+    return new StepAnswers(outcomes, begins[command], end);
+  }
+
+  /**
+   * Submits the batch. {@code whenDone} runs once, on the thread that delivers the last outcome.
+   */
+  public void submit(Runnable whenDone) {
+    this.whenDone = whenDone;
+    outcomes = new Outcome[steps.size()];
+    Set<Key> changed = readSteps == 0 || readSteps == steps.size() ? Set.of() : changedKeys();
+    int shards = router.shards();
+    @Nullable ShardSteps[] groups = new ShardSteps[2 * shards]; // the writes, then the reads
+    for (int i = 0; i < steps.size(); i++) {
+      Step step = steps.get(i);
+      Key key = firstKey(step);
+      boolean read = readSteps > 0 && isRead(step) && !changed.contains(key);
+      int shard = router.shardOf(key);
+      int place = read ? shards + shard : shard;
+      ShardSteps group = groups[place];
+      if (group == null) {
+        group = new ShardSteps(shard, read);
+        groups[place] = group;
+      }
+      group.add(i);
+    }
+    for (ShardSteps group : groups) {
+      if (group != null) {
+        submit(group);
+      }
+    }
+    countDown();
+  }
+
+  private Set<Key> changedKeys() {
+    Set<Key> changed = new HashSet<>();
+    for (Step step : steps) {
+      if (!isRead(step)) {
+        changed.addAll(step.keys());
+      }
+    }
+    return changed;
+  }
+
+  /** The key that decides the shard of a step. The most frequent steps need no list for it. */
+  public static Key firstKey(Step step) {
+    if (step instanceof Step.Make make) {
+      return make.change().key();
+    }
+    return step instanceof Step.Look look ? look.key() : step.keys().getFirst();
+  }
+
+  private static boolean isRead(Step step) {
+    return step instanceof Step.Look || step instanceof Step.Peek || step instanceof Step.Inspect;
+  }
+
+  /** The read operation for a step that only reads; null for other steps. */
+  public static Operation.@Nullable Read readOf(Step step) {
+    return switch (step) {
+      case Step.Look(Key key) -> new Operation.Get(key);
+      case Step.Peek(Key key) -> new Operation.Contains(key);
+      case Step.Inspect(Operation.Elements read) -> read;
+      default -> null;
+    };
+  }
+
+  private void submit(ShardSteps group) {
+    Operation operation = group.reads ? read(group.steps()) : write(group.steps());
+    waiting.incrementAndGet();
+    router.submit(
+        group.shard,
+        new Request(
+            operation, options.ack(), options.consistencyOf(group.shard), options.timeout()),
+        group);
+  }
+
+  private Operation read(List<Step> reads) {
+    if (reads.size() == 1) {
+      return Objects.requireNonNull(readOf(reads.getFirst()));
+    }
+    List<Key> keys = new ArrayList<>(reads.size());
+    boolean values = true;
+    for (Step step : reads) {
+      keys.add(firstKey(step));
+      values &= step instanceof Step.Look;
+    }
+    return values || !router.allowsCollections()
+        ? new Operation.GetMany(keys)
+        : new Operation.ReadEach(
+            reads.stream().map(CommandBatch::readOf).map(Objects::requireNonNull).toList());
+  }
+
+  private static Operation write(List<Step> steps) {
+    return steps.size() == 1 && steps.getFirst() instanceof Step.Make(Operation.Change change)
+        ? change
+        : new Operation.Steps(List.of(), steps);
+  }
+
+  private void onOutcome(ShardSteps group, Outcome outcome) {
+    boolean tooLarge = outcome instanceof Outcome.Refused(Refusal.TooLarge _);
+    int middle = group.reads && tooLarge ? middle(group) : 0;
+    if (middle > 0) {
+      // the result is too large, but belongs to several commands: read it in halves
+      submit(group.part(0, middle));
+      submit(group.part(middle, group.size));
+    } else if (outcome instanceof Outcome.Done(Result.Many(var parts), Assurance assurance)) {
+      for (int i = 0; i < parts.size(); i++) {
+        outcomes[group.numbers[i]] = outcomeOf(parts.get(i), assurance);
+      }
+    } else {
+      for (int i = 0; i < group.size; i++) {
+        outcomes[group.numbers[i]] = outcome;
+      }
+    }
+    countDown();
+  }
+
+  /** The start of a command near the middle, to split at; 0 if there is only one command. */
+  private int middle(ShardSteps group) {
+    int best = 0;
+    for (int i = 1; i < group.size; i++) {
+      boolean begins = commandOf(group.numbers[i]) != commandOf(group.numbers[i - 1]);
+      if (begins && (best == 0 || 2 * i <= group.size)) {
+        best = i;
+      }
+    }
+    return best;
+  }
+
+  private int commandOf(int step) {
+    int found = Arrays.binarySearch(begins, 0, commands, step);
+    return found >= 0 ? found : -found - 2; // the last command that starts before this step
+  }
+
+  public static Outcome outcomeOf(Result result, Assurance assurance) {
+    return result instanceof Result.Failed(Refusal refusal)
+        ? new Outcome.Refused(refusal)
+        : new Outcome.Done(result, assurance);
+  }
+
+  private void countDown() {
+    if (waiting.decrementAndGet() == 0) {
+      whenDone.run();
+    }
+  }
+}

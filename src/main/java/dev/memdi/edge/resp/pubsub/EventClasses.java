@@ -1,0 +1,69 @@
+package dev.memdi.edge.resp.pubsub;
+
+import dev.memdi.api.Cause;
+import java.util.Optional;
+
+/**
+ * The value of {@code notify-keyspace-events}: which changes of keys are published, and on which
+ * channels.
+ *
+ * @param letters the classes without duplicates, in Redis' order
+ */
+public record EventClasses(String letters) {
+  static final EventClasses NONE = new EventClasses("");
+
+  /** The classes that {@code A} stands for. */
+  private static final String ALL = "g$lshzxetd";
+
+  private static final String ORDER = ALL + "nKEm";
+
+  /** Parses a value; empty if a letter is unknown. */
+  public static Optional<EventClasses> parse(String text) {
+    String wanted = text.replace("A", ALL);
+    if (wanted.chars().anyMatch(letter -> ORDER.indexOf(letter) < 0)) {
+      return Optional.empty();
+    }
+    StringBuilder letters = new StringBuilder();
+    ORDER
+        .chars()
+        .filter(letter -> wanted.indexOf(letter) >= 0)
+        .forEach(letter -> letters.append((char) letter));
+    return Optional.of(new EventClasses(letters.toString()));
+  }
+
+  /** The value as Redis formats it. */
+  public String text() {
+    return letters.startsWith(ALL)
+        ? "A" + letters.substring(ALL.length()).replace("n", "")
+        : letters;
+  }
+
+  /** Whether changes are published on the channel of the key. */
+  boolean byKey() {
+    return has('K');
+  }
+
+  /** Whether changes are published on the channel of the event. */
+  boolean byEvent() {
+    return has('E');
+  }
+
+  /** Whether these classes publish anything. */
+  boolean any() {
+    return (byKey() || byEvent()) && (has('g') || has('$') || has('h') || has('s') || has('x'));
+  }
+
+  boolean includes(Cause cause) {
+    return switch (cause) {
+      case SET, INCREMENT, ADD_DECIMAL, APPEND, OVERWRITE -> has('$');
+      case EXPIRE, PERSIST, DELETE, RENAME_FROM, RENAME_TO, COPY_TO -> has('g');
+      case EXPIRED -> has('x');
+      case HSET, HINCRBY, HINCRBYFLOAT, HDEL -> has('h');
+      case SADD, SREM, SPOP -> has('s');
+    };
+  }
+
+  private boolean has(char letter) {
+    return letters.indexOf(letter) >= 0;
+  }
+}

@@ -1,0 +1,126 @@
+package dev.memdi.edge.resp.pubsub;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.Changes;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.routing.Router;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+/**
+ * Publishes keyspace notifications to this node's clients. It watches all shards of the default
+ * keyspace of connections while notifications are on. So every node publishes each change once, in
+ * the order of the shard, wherever it was made. A client hears only of keys that its user may read.
+ * Changes that the history no longer holds are left out.
+ */
+public final class KeyspaceEvents {
+  private static final Bytes KEYSPACE = Bytes.utf8("__keyspace@0__:");
+  private static final Bytes KEYEVENT = Bytes.utf8("__keyevent@0__:");
+
+  private final Router router;
+  private final Subscriptions subscriptions;
+  private volatile EventClasses classes = EventClasses.NONE;
+  private int generation; // number of the current watch; changes when it starts or ends
+
+  public KeyspaceEvents(Router router, Subscriptions subscriptions) {
+    this.router = router;
+    this.subscriptions = subscriptions;
+  }
+
+  public EventClasses classes() {
+    return classes;
+  }
+
+  /**
+   * Selects the classes to publish. {@code whenWatching} runs when no later change can be missed.
+   */
+  public synchronized void configure(EventClasses chosen, Runnable whenWatching) {
+    boolean watched = classes.any();
+    classes = chosen;
+    if (!chosen.any()) {
+      generation++;
+      whenWatching.run();
+    } else if (watched) {
+      whenWatching.run();
+    } else {
+      int begun = ++generation;
+      AtomicInteger shards = new AtomicInteger(router.shards());
+      for (int shard = 0; shard < router.shards(); shard++) {
+        router.changes(
+            shard,
+            Bytes.EMPTY,
+            0,
+            present -> {
+              poll(begun, present);
+              if (shards.decrementAndGet() == 0) {
+                whenWatching.run();
+              }
+            });
+      }
+    }
+  }
+
+  private void poll(int begun, Changes last) {
+    if (isStale(begun)) {
+      return;
+    }
+    router.changes(
+        last.shard(),
+        Bytes.EMPTY,
+        last.next(),
+        changes -> {
+          if (!isStale(begun)) {
+            changes.events().forEach(this::publish);
+            poll(begun, changes);
+          }
+        });
+  }
+
+  private synchronized boolean isStale(int begun) {
+    return begun != generation;
+  }
+
+  private void publish(Changes.Event event) {
+    EventClasses now = classes;
+    for (Cause cause : event.causes()) {
+      if (now.includes(cause)) {
+        Bytes key = event.key().bytes();
+        Predicate<Client> reads = client -> client.node().mayRead(router.keyspace(), event.key());
+        Bytes name = name(cause);
+        if (now.byKey()) {
+          subscriptions.audience(false, KEYSPACE.concat(key), reads).tell(name);
+        }
+        if (now.byEvent()) {
+          subscriptions.audience(false, KEYEVENT.concat(name), reads).tell(key);
+        }
+      }
+    }
+  }
+
+  /** The name of the event in Redis. */
+  private static Bytes name(Cause cause) {
+    return Bytes.utf8(
+        switch (cause) {
+          case SET -> "set";
+          case EXPIRE -> "expire";
+          case PERSIST -> "persist";
+          case DELETE -> "del";
+          case EXPIRED -> "expired";
+          case INCREMENT -> "incrby";
+          case ADD_DECIMAL -> "incrbyfloat";
+          case APPEND -> "append";
+          case OVERWRITE -> "setrange";
+          case RENAME_FROM -> "rename_from";
+          case RENAME_TO -> "rename_to";
+          case COPY_TO -> "copy_to";
+          case HSET -> "hset";
+          case HINCRBY -> "hincrby";
+          case HINCRBYFLOAT -> "hincrbyfloat";
+          case HDEL -> "hdel";
+          case SADD -> "sadd";
+          case SREM -> "srem";
+          case SPOP -> "spop";
+        });
+  }
+}

@@ -1,0 +1,150 @@
+package dev.memdi.edge.resp.pubsub;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.client.ChannelKind;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.protocol.Glob;
+import dev.memdi.pubsub.Channels;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
+
+/** The channels that this node's clients are subscribed to. Thread-safe. */
+public final class Subscriptions {
+  private static final Bytes MESSAGE = ChannelKind.CHANNEL.message();
+  private static final Bytes PMESSAGE = ChannelKind.PATTERN.message();
+  private static final Bytes SMESSAGE = ChannelKind.SHARD.message();
+
+  private final ConcurrentMap<Bytes, Set<Client>> channels = new ConcurrentHashMap<>();
+  private final ConcurrentMap<Bytes, Set<Client>> patterns = new ConcurrentSkipListMap<>();
+  private final ConcurrentMap<Bytes, Set<Client>> shardChannels = new ConcurrentHashMap<>();
+
+  /** Throws {@code CommandException} if the client's user may not subscribe to this name. */
+  public void subscribe(Client client, ChannelKind kind, Bytes name) {
+    client.node().checkSubscribe(kind, name);
+    if (!client.channels().add(kind, name)) {
+      return;
+    }
+    of(kind)
+        .compute(
+            name,
+            (_, clients) -> {
+              Set<Client> some = clients == null ? ConcurrentHashMap.newKeySet() : clients;
+              some.add(client);
+              return some;
+            });
+  }
+
+  public void unsubscribeAll(Client client) {
+    for (ChannelKind kind : ChannelKind.values()) {
+      List.copyOf(client.channels().names(kind)).forEach(name -> unsubscribe(client, kind, name));
+    }
+  }
+
+  public void unsubscribe(Client client, ChannelKind kind, Bytes name) {
+    if (!client.channels().remove(kind, name)) {
+      return;
+    }
+    of(kind)
+        .computeIfPresent(
+            name,
+            (_, clients) -> {
+              clients.remove(client);
+              return clients.isEmpty() ? null : clients;
+            });
+  }
+
+  private ConcurrentMap<Bytes, Set<Client>> of(ChannelKind kind) {
+    return switch (kind) {
+      case CHANNEL -> channels;
+      case PATTERN -> patterns;
+      case SHARD -> shardChannels;
+    };
+  }
+
+  /**
+   * The current subscribers of a channel. A client is listed once for each matching subscription,
+   * as long as its user may hear the channel.
+   */
+  public Channels.Audience audience(boolean sharded, Bytes channel) {
+    return audience(sharded, channel, _ -> true);
+  }
+
+  /** Like {@link #audience(boolean, Bytes)}, without the clients that are not meant. */
+  Channels.Audience audience(boolean sharded, Bytes channel, Predicate<Client> meant) {
+    List<Match> all = new ArrayList<>();
+    if (sharded) {
+      add(ChannelKind.SHARD, channel, List.of(SMESSAGE, channel), all);
+    } else {
+      add(ChannelKind.CHANNEL, channel, List.of(MESSAGE, channel), all);
+      for (Bytes pattern : patterns.keySet()) {
+        if (Glob.of(pattern).matches(channel)) {
+          add(ChannelKind.PATTERN, pattern, List.of(PMESSAGE, pattern, channel), all);
+        }
+      }
+    }
+    all.removeIf(one -> !mayReceive(one.client(), channel) || !meant.test(one.client()));
+    return new Matches(all);
+  }
+
+  /**
+   * Closes the connection of a subscriber whose user is gone. It would wait for messages in vain;
+   * this way, its program notices, and signs in again.
+   */
+  private static boolean mayReceive(Client client, Bytes channel) {
+    if (client.node().mayNotSubscribe()) {
+      client.close();
+    }
+    return client.node().mayReceive(channel);
+  }
+
+  private void add(ChannelKind kind, Bytes name, List<Bytes> intro, List<Match> to) {
+    for (Client client : of(kind).getOrDefault(name, Set.of())) {
+      to.add(new Match(client, kind, name, intro));
+    }
+  }
+
+  /**
+   * One subscription that matches a channel.
+   *
+   * @param intro the elements before the message, such as the channel's name
+   */
+  private record Match(Client client, ChannelKind kind, Bytes name, List<Bytes> intro) {
+    void tell(Bytes message) {
+      client.push(
+          kind,
+          name,
+          out -> {
+            out.push(intro.size() + 1);
+            intro.forEach(out::bulk);
+            out.bulk(message);
+          });
+    }
+  }
+
+  private record Matches(List<Match> all) implements Channels.Audience {
+    @Override
+    public long size() {
+      return all.size();
+    }
+
+    @Override
+    public void tell(Bytes message) {
+      all.forEach(one -> one.tell(message));
+    }
+  }
+
+  /** The number of this node's clients that are subscribed to exactly this name. */
+  public long subscribers(ChannelKind kind, Bytes name) {
+    return of(kind).getOrDefault(name, Set.of()).size();
+  }
+
+  /** All names that this node's clients are subscribed to. */
+  public List<Bytes> names(ChannelKind kind) {
+    return of(kind).keySet().stream().sorted().toList();
+  }
+}
