@@ -1,7 +1,7 @@
 // The table of nodes: what each is and does.
 
 import { byId, element, list, say } from './dom.js';
-import { remove, stop } from './orders.js';
+import { remove, stop } from './commands.js';
 import { may } from './rights.js';
 import { bytes, millis, short } from './units.js';
 
@@ -25,7 +25,7 @@ const show = list(byId('nodes'), ({ node }) => {
     number('heap', 'roomy size'),
     number('data', 'size'),
     number('leads', 'roomy'),
-    element('td', { class: 'orders' }, ...(may('operate') ? orders(node) : [])),
+    element('td', { class: 'commands' }, ...(may('operate') ? commands(node) : [])),
   );
   return {
     root,
@@ -47,14 +47,14 @@ const show = list(byId('nodes'), ({ node }) => {
   };
 });
 
-const orders = (node) =>
+const commands = (node) =>
   [
     ['Stop', 'stop', stop],
     ['Remove', 'remove', remove],
-  ].map(([text, name, give]) =>
+  ].map(([text, name, run]) =>
     element(
       'button',
-      { type: 'button', class: name, 'aria-label': `${text} ${node}`, click: () => give(node) },
+      { type: 'button', class: name, 'aria-label': `${text} ${node}`, click: () => run(node) },
       text,
     ),
   );

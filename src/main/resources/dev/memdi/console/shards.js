@@ -1,7 +1,7 @@
 // Which node has a copy of which shard: a grid for each keyspace.
 
 import { byId, element, list, say } from './dom.js';
-import { lead } from './orders.js';
+import { lead } from './commands.js';
 import { may } from './rights.js';
 import { counted, short } from './units.js';
 
@@ -58,7 +58,7 @@ function cell() {
   return {
     root,
     update({ shard, node, place: { kind, text, says } }) {
-      const canLead = kind === 'copy' && may('operate');
+      const canLead = kind === 'replica' && may('operate');
       if (isButton !== canLead) {
         isButton = canLead;
         mark = canLead
@@ -79,25 +79,25 @@ function cell() {
 
 /** What a node is to a shard, as a class, a text of at most four characters, and a sentence. */
 function place({ shard, leader, replicas }, node, reachable) {
-  const copy = replicas.find((replica) => replica.node === node);
+  const own = replicas.find((replica) => replica.node === node);
   if (leader?.node === node) {
     return { kind: 'leader', text: '', says: `${node} leads shard ${shard}` };
   }
-  if (!copy) {
+  if (!own) {
     return { kind: 'none', text: '', says: `${node} has no copy of shard ${shard}` };
   }
   if (!reachable) {
     const says = `${node} has a copy of shard ${shard}, but does not answer`;
     return { kind: 'silent', text: '?', says };
   }
-  if (copy.lag === null) {
-    return { kind: 'copy', text: '', says: `${node} has a copy of shard ${shard}` };
+  if (own.lag === null) {
+    return { kind: 'replica', text: '', says: `${node} has a copy of shard ${shard}` };
   }
-  const behind = copy.lag ? `lacks ${counted(copy.lag, 'change')}` : 'has all changes';
+  const behind = own.lag ? `lacks ${counted(own.lag, 'change')}` : 'has all changes';
   return {
-    kind: copy.voter ? 'copy' : 'copy learner',
-    text: short(copy.lag),
-    says: `${node} ${behind} of shard ${shard}${copy.voter ? '' : ', and does not vote yet'}`,
+    kind: own.voter ? 'replica' : 'replica learner',
+    text: short(own.lag),
+    says: `${node} ${behind} of shard ${shard}${own.voter ? '' : ', and does not vote yet'}`,
   };
 }
 

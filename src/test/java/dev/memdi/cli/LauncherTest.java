@@ -63,7 +63,7 @@ class LauncherTest {
   }
 
   @Test
-  void anUnbuiltCopyTellsAUserWhoMayNotWriteThereWhoHasToBuild() throws Exception {
+  void unbuiltReadOnlyCheckoutNamesTheUserWhoCanBuildIt() throws Exception {
     Path copy = Files.createDirectories(home.resolve("copy/.mvn")).getParent();
     for (String file : List.of("memdi", ".mvn/find-jdk")) {
       Files.copy(Path.of(file), copy.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);

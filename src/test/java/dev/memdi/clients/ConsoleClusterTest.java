@@ -76,7 +76,7 @@ class ConsoleClusterTest {
   }
 
   @Test
-  void theSentenceTellsOfAKilledNodeAndOfTheOwnOne() {
+  void summaryReportsAKilledNodeAndTheLossOfItsOwn() {
     cluster.kill(2);
     browser.text("#sentence", text -> text.startsWith("Not well: node-2 does not answer"));
     assertThat(
@@ -113,7 +113,7 @@ class ConsoleClusterTest {
   }
 
   @Test
-  void whoRemovesANodeTypesItsName() {
+  void removingANodeRequiresTypingItsName() {
     String answer;
     do {
       browser.click("#nodes button[aria-label='Remove node-2']");

@@ -115,7 +115,7 @@ class ConsoleKeysTest {
   }
 
   @Test
-  void whoSavesSecondSeesWhatTheOtherHasWritten() {
+  void secondSaveShowsTheOtherUsersValue() {
     store.set("shared", "first");
     String ann = browser.openTab(keys("/shared"));
     browser.awaitValue("#value", "first");

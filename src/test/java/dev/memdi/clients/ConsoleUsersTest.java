@@ -41,7 +41,7 @@ class ConsoleUsersTest {
   }
 
   @Test
-  void whoMayOnlyWriteKeysSeesOnlyKeys() {
+  void userWithOnlyKeyRightsSeesOnlyKeys() {
     try (Browser browser = Browser.start(home)) {
       browser.open(console(SecureCluster.SHOP, SecureCluster.SHOP_SECRET, "#keys/default//+"));
       browser.type("#name", "by the shop");
@@ -55,7 +55,7 @@ class ConsoleUsersTest {
   }
 
   @Test
-  void whoMayNotGiveOrdersSeesNoButtonsForThem() {
+  void userWithoutOperateSeesNoCommandButtons() {
     try (Browser browser = Browser.start(home)) {
       browser.open(console(SecureCluster.ADA, SecureCluster.ADA_PASSWORD, ""));
       browser.text("#sentence", text -> text.startsWith("All is well"));

@@ -58,7 +58,7 @@ public final class CatalogCommand implements Runnable {
       }
       err().println(loss(catalog));
       confirmation.ask("Type rebuild to go on: ", "rebuild", "the catalog stays as it is", err());
-      order(node, "POST", "/cluster/catalog/rebuild?timeout=50s");
+      submit(node, "POST", "/cluster/catalog/rebuild?timeout=50s");
     }
 
     /** What the rebuilt catalog will have, and what it may lack. */

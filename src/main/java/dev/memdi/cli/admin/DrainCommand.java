@@ -45,10 +45,10 @@ public final class DrainCommand extends ClusterCommand {
   @Override
   protected void run(NodeClient node) throws IOException, InterruptedException {
     if (undo && wait) {
-      throw wrong("--undo is done at once: leave out --wait");
+      throw usageError("--undo is done at once: leave out --wait");
     }
     String answer =
-        order(
+        submit(
             node,
             undo ? "DELETE" : "POST",
             "/cluster/nodes/%s/drain?timeout=15s".formatted(escape(name)));
@@ -59,7 +59,7 @@ public final class DrainCommand extends ClusterCommand {
       String end =
           new ProgressWait(err())
               .until(node, PlacementJson.ROUTE, PlacementJson.class, this::progress);
-      if (!printed(end)) {
+      if (!printedAsJson(end)) {
         out().println(name + " has no replica any more.");
       }
     }

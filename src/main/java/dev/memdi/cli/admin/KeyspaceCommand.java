@@ -132,7 +132,7 @@ public final class KeyspaceCommand implements Runnable {
       ack.ifPresent(value -> settings.put("ack", value));
       read.ifPresent(value -> settings.put("read", value));
       onMajorityLoss.ifPresent(value -> settings.put("on-majority-loss", value));
-      order(node, "PUT", "/cluster/keyspaces/" + escape(name) + query(settings));
+      submit(node, "PUT", "/cluster/keyspaces/" + escape(name) + query(settings));
     }
   }
 
@@ -148,7 +148,7 @@ public final class KeyspaceCommand implements Runnable {
     @Override
     protected void run(NodeClient node) throws IOException, InterruptedException {
       String answer = node.send("GET", KeyspacesJson.ROUTE);
-      if (printed(answer)) {
+      if (printedAsJson(answer)) {
         return;
       }
       KeyspacesJson list = parse(answer, KeyspacesJson.class);
@@ -183,7 +183,7 @@ public final class KeyspaceCommand implements Runnable {
             PlacementText.bytes(keyspace.bytes().or(() -> sum(own, PlacementJson.Shard::bytes))));
       }
       table.print(out());
-      ShardCommands.Shards.explainReferee(shards, out());
+      ShardCommands.Shards.explainSequencer(shards, out());
       for (KeyspacesJson.Unused unused : list.unused()) {
         out()
             .printf(
@@ -198,7 +198,7 @@ public final class KeyspaceCommand implements Runnable {
       Predicate<PlacementJson> hasAllSizes =
           placement -> placement.shards().stream().allMatch(shard -> shard.keys().isPresent());
       try {
-        String answer = settled(node, PlacementJson.ROUTE, PlacementJson.class, hasAllSizes);
+        String answer = readSettled(node, PlacementJson.ROUTE, PlacementJson.class, hasAllSizes);
         return parse(answer, PlacementJson.class).shards();
       } catch (IOException e) {
         return List.of(); // for example, the cluster has no majority
@@ -247,15 +247,15 @@ public final class KeyspaceCommand implements Runnable {
     protected void run(NodeClient node) throws IOException {
       Map<String, String> limits = quota.parameters();
       if (none && !limits.isEmpty()) {
-        throw wrong("--none takes all limits away: leave out the others");
+        throw usageError("--none takes all limits away: leave out the others");
       }
       String target = "/cluster/keyspaces/" + escape(name) + "/quota";
       if (none) {
-        order(node, "DELETE", target + query(limits));
+        submit(node, "DELETE", target + query(limits));
       } else if (limits.isEmpty()) {
         show(node);
       } else {
-        order(node, "PUT", target + query(limits));
+        submit(node, "PUT", target + query(limits));
       }
     }
 
@@ -267,7 +267,7 @@ public final class KeyspaceCommand implements Runnable {
         throw new NodeClient.RefusedException(404, false, "there is no keyspace " + name);
       }
       // --json prints the node's own object, with the fields of later releases
-      if (!printed(parse(answer).at("/keyspaces/" + index).toString())) {
+      if (!printedAsJson(parse(answer).at("/keyspaces/" + index).toString())) {
         Optional<String> limits = all.get(index).quota().map(ListAll::limits);
         out()
             .printf(
@@ -295,7 +295,7 @@ public final class KeyspaceCommand implements Runnable {
     protected void run(NodeClient node) throws IOException {
       String prompt = "This deletes all data of keyspace " + name + ". Type its name to go on: ";
       confirmation.ask(prompt, name, "the keyspace stays as it is", err());
-      order(node, "DELETE", "/cluster/keyspaces/" + escape(name) + query(Map.of()));
+      submit(node, "DELETE", "/cluster/keyspaces/" + escape(name) + query(Map.of()));
     }
   }
 

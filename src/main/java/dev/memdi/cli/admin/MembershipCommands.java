@@ -34,7 +34,7 @@ public final class MembershipCommands {
     @Override
     protected void run(NodeClient node) throws IOException {
       String answer = node.send("GET", PlacementJson.ROUTE);
-      if (printed(answer)) {
+      if (printedAsJson(answer)) {
         return;
       }
       PlacementJson placement = parse(answer, PlacementJson.class);
@@ -100,7 +100,7 @@ public final class MembershipCommands {
     @Override
     protected void run(NodeClient cluster) throws IOException {
       confirmation.ask("Stop " + name + "?", err());
-      order(cluster, "POST", "/cluster/nodes/" + escape(name) + "/stop");
+      submit(cluster, "POST", "/cluster/nodes/" + escape(name) + "/stop");
     }
   }
 
@@ -129,14 +129,14 @@ public final class MembershipCommands {
     @Override
     protected void run(NodeClient node) throws IOException {
       confirmation.ask("Remove " + name + " from the cluster for good?", err());
-      order(
+      submit(
           node,
           "DELETE",
           "/cluster/nodes/" + escape(name) + "?timeout=15s" + (gone ? "&gone=true" : ""));
     }
 
     @Override
-    protected String inWordsOfTheCommand(String message) {
+    protected String rephrase(String message) {
       return message
           .replace("the request with gone=true", "the command with --gone")
           .replace("gone=true", "--gone");

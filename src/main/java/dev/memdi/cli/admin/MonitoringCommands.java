@@ -34,9 +34,9 @@ public final class MonitoringCommands {
   public static final class Health extends ClusterCommand {
     @Override
     protected void run(NodeClient node) throws IOException, InterruptedException {
-      String answer = settled(node, "/cluster/health", HealthJson.class, HealthJson::well);
+      String answer = readSettled(node, "/cluster/health", HealthJson.class, HealthJson::well);
       HealthJson health = parse(answer, HealthJson.class);
-      if (!printed(answer)) {
+      if (!printedAsJson(answer)) {
         out().println(health.summary());
         if (health.problems().size() > 1) {
           health.problems().forEach(problem -> out().println("  " + problem));
@@ -74,7 +74,7 @@ public final class MonitoringCommands {
       do {
         Thread.sleep(PAUSE);
         String answer = Retry.poll(node, LOAD);
-        if (printed(answer)) {
+        if (printedAsJson(answer)) {
           return;
         }
         HealthJson health = parse(Retry.poll(node, "/cluster/health"), HealthJson.class);
@@ -137,7 +137,7 @@ public final class MonitoringCommands {
     @Override
     protected void run(NodeClient node) throws IOException {
       String answer = node.send("GET", "/cluster/operations?from=" + from);
-      if (printed(answer)) {
+      if (printedAsJson(answer)) {
         return;
       }
       TextTable table = new TextTable("REVISION", "TIME", "NODE", "USER", "ACTION", "TARGET");

@@ -48,14 +48,14 @@ public final class SettingCommands {
     @Override
     protected void run(NodeClient node) throws IOException {
       if (!key.startsWith("memdi.") && !key.startsWith("pekko.")) {
-        throw wrong(
+        throw usageError(
             "'%s' is no setting, such as memdi.requests.timeout; %s".formatted(key, FOR_KEYS));
       }
       if (toDefault == value.isPresent()) {
-        throw wrong("give a value or --default, as in: memdi set memdi.requests.timeout 9s");
+        throw usageError("give a value or --default, as in: memdi set memdi.requests.timeout 9s");
       }
       String target = "/cluster/settings/" + escape(key) + "?timeout=15s";
-      order(() ->
+      submit(() ->
           value.isPresent() ? node.send("PUT", target, value.get()) : node.send("DELETE", target));
     }
   }
@@ -71,7 +71,7 @@ public final class SettingCommands {
     @Override
     protected void run(NodeClient node) throws IOException {
       String answer = node.send("GET", "/cluster/settings");
-      if (printed(answer)) {
+      if (printedAsJson(answer)) {
         return;
       }
       List<SettingsJson.Setting> settings = parse(answer, SettingsJson.class).settings();

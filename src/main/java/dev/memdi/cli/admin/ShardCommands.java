@@ -33,15 +33,15 @@ public final class ShardCommands {
     @Override
     protected void run(NodeClient node) throws IOException {
       String answer = node.send("GET", PlacementJson.ROUTE);
-      if (!printed(answer)) {
+      if (!printedAsJson(answer)) {
         PlacementJson placement = parse(answer, PlacementJson.class);
         table(placement).print(out());
-        explainReferee(placement.shards(), out());
+        explainSequencer(placement.shards(), out());
       }
     }
 
     /** Explains the keyspace that memdi creates by itself, if one of the shards belongs to it. */
-    static void explainReferee(List<PlacementJson.Shard> shards, PrintWriter out) {
+    static void explainSequencer(List<PlacementJson.Shard> shards, PrintWriter out) {
       if (shards.stream().anyMatch(shard -> shard.keyspace().equals(Keyspace.REFEREE))) {
         out.printf(
             "The internal keyspace %s has 1 shard. It decides conditional writes in leaderless"
@@ -99,7 +99,7 @@ public final class ShardCommands {
 
     @Override
     protected void run(NodeClient cluster) throws IOException {
-      order(cluster, "POST", "/cluster/shards/" + shard + "/leader?node=" + escape(node));
+      submit(cluster, "POST", "/cluster/shards/" + shard + "/leader?node=" + escape(node));
     }
   }
 
@@ -141,15 +141,15 @@ public final class ShardCommands {
     @Override
     protected void run(NodeClient node) throws IOException {
       if (undo && !from.isEmpty()) {
-        throw wrong("--undo takes a shard and no nodes: the replica stays where it is");
+        throw usageError("--undo takes a shard and no nodes: the replica stays where it is");
       }
       if (!undo && to.isEmpty()) {
-        throw wrong("name the shard and two nodes, as in: memdi move 3 node-1 node-4");
+        throw usageError("name the shard and two nodes, as in: memdi move 3 node-1 node-4");
       }
       if (undo) {
-        order(node, "DELETE", "/cluster/moves/" + shard + "?timeout=15s");
+        submit(node, "DELETE", "/cluster/moves/" + shard + "?timeout=15s");
       } else {
-        order(
+        submit(
             node,
             "POST",
             "/cluster/moves?shard=%d&from=%s&to=%s&timeout=15s"
@@ -175,7 +175,7 @@ public final class ShardCommands {
           wait
               ? new ProgressWait(err()).until(node, ROUTE, MovesJson.class, Moves::progress)
               : node.send("GET", ROUTE);
-      if (printed(answer)) {
+      if (printedAsJson(answer)) {
         return;
       }
       List<MovesJson.Move> moves = parse(answer, MovesJson.class).moves();

@@ -164,14 +164,14 @@ public final class BackupCommand implements Callable<Integer> {
           copyOnce(shard, expected);
           return;
         } catch (IOException | MalformedBytesException e) {
-          boolean lasting =
+          boolean isPermanent =
               e instanceof NodeClient.RefusedException refused
-                  ? !refused.isPassing()
+                  ? !refused.isTransient()
                   : written.isEmpty(); // no node there, or one without this feature
-          if (lasting || attempt == ATTEMPTS) {
+          if (isPermanent || attempt == ATTEMPTS) {
             throw e;
           }
-          progress.say(
+          progress.print(
               "memdi: copying %s again: %s"
                   .formatted(BackupText.part(keyspaces, copied), NodeUrl.reason(e)));
         }
@@ -196,7 +196,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
         writer.endShard();
         keys += keysOfShard;
-        progress.at(where(writer));
+        progress.update(where(writer));
       }
     }
 
@@ -216,12 +216,12 @@ public final class BackupCommand implements Callable<Integer> {
           case CopyStream.Page page -> {
             writer.page(new Part.Page(page.entries(), page.collections()));
             keysOfShard += page.keys();
-            progress.at(where(writer));
+            progress.update(where(writer));
           }
-          case CopyStream.End(long told) -> {
-            if (told != keysOfShard) {
+          case CopyStream.End(long expected) -> {
+            if (expected != keysOfShard) {
               throw new MalformedBytesException(
-                  "received %s of %d".formatted(ProgressPrinter.keys(keysOfShard), told));
+                  "received %s of %d".formatted(ProgressPrinter.keys(keysOfShard), expected));
             }
             return;
           }

@@ -103,19 +103,19 @@ public final class BackupReader {
           inShard += page.keys();
           visitor.visit(header.keyspaceOf(number), number, page);
         }
-        case Part.ShardEnd(long told) -> {
+        case Part.ShardEnd(long expected) -> {
           Part.Shard ended = shard.orElseThrow(() -> damaged("a shard ends without a start"));
-          expect("shard " + ended.number(), told, inShard);
+          expect("shard " + ended.number(), expected, inShard);
           shards.add(new ShardSummary(ended, inShard));
           keys += inShard;
           shard = Optional.empty();
         }
-        case Part.End(long told) -> {
+        case Part.End(long expected) -> {
           if (shard.isPresent() || shards.size() != header.shards()) {
             throw damaged(
                 "it ends after %d of %d shards".formatted(shards.size(), header.shards()));
           }
-          expect("it", told, keys);
+          expect("it", expected, keys);
           if (!records.isAtEnd()) {
             throw damaged("there is data after its end");
           }
@@ -135,9 +135,9 @@ public final class BackupReader {
     }
   }
 
-  private void expect(String what, long told, long found) throws DamagedException {
-    if (told != found) {
-      throw damaged("%s should have %d keys and has %d".formatted(what, told, found));
+  private void expect(String what, long expected, long found) throws DamagedException {
+    if (expected != found) {
+      throw damaged("%s should have %d keys and has %d".formatted(what, expected, found));
     }
   }
 

@@ -82,15 +82,15 @@ public final class KeyspaceList {
   /** Creates a keyspace as it was at the backup, and waits until the node serves it. */
   static void create(NodeClient node, Part.Keyspace keyspace, Retry retry)
       throws IOException, InterruptedException {
-    boolean[] ordered = {false};
+    boolean[] requested = {false};
     retry.run(() -> {
       if (read(node).values().stream().anyMatch(it -> it.name().equals(keyspace.name()))) {
         return;
       }
-      if (!ordered[0]) {
+      if (!requested[0]) {
         String name = ClusterCommand.escape(keyspace.name());
         node.send("PUT", "/cluster/keyspaces/" + name + ClusterCommand.query(keyspace.settings()));
-        ordered[0] = true;
+        requested[0] = true;
       }
       throw new IOException(
           "keyspace %s is created, but not served yet".formatted(keyspace.name()));

@@ -65,9 +65,9 @@ public final class RestoreCommand implements Callable<Integer> {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   /** The size of one request: small enough that other clients do not wait long behind it. */
-  private static final int MOST_KEYS = 256;
+  private static final int MAX_KEYS = 256;
 
-  private static final long MOST_BYTES = 1 << 20;
+  private static final long MAX_BYTES = 1 << 20;
 
   @Spec private CommandSpec spec;
 
@@ -234,7 +234,7 @@ public final class RestoreCommand implements Callable<Integer> {
       long bytes = 0;
       for (Result.Entry entry : page.entries()) {
         long size = SizeEstimate.of(entry);
-        if (burst.size() == MOST_KEYS || (!burst.isEmpty() && bytes + size > MOST_BYTES)) {
+        if (burst.size() == MAX_KEYS || (!burst.isEmpty() && bytes + size > MAX_BYTES)) {
           write(keyspace, burst, page.collections());
           burst.clear();
           bytes = 0;
@@ -243,7 +243,8 @@ public final class RestoreCommand implements Callable<Integer> {
         bytes += size;
       }
       write(keyspace, burst, page.collections());
-      progress.at("%s: %d of %s written".formatted(keyspace, written, ProgressPrinter.keys(keys)));
+      progress.update(
+          "%s: %d of %s written".formatted(keyspace, written, ProgressPrinter.keys(keys)));
     }
 
     private void write(String keyspace, List<Result.Entry> burst, boolean collections)
@@ -260,7 +261,7 @@ public final class RestoreCommand implements Callable<Integer> {
         });
         written += new Part.Page(burst, collections).keys();
       } catch (NodeClient.RefusedException e) {
-        if (!e.isOfSize() || burst.size() == 1) {
+        if (!e.isSizeRelated() || burst.size() == 1) {
           throw new IOException(burst.getFirst().key() + ": " + e.getMessage(), e);
         }
         int half = burst.size() / 2; // this node has smaller limits
@@ -290,7 +291,7 @@ public final class RestoreCommand implements Callable<Integer> {
       try {
         retry.run(() -> node.send("POST", target, ""));
       } catch (NodeClient.RefusedException e) {
-        if (e.isPassing()) {
+        if (e.isTransient()) {
           throw e;
         }
         err.printf(

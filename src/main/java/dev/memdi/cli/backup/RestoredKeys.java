@@ -24,7 +24,7 @@ public final class RestoredKeys {
   }
 
   void setCollections(String keyspace, List<Result.Entry> parts) throws IOException {
-    node.key(
+    node.writeKey(
         "POST",
         "/collections" + PARAMETERS + keyspace,
         Map.of(),
@@ -66,7 +66,7 @@ public final class RestoredKeys {
   private void set(String keyspace, Result.Entry entry, Map<String, String> headers)
       throws IOException {
     String ttl = entry.ttl().map(left -> "&ttl=" + text(left)).orElse("");
-    node.key(
+    node.writeKey(
         "PUT", path(entry.key()) + PARAMETERS + keyspace + ttl, headers, entry.value().array());
   }
 

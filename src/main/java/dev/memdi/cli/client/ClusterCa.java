@@ -30,7 +30,7 @@ public final class ClusterCa {
           + " unless this machine trusts it already.";
 
   /** The CAs that this machine trusts. */
-  public static final ClusterCa USUAL = new ClusterCa(Optional.empty());
+  public static final ClusterCa SYSTEM = new ClusterCa(Optional.empty());
 
   private static final byte DER_SEQUENCE = 0x30;
 
@@ -45,7 +45,7 @@ public final class ClusterCa {
     if (!file.isEmpty() && !Files.isReadable(Path.of(file))) {
       throw new IOException("cannot read the file %s (%s)".formatted(file, VARIABLE));
     }
-    return file.isEmpty() ? USUAL : in(Path.of(file));
+    return file.isEmpty() ? SYSTEM : in(Path.of(file));
   }
 
   /** Trusts the certificates in a PEM file, and no others. */

@@ -87,7 +87,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
   private String explain(IOException e, NodesOption.Nodes nodes) {
     String reason = NodeUrl.reason(e);
     return switch (e) {
-      case NodeClient.RefusedException _ -> inWordsOfTheCommand(reason);
+      case NodeClient.RefusedException _ -> rephrase(reason);
       case Confirmation.DeclinedException _ -> reason;
       case ConnectException _, UnknownHostException _ ->
           "%s: %s; name a running node with --at URL".formatted(nodes, reason);
@@ -96,7 +96,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
   }
 
   /** Changes a message in which a node names parameters of its route. */
-  protected String inWordsOfTheCommand(String message) {
+  protected String rephrase(String message) {
     return message;
   }
 
@@ -105,27 +105,27 @@ public abstract class ClusterCommand implements Callable<Integer> {
    *
    * @param target as in {@link NodeClient#send}
    */
-  protected final String order(NodeClient node, String method, String target) throws IOException {
-    return order(() -> node.send(method, target));
+  protected final String submit(NodeClient node, String method, String target) throws IOException {
+    return submit(() -> node.send(method, target));
   }
 
   /** Asks a node for something. */
-  protected interface Sending {
+  protected interface Request {
     String answer() throws IOException;
   }
 
   /** Gives an order, prints the answer, and returns it. */
-  protected final String order(Sending order) throws IOException {
+  protected final String submit(Request request) throws IOException {
     String answer;
     try {
-      answer = order.answer();
+      answer = request.answer();
     } catch (NodeClient.RefusedException | ConnectException | UnknownHostException e) {
       throw e;
     } catch (IOException e) {
       throw new IOException(
           NodeUrl.reason(e) + "; the cluster may have got the order all the same", e);
     }
-    if (!printed(answer)) {
+    if (!printedAsJson(answer)) {
       VerdictJson verdict = parse(answer, VerdictJson.class);
       out().println(verdict.message());
       verdict.obstacles().forEach(obstacle -> out().println("  " + obstacle));
@@ -140,7 +140,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
    *
    * @return the first settled answer, or else the last one
    */
-  protected static <T> String settled(
+  protected static <T> String readSettled(
       NodeClient node, String route, Class<T> type, Predicate<T> isSettled)
       throws IOException, InterruptedException {
     long begun = System.nanoTime();
@@ -158,7 +158,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
   }
 
   /** Prints an answer as it is, if that is wanted. */
-  protected final boolean printed(String answer) {
+  protected final boolean printedAsJson(String answer) {
     if (json) {
       out().println(answer.strip());
     }
@@ -211,7 +211,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
     return TerminalText.guarded(spec.commandLine().getErr());
   }
 
-  protected final ParameterException wrong(String message) {
+  protected final ParameterException usageError(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 }

@@ -86,12 +86,12 @@ public final class NodeClient {
     }
 
     /** Whether the same request may succeed later. */
-    public boolean isPassing() {
+    public boolean isTransient() {
       return status == 408 || status == 429 || status == 503 || status == 504;
     }
 
     /** Whether a smaller request may succeed. */
-    public boolean isOfSize() {
+    public boolean isSizeRelated() {
       return status == 413 || status == 400;
     }
   }
@@ -116,7 +116,7 @@ public final class NodeClient {
   }
 
   /** Sends a change of a key with these headers, and returns the key's revision, if it has one. */
-  public String key(String method, String target, Map<String, String> headers, byte[] body)
+  public String writeKey(String method, String target, Map<String, String> headers, byte[] body)
       throws IOException {
     HttpURLConnection connection = open(method, target, headers, body);
     answer(connection);

@@ -52,7 +52,8 @@ public final class NodeSignIn {
     String secret = environment.getOrDefault(SECRET, "");
     if (name.isPresent()) {
       if (secret.isEmpty()) {
-        throw wrong(spec, "there is a user, but no secret: set MEMDI_SECRET in the environment");
+        throw usageError(
+            spec, "there is a user, but no secret: set MEMDI_SECRET in the environment");
       }
       return basic(name.get(), secret);
     }
@@ -60,12 +61,12 @@ public final class NodeSignIn {
       return NONE;
     }
     if (!secret.matches(GENERATED)) {
-      throw wrong(spec, "MEMDI_SECRET is not a generated secret: set MEMDI_USER as well");
+      throw usageError(spec, "MEMDI_SECRET is not a generated secret: set MEMDI_USER as well");
     }
     return new NodeSignIn("Bearer " + secret);
   }
 
-  private static ParameterException wrong(CommandSpec spec, String message) {
+  private static ParameterException usageError(CommandSpec spec, String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 

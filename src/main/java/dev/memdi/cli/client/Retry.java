@@ -36,8 +36,8 @@ public final class Retry {
         attempt.run();
         return;
       } catch (IOException e) {
-        boolean lasting = e instanceof NodeClient.RefusedException no && !no.isPassing();
-        if (lasting || System.nanoTime() - begun > patience.toNanos()) {
+        boolean isPermanent = e instanceof NodeClient.RefusedException no && !no.isTransient();
+        if (isPermanent || System.nanoTime() - begun > patience.toNanos()) {
           throw e;
         }
       }

@@ -31,7 +31,7 @@ final class AnyKeyCommands {
     protected void run(NodeClient node) throws IOException {
       int found = 0;
       for (String key : keys) {
-        found += finds(() -> facts(this, node, key)) ? 1 : 0;
+        found += keyExists(() -> facts(this, node, key)) ? 1 : 0;
       }
       print("{\"count\":" + found + "}", found);
     }
@@ -115,7 +115,7 @@ final class AnyKeyCommands {
     @Override
     protected void run(NodeClient node) throws IOException {
       if (keys.isEmpty() == prefix.isEmpty()) {
-        throw wrong("name either keys or a --prefix");
+        throw usageError("name either keys or a --prefix");
       }
       if (keys.size() == 1) {
         var _ = delete(node, keys.getFirst());
@@ -123,7 +123,7 @@ final class AnyKeyCommands {
         return;
       }
       if (!conditions.headers().isEmpty()) {
-        throw wrong("--if-revision and --context are for a single key");
+        throw usageError("--if-revision and --context are for a single key");
       }
       for (String key : keys) {
         deleteIfThere(node, key);
@@ -150,11 +150,11 @@ final class AnyKeyCommands {
     }
 
     private void deleteIfThere(NodeClient node, String key) throws IOException {
-      deleted += finds(() -> delete(node, key)) ? 1 : 0;
+      deleted += keyExists(() -> delete(node, key)) ? 1 : 0;
     }
 
     private String delete(NodeClient node, String key) throws IOException {
-      return node.key("DELETE", route(key, "", Map.of()), conditions.headers(), new byte[0]);
+      return node.writeKey("DELETE", route(key, "", Map.of()), conditions.headers(), new byte[0]);
     }
 
     /** After some keys, the command is not "certainly not done". */

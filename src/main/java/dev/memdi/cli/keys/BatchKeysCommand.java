@@ -37,7 +37,8 @@ final class BatchKeysCommand extends KeyCommand {
     try {
       json = TextFile.decode(content(file));
     } catch (TextFile.NotUtf8Exception e) {
-      throw wrong((file.toString().equals("-") ? "standard input" : file) + ": " + e.getMessage());
+      throw usageError(
+          (file.toString().equals("-") ? "standard input" : file) + ": " + e.getMessage());
     }
     out().println(node.send("POST", target("/batch", Map.of()), json).strip());
   }

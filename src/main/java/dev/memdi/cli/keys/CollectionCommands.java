@@ -37,9 +37,9 @@ final class CollectionCommands {
     @Override
     protected final void run(NodeClient node) throws IOException {
       Pages pages = new Pages(node, target(path(key) + elements, Map.of()), "", limit);
-      while (pages.hasNext() && isRead()) {
+      while (pages.hasNext() && isOutputOpen()) {
         JsonNode page = pages.next();
-        if (!printed(page.toString())) {
+        if (!printedAsJson(page.toString())) {
           printPage(page);
         }
       }
@@ -79,7 +79,8 @@ final class CollectionCommands {
     protected void run(NodeClient node) throws IOException {
       String target = target(path(key) + FIELDS + "/" + escape(field), Map.of());
       String value = TerminalText.decode(node.read(target).body());
-      if (!printed(KeyText.put(JsonNodeFactory.instance.objectNode(), "value", value).toString())) {
+      if (!printedAsJson(
+          KeyText.put(JsonNodeFactory.instance.objectNode(), "value", value).toString())) {
         printValue(value, raw);
       }
     }
@@ -116,7 +117,7 @@ final class CollectionCommands {
     @Override
     protected void run(NodeClient node) throws IOException {
       if (pairs.size() % 2 != 0) {
-        throw wrong("the field %s has no value".formatted(TerminalText.word(pairs.getLast())));
+        throw usageError("the field %s has no value".formatted(TerminalText.word(pairs.getLast())));
       }
       ObjectNode body = JsonNodeFactory.instance.objectNode();
       ObjectNode fields = body.putObject("set" + KeyText.BASE64);

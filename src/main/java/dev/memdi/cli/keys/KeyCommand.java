@@ -81,7 +81,7 @@ abstract class KeyCommand extends ClusterCommand {
   }
 
   @Override
-  protected final String inWordsOfTheCommand(String message) {
+  protected final String rephrase(String message) {
     return WRONG_TYPE
         .matcher(message)
         .replaceFirst(found -> "; " + found.group(1).toLowerCase(Locale.ROOT) + " reads it")
@@ -91,7 +91,7 @@ abstract class KeyCommand extends ClusterCommand {
   }
 
   /** Sends a request for a key. Returns false if the key does not exist. */
-  static boolean finds(Sending request) throws IOException {
+  static boolean keyExists(Request request) throws IOException {
     try {
       var _ = request.answer();
       return true;
@@ -130,7 +130,7 @@ abstract class KeyCommand extends ClusterCommand {
 
   /** Prints the value that a key got. */
   final void printValue(String answer) throws IOException {
-    if (!printed(answer)) {
+    if (!printedAsJson(answer)) {
       printValue(KeyText.value(parse(answer)), false);
     }
   }
@@ -146,7 +146,7 @@ abstract class KeyCommand extends ClusterCommand {
     boolean failed;
     if (isPlain || environment().streams().isTerminal().getAsBoolean()) {
       out().println(safe);
-      failed = !isRead();
+      failed = !isOutputOpen();
     } else {
       PrintStream bytes = environment().streams().out();
       bytes.writeBytes(TerminalText.encode(value));
@@ -162,7 +162,7 @@ abstract class KeyCommand extends ClusterCommand {
   }
 
   /** Whether standard output still takes text. It does not when the reader of a pipe has ended. */
-  final boolean isRead() {
+  final boolean isOutputOpen() {
     return !unguardedOut().checkError() && !environment().streams().out().checkError();
   }
 
@@ -173,11 +173,11 @@ abstract class KeyCommand extends ClusterCommand {
           ? environment()
               .streams()
               .in()
-              .orElseThrow(() -> wrong("standard input has the commands: name a file"))
+              .orElseThrow(() -> usageError("standard input has the commands: name a file"))
               .readAllBytes()
           : Files.readAllBytes(file);
     } catch (IOException e) {
-      throw wrong(
+      throw usageError(
           switch (e) {
             case NoSuchFileException _ -> file + ": no such file";
             case AccessDeniedException _ -> file + ": permission denied";

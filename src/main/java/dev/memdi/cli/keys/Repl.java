@@ -90,7 +90,7 @@ final class Repl {
             .option(LineReader.Option.HISTORY_REDUCE_BLANKS, false)
             .completer(new KeyCompleter(descriptions(), this::keys))
             .highlighter(new CommandHighlighter(arguments(), !environment.containsKey("NO_COLOR")))
-            .variable(LineReader.HISTORY_FILE, kept(history))
+            .variable(LineReader.HISTORY_FILE, createPrivate(history))
             .build();
     reader.setAutosuggestion(LineReader.SuggestionType.TAIL_TIP);
     while (true) {
@@ -171,7 +171,7 @@ final class Repl {
   }
 
   /** Only its owner may read what was typed. */
-  private static Path kept(Path history) throws IOException {
+  private static Path createPrivate(Path history) throws IOException {
     if (!Files.exists(history)) {
       Files.createDirectories(history.toAbsolutePath().getParent());
       if (history.getFileSystem().supportedFileAttributeViews().contains("posix")) {

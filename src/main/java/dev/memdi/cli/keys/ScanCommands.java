@@ -37,7 +37,7 @@ final class ScanCommands {
       while (pages.hasNext()) {
         JsonNode page = pages.next();
         found += page.path("entries").size();
-        if (!printed(page.toString())) {
+        if (!printedAsJson(page.toString())) {
           page.path("entries").forEach(entry -> add(table, entry));
         }
       }
@@ -72,10 +72,10 @@ final class ScanCommands {
       Pattern wanted = regex();
       String prefix = pattern.replaceFirst("(?s)[*?].*", "");
       Pages pages = keyPages(node, prefix, "names", Long.MAX_VALUE);
-      while (pages.hasNext() && isRead()) {
+      while (pages.hasNext() && isOutputOpen()) {
         for (JsonNode entry : pages.next().path("entries")) {
           String key = KeyText.key(entry);
-          if (wanted.matcher(key).matches() && !printed(entry.toString())) {
+          if (wanted.matcher(key).matches() && !printedAsJson(entry.toString())) {
             out().println(TerminalText.line(key));
           }
         }

@@ -48,7 +48,7 @@ final class StringCommands {
         return;
       }
       JsonNode found = find(node, key, read);
-      if (!printed(found.toString())) {
+      if (!printedAsJson(found.toString())) {
         printValue(KeyText.value(found), raw);
       }
     }
@@ -57,7 +57,7 @@ final class StringCommands {
       NodeClient.Read answer = node.read(target(path(key), Map.of("read", read)));
       JsonNode siblings =
           answer.isSeveral() ? parse(TerminalText.decode(answer.body())) : one(answer);
-      if (!printed(siblings.toString())) {
+      if (!printedAsJson(siblings.toString())) {
         for (JsonNode version : siblings.path("versions")) {
           out().println("value " + TerminalText.line(KeyText.value(version)));
         }
@@ -117,14 +117,14 @@ final class StringCommands {
     @Override
     protected void run(NodeClient node) throws IOException {
       if (value.isPresent() == file.isPresent()) {
-        throw wrong(
+        throw usageError(
             value.isEmpty()
                 ? "Missing required parameter: 'VALUE'"
                 : "give either a value or --file");
       }
       readRedisOptions();
       byte[] bytes = value.isPresent() ? TerminalText.encode(value.get()) : content(file.get());
-      String revision = node.key("PUT", route("", Map.of("ttl", ttl)), headers(), bytes);
+      String revision = node.writeKey("PUT", route("", Map.of("ttl", ttl)), headers(), bytes);
       print("{\"revision\":%s}".formatted(revision), "ok");
       if (key().matches("memdi(\\.[a-z0-9-]+){2,}")) {
         err()
@@ -144,7 +144,7 @@ final class StringCommands {
           case "ex" -> expire(number(word, words) + "s");
           case "px" -> expire(number(word, words) + "ms");
           default ->
-              throw wrong(
+              throw usageError(
                   "%s follows the value: put a value with spaces in quotes"
                       .formatted(TerminalText.word(word)));
         }
@@ -154,14 +154,14 @@ final class StringCommands {
     private String number(String option, Iterator<String> words) {
       String number = words.hasNext() ? words.next() : "";
       if (!number.matches("\\d+")) {
-        throw wrong(option + " needs a whole number; --ttl takes times such as 2h");
+        throw usageError(option + " needs a whole number; --ttl takes times such as 2h");
       }
       return number;
     }
 
     private void expire(String time) {
       if (!ttl.isEmpty()) {
-        throw wrong("the TTL is given twice");
+        throw usageError("the TTL is given twice");
       }
       ttl = time;
     }

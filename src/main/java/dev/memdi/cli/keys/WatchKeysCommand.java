@@ -41,7 +41,7 @@ final class WatchKeysCommand extends KeyCommand {
   @Override
   protected void run(NodeClient node) throws IOException, InterruptedException {
     token = fromStart ? "start" : "";
-    while (count > 0 && isRead()) {
+    while (count > 0 && isOutputOpen()) {
       try {
         follow(node);
       } catch (NodeClient.RefusedException e) {
@@ -61,7 +61,7 @@ final class WatchKeysCommand extends KeyCommand {
             new InputStreamReader(
                 node.stream(target("/watch", Map.of("prefix", prefix, "from", token))), UTF_8))) {
       Map<String, String> fields = new HashMap<>();
-      while (count > 0 && isRead()) {
+      while (count > 0 && isOutputOpen()) {
         String line = events.readLine();
         if (line == null) {
           return;
@@ -81,7 +81,7 @@ final class WatchKeysCommand extends KeyCommand {
   }
 
   private void printEvent(String event, String data) throws IOException {
-    if (printed(data)) {
+    if (printedAsJson(data)) {
       count--;
     } else if (event.equals("change")) {
       for (JsonNode change : parse(data).path("changes")) {

@@ -43,7 +43,7 @@ final class LocalCluster {
     this.out = out;
     this.memdi = memdi;
     this.security = security;
-    this.ca = security.isPresent() ? ClusterCa.in(security.get().ca()) : ClusterCa.USUAL;
+    this.ca = security.isPresent() ? ClusterCa.in(security.get().ca()) : ClusterCa.SYSTEM;
   }
 
   /**
@@ -59,21 +59,21 @@ final class LocalCluster {
       stop();
       return false;
     }
-    say("ready in " + seconds(begun));
-    say("");
-    hints().forEach(this::say);
+    print("ready in " + seconds(begun));
+    print("");
+    hints().forEach(this::print);
     for (int left = nodes.size(); left > 0; left--) {
       reportEnd(ended.take());
     }
-    return endedInOrder();
+    return endedCleanly();
   }
 
-  private synchronized boolean endedInOrder() {
+  private synchronized boolean endedCleanly() {
     return stopping || running.stream().allMatch(one -> one.process.exitValue() == 0);
   }
 
   private synchronized void startAll() throws IOException {
-    say("starting " + nodes(nodes.size()));
+    print("starting " + nodes(nodes.size()));
     for (LocalNode node : nodes) {
       if (stopping) {
         return;
@@ -81,7 +81,7 @@ final class LocalCluster {
       Running started = new Running(node, node.start());
       running.add(started);
       var _ = started.process.onExit().thenAccept(process -> ended.add(started));
-      say(
+      print(
           "  %-8s pid %-8d %s  redis port %d  log %s"
               .formatted(
                   node.name(), started.process.pid(), node.url(), node.respPort(), node.log()));
@@ -101,7 +101,7 @@ final class LocalCluster {
       if (waiting.isEmpty()) {
         return true;
       }
-      slow.lines(Duration.ofNanos(System.nanoTime() - begun), answers).forEach(this::say);
+      slow.lines(Duration.ofNanos(System.nanoTime() - begun), answers).forEach(this::print);
       Running dead = ended.poll(ASK_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
       if (dead != null) {
         reportEnd(dead);
@@ -114,12 +114,12 @@ final class LocalCluster {
     if (isStopping()) {
       return;
     }
-    say(
+    print(
         "%s (pid %d) ended with exit code %d; the end of its log %s:"
             .formatted(
                 one.node.name(), one.process.pid(), one.process.exitValue(), one.node.log()));
-    one.node.logTail().forEach(line -> say("  | " + line));
-    say("to start it again:\n  " + one.node.commandLine(memdi));
+    one.node.logTail().forEach(line -> print("  | " + line));
+    print("to start it again:\n  " + one.node.commandLine(memdi));
   }
 
   private synchronized boolean isStopping() {
@@ -137,18 +137,18 @@ final class LocalCluster {
       return;
     }
     long begun = System.nanoTime();
-    say("stopping " + nodes(alive.size()));
+    print("stopping " + nodes(alive.size()));
     alive.forEach(Process::destroy);
     for (Process process : alive) {
       awaitEnd(process, STOP_PATIENCE.toNanos() - (System.nanoTime() - begun));
     }
-    say("stopped in " + seconds(begun));
+    print("stopped in " + seconds(begun));
   }
 
   private void awaitEnd(Process process, long nanos) {
     try {
       if (!process.waitFor(nanos, TimeUnit.NANOSECONDS)) {
-        say("pid %d did not stop in time: killed".formatted(process.pid()));
+        print("pid %d did not stop in time: killed".formatted(process.pid()));
         process.destroyForcibly();
       }
     } catch (InterruptedException e) {
@@ -195,7 +195,7 @@ final class LocalCluster {
     return String.format(Locale.ROOT, "%.1f s", (System.nanoTime() - since) / 1e9);
   }
 
-  private void say(String line) {
+  private void print(String line) {
     out.println(line);
     out.flush();
   }

@@ -39,7 +39,7 @@ public final class LocalCommand implements Callable<Integer> {
   private static final String EXPECT = "memdi.cluster.expect";
 
   /** The default of {@code memdi.cluster.expect}. With fewer nodes, they would wait for ever. */
-  private static final int USUAL_EXPECT = 3;
+  private static final int DEFAULT_EXPECT = 3;
 
   private final Class<?> mainClass;
 
@@ -134,7 +134,10 @@ public final class LocalCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     List<LocalNode> all = plan();
     PrintWriter err = spec.commandLine().getErr();
-    config.map(this::doubts).orElse(List.of()).forEach(doubt -> err.println("memdi: " + doubt));
+    config
+        .map(this::warnings)
+        .orElse(List.of())
+        .forEach(warning -> err.println("memdi: " + warning));
     List<String> taken = LocalNode.takenPorts(all);
     if (!taken.isEmpty()) {
       taken.forEach(problem -> err.println("memdi: " + problem));
@@ -153,8 +156,8 @@ public final class LocalCommand implements Callable<Integer> {
   }
 
   /** Checks the file here, so that an error is not reported only in the log of each node. */
-  private List<String> doubts(Path file) {
-    return NodeOptions.asUsageError(spec, () -> ConfigFile.doubts(file, ConfigFile.read(file)));
+  private List<String> warnings(Path file) {
+    return NodeOptions.asUsageError(spec, () -> ConfigFile.warnings(file, ConfigFile.read(file)));
   }
 
   private Path accessFiles() {
@@ -216,7 +219,7 @@ public final class LocalCommand implements Callable<Integer> {
     options.addAll(List.of("--resp", "127.0.0.1:" + (baseRespPort + index)));
     options.addAll(List.of("--cluster", "127.0.0.1:" + (baseClusterPort + index)));
     options.addAll(List.of("--seeds", seeds));
-    if (nodes < USUAL_EXPECT && settings.stream().noneMatch(set -> set.key().equals(EXPECT))) {
+    if (nodes < DEFAULT_EXPECT && settings.stream().noneMatch(set -> set.key().equals(EXPECT))) {
       options.addAll(List.of("--set", EXPECT + "=" + nodes));
     }
     boolean onDisk = !inMemory && durability.filter(Durability.MEMORY::equals).isEmpty();

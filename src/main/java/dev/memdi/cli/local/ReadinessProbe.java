@@ -15,7 +15,7 @@ record ReadinessProbe(boolean ready, String answer) {
 
   /** Sends {@code GET /health/ready} to the node at {@code url}. */
   static ReadinessProbe ask(URI url) {
-    return ask(url, ClusterCa.USUAL);
+    return ask(url, ClusterCa.SYSTEM);
   }
 
   static ReadinessProbe ask(URI url, ClusterCa ca) {

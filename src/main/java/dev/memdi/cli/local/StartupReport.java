@@ -11,18 +11,18 @@ import java.util.List;
 final class StartupReport {
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
-  private List<String> told = List.of();
-  private Duration toldAt = Duration.ZERO;
+  private List<String> printed = List.of();
+  private Duration printedAt = Duration.ZERO;
 
   /** The lines to print now, if any. */
   List<String> lines(Duration elapsed, List<String> answers) {
-    boolean isNew = !answers.equals(told);
-    Duration due = isNew ? toldAt.plus(PAUSE) : toldAt.multipliedBy(2);
+    boolean isNew = !answers.equals(printed);
+    Duration due = isNew ? printedAt.plus(PAUSE) : printedAt.multipliedBy(2);
     if (elapsed.compareTo(due) < 0) {
       return List.of();
     }
-    toldAt = elapsed;
-    told = List.copyOf(answers);
+    printedAt = elapsed;
+    printed = List.copyOf(answers);
     if (!isNew) {
       return List.of("no change after " + elapsed.toSeconds() + " s");
     }

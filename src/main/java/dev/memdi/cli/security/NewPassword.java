@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** Asks for a new password. It is never an option, since everyone can list those. */
 final class NewPassword {
-  private static final int LEAST_CHARACTERS = 8;
+  private static final int MIN_CHARACTERS = 8;
 
   private NewPassword() {}
 
@@ -50,8 +50,8 @@ final class NewPassword {
   }
 
   static String checked(String password) throws IOException {
-    if (password.length() < LEAST_CHARACTERS) {
-      throw new IOException("a password needs at least %d characters".formatted(LEAST_CHARACTERS));
+    if (password.length() < MIN_CHARACTERS) {
+      throw new IOException("a password needs at least %d characters".formatted(MIN_CHARACTERS));
     }
     Optional<String> flaw = Secrets.flaw(password);
     if (flaw.isPresent()) {

@@ -55,16 +55,16 @@ public final class ConfigFile {
   }
 
   /** Lists settings that have no effect but were probably meant to have one. */
-  public static List<String> doubts(Path file, Config read) {
+  public static List<String> warnings(Path file, Config read) {
     ConfigObject root = read.root();
-    List<String> doubts = new ArrayList<>(misread(file));
+    List<String> warnings = new ArrayList<>(misread(file));
     if (root.isEmpty()) {
-      doubts.add(file + " has no settings: all defaults apply");
+      warnings.add(file + " has no settings: all defaults apply");
     }
     ConfigObject sections = ConfigFactory.defaultReferenceUnresolved().getObject(SECTION);
     for (Map.Entry<String, ConfigValue> entry : root.entrySet()) {
       if (sections.containsKey(entry.getKey())) {
-        doubts.add(
+        warnings.add(
             "%s sets '%s', which memdi does not read: did you mean %s.%s?"
                 .formatted(
                     entry.getValue().origin().description(),
@@ -73,7 +73,7 @@ public final class ConfigFile {
                     entry.getKey()));
       }
     }
-    return doubts;
+    return warnings;
   }
 
   /** Reports text that HOCON's parser reads otherwise than an editor shows it. */

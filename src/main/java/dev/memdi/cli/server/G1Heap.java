@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
  * reads the limits for free heap again after each marking.
  */
 final class G1Heap implements IdleHeap.Heap {
-  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(20);
-  private static final String LEAST_FREE = "MinHeapFreeRatio";
-  private static final String MOST_FREE = "MaxHeapFreeRatio";
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(20);
+  private static final String MIN_FREE = "MinHeapFreeRatio";
+  private static final String MAX_FREE = "MaxHeapFreeRatio";
 
   private final HotSpotDiagnosticMXBean jvm;
   private final GarbageCollectorMXBean young;
@@ -47,11 +47,11 @@ final class G1Heap implements IdleHeap.Heap {
     ofThisProcess()
         .ifPresent(heap -> {
           IdleHeap idle = new IdleHeap(heap);
-          long between = BETWEEN_LOOKS.toSeconds();
+          long between = CHECK_INTERVAL.toSeconds();
           var _ =
               Executors.newSingleThreadScheduledExecutor(
                       Thread.ofPlatform().daemon().name("idle-heap").factory())
-                  .scheduleWithFixedDelay(idle::look, between, between, TimeUnit.SECONDS);
+                  .scheduleWithFixedDelay(idle::check, between, between, TimeUnit.SECONDS);
         });
   }
 
@@ -61,16 +61,16 @@ final class G1Heap implements IdleHeap.Heap {
   }
 
   @Override
-  public void giveBack() {
-    String least = jvm.getVMOption(LEAST_FREE).getValue();
-    String most = jvm.getVMOption(MOST_FREE).getValue();
-    jvm.setVMOption(LEAST_FREE, "5"); // the minimum first: it must not exceed the maximum
-    jvm.setVMOption(MOST_FREE, "15");
+  public void releaseMemory() {
+    String least = jvm.getVMOption(MIN_FREE).getValue();
+    String most = jvm.getVMOption(MAX_FREE).getValue();
+    jvm.setVMOption(MIN_FREE, "5"); // the minimum first: it must not exceed the maximum
+    jvm.setVMOption(MAX_FREE, "15");
     try {
       System.gc(); // returns after the marking, which resizes the heap
     } finally {
-      jvm.setVMOption(MOST_FREE, most);
-      jvm.setVMOption(LEAST_FREE, least);
+      jvm.setVMOption(MAX_FREE, most);
+      jvm.setVMOption(MIN_FREE, least);
     }
   }
 }

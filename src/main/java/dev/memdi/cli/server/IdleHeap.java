@@ -12,7 +12,7 @@ final class IdleHeap {
     long youngCollections();
 
     /** Collects garbage, and returns most of the free memory to the system. Slow. */
-    void giveBack();
+    void releaseMemory();
   }
 
   /** Heartbeats and timers alone cause a collection now and then. */
@@ -28,24 +28,24 @@ final class IdleHeap {
   private static final int LONG_ENOUGH = 3;
 
   private final Heap heap;
-  private int restful;
+  private int idleChecks;
   private long before;
-  private long atRest;
+  private long collectionsAtRelease;
 
   IdleHeap(Heap heap) {
     this.heap = heap;
     this.before = heap.youngCollections();
-    this.atRest = 0;
+    this.collectionsAtRelease = 0;
   }
 
   /** Checks whether the process is idle. Call it at regular intervals, on one thread. */
-  void look() {
+  void check() {
     long now = heap.youngCollections();
-    restful = now - before <= HARDLY_ANY ? restful + 1 : 0;
-    if (restful >= LONG_ENOUGH && now - atRest >= MANY) {
-      heap.giveBack();
+    idleChecks = now - before <= HARDLY_ANY ? idleChecks + 1 : 0;
+    if (idleChecks >= LONG_ENOUGH && now - collectionsAtRelease >= MANY) {
+      heap.releaseMemory();
       now = heap.youngCollections(); // includes the collections of giveBack
-      atRest = now;
+      collectionsAtRelease = now;
     }
     before = now;
   }

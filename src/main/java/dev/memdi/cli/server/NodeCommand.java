@@ -174,24 +174,24 @@ public final class NodeCommand implements Callable<Integer> {
     Config whole = NodeOptions.asUsageError(spec, () -> read(file));
     System.setProperty(
         NAME, NodeOptions.asUsageError(spec, () -> name(whole))); // the log prints it in every line
-    List<String> doubts =
-        file.map(read -> ConfigFile.doubts(config.orElseThrow(), read)).orElse(List.of());
+    List<String> warnings =
+        file.map(read -> ConfigFile.warnings(config.orElseThrow(), read)).orElse(List.of());
     if (checkOnly) {
-      check(whole, doubts);
+      check(whole, warnings);
       return 0;
     }
     Logger log = LoggerFactory.getLogger(NodeCommand.class); // before several threads need it
-    doubts.forEach(log::warn);
+    warnings.forEach(log::warn);
     start.start(whole);
     exposureWarning(whole).ifPresent(log::warn);
     G1Heap.watch();
     return 0;
   }
 
-  private void check(Config whole, List<String> doubts) {
+  private void check(Config whole, List<String> warnings) {
     PrintWriter out = spec.commandLine().getOut();
     Consumer<String> warn = warning -> out.println("warning: " + warning);
-    doubts.forEach(warn); // they may explain a problem
+    warnings.forEach(warn); // they may explain a problem
     check.run(whole).forEach(warn);
     exposureWarning(whole).ifPresent(warn);
     out.println("The configuration of node " + name(whole) + " is valid.");

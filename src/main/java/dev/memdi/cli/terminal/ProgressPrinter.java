@@ -8,22 +8,22 @@ public final class ProgressPrinter {
   private static final long EVERY_NANOS = 2_000_000_000L;
 
   private final PrintWriter out;
-  private long saidAt = System.nanoTime();
+  private long printedAt = System.nanoTime();
 
   public ProgressPrinter(PrintWriter out) {
     this.out = out;
   }
 
   /** Prints a line if the last one is more than two seconds old. */
-  public void at(String what) {
-    if (System.nanoTime() - saidAt > EVERY_NANOS) {
-      say(what);
+  public void update(String line) {
+    if (System.nanoTime() - printedAt > EVERY_NANOS) {
+      print(line);
     }
   }
 
-  public void say(String what) {
-    saidAt = System.nanoTime();
-    out.println(what);
+  public void print(String line) {
+    printedAt = System.nanoTime();
+    out.println(line);
     out.flush();
   }
 

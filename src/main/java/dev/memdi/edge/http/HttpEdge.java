@@ -104,7 +104,7 @@ public final class HttpEdge {
     AbsentNode absent = new AbsentNode();
     List<Route> routes = new ArrayList<>();
     routes.addAll(RegistryRoutes.routes());
-    routes.addAll(RegistryRoutes.routesOfItsOwn());
+    routes.addAll(RegistryRoutes.standaloneRoutes());
     routes.addAll(new ProbeRoutes(absent, meters).routes());
     LiveSettings fixed = LiveSettings.fixed(settings);
     UnguardedServices node = services(new Routers(List.of(absent)), absent, access, fixed);

@@ -191,7 +191,7 @@ class BackupRestoreTest {
   }
 
   @Test
-  void aCopyUnderWritesIsAPointInTimeOfEachShard() throws Exception {
+  void backupUnderWritesHasASnapshotOfEachShard() throws Exception {
     for (int pair = 0; pair < PAIRS; pair++) {
       submit(source, both(pair, 0));
     }
@@ -285,7 +285,7 @@ class BackupRestoreTest {
   }
 
   @Test
-  void aClusterThatHoldsKeysIsLeftAloneUnlessToldOtherwise() throws Exception {
+  void restoreIntoAClusterWithKeysNeedsIntoExisting() throws Exception {
     submit(source, Operation.Set.of(Key.utf8("k"), Bytes.utf8("of the backup")));
     submit(target, Operation.Set.of(Key.utf8("k"), Bytes.utf8("present")));
     Path file = directory.resolve("one");
@@ -319,7 +319,7 @@ class BackupRestoreTest {
   }
 
   @Test
-  void whatIsThereIsNotOverwrittenUnlessToldTo() throws Exception {
+  void existingFileIsReplacedOnlyWithOverwrite() throws Exception {
     Path file = Files.writeString(directory.resolve("there"), "precious");
     Ended refused = backup(file);
     assertThat(refused.code()).isEqualTo(1);

@@ -215,7 +215,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void aSettingIsChangedListedAndTakenBack() {
+  void settingIsChangedListedAndReset() {
     String timeout = "memdi.requests.timeout";
     assertThat(run(Ended.with(ALICE, new SettingCommands.Show()), last).out())
         .isEqualTo("No setting was changed for the cluster.\n");
@@ -267,7 +267,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void whatIsImpossibleIsExplained() {
+  void impossibleCommandsAreExplained() {
     for (Ended refused :
         List.of(
             run(Ended.with(ALICE, new ShardCommands.Move()), first, "7", "node-0", "node-1"),
@@ -293,7 +293,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void whoMayNotIsTold() {
+  void userWithoutTheRightGetsAdvice() {
     Map<String, String> bob = Map.of("MEMDI_USER", "bob", "MEMDI_SECRET", "b0b");
     assertThat(run(Ended.with(bob, new ShardCommands.Moves()), first).code()).isZero();
     assertThat(run(Ended.with(bob, new MembershipCommands.Remove()), first, "node-1").err())

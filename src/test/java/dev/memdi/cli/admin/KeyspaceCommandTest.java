@@ -62,7 +62,7 @@ class KeyspaceCommandTest {
         Stream.concat(Stream.of("--at", url), Stream.of(arguments)).toArray(String[]::new));
   }
 
-  private String orders(Object command, String... arguments) {
+  private String outputOf(Object command, String... arguments) {
     Ended ended = run(command, arguments);
     assertThat(ended.err()).isEmpty();
     assertThat(ended.code()).isZero();
@@ -70,30 +70,30 @@ class KeyspaceCommandTest {
   }
 
   private void create(String... arguments) {
-    assertThat(orders(new KeyspaceCommand.Create(), arguments))
+    assertThat(outputOf(new KeyspaceCommand.Create(), arguments))
         .isEqualTo("keyspace %s is created\n".formatted(arguments[0]));
   }
 
   private void assertQuota(String name, String expected) {
-    assertThat(orders(new KeyspaceCommand.Limit(), name))
+    assertThat(outputOf(new KeyspaceCommand.Limit(), name))
         .isEqualTo("keyspace %s has %s\n".formatted(name, expected));
   }
 
   private void drop(String name) {
-    assertThat(orders(new KeyspaceCommand.Drop(), name, "--yes"))
+    assertThat(outputOf(new KeyspaceCommand.Drop(), name, "--yes"))
         .isEqualTo("keyspace %s is dropped\n".formatted(name));
   }
 
   @Test
-  void theListShowsWhatWasOrdered() throws Exception {
+  void listShowsCreatedKeyspacesAndQuotas() throws Exception {
     create("carts", "--shards", "2", "--ack", "leader", "--read", "local", "--bytes", "1MiB");
     Await.until(
         "the sizes, which leaders report",
         () -> {
-          String list = orders(new KeyspaceCommand.ListAll());
+          String list = outputOf(new KeyspaceCommand.ListAll());
           return Await.unless(list.matches("(?s).*carts .* 0     0 B\n.*"), list);
         });
-    assertThat(orders(new KeyspaceCommand.ListAll()))
+    assertThat(outputOf(new KeyspaceCommand.ListAll()))
         .isEqualTo(
             """
             KEYSPACE  MODE        SHARDS  COPIES  DURABILITY  ACK     READ          MERGE  QUOTA    KEYS  SIZE
@@ -103,15 +103,16 @@ class KeyspaceCommandTest {
             """);
 
     assertThat(
-            orders(new KeyspaceCommand.Limit(), "carts", "--keys", "9", "--writes-per-second", "5"))
+            outputOf(
+                new KeyspaceCommand.Limit(), "carts", "--keys", "9", "--writes-per-second", "5"))
         .isEqualTo("keyspace carts has a quota of 9 keys, 5 writes per second\n");
     assertQuota("carts", "a quota of 9 keys, 5 writes/s");
     String limits = "keyspace carts has a quota of 9 keys, 5 writes/s\n";
-    assertThat(orders(new KeyspaceCommand.Limit(), "carts"))
+    assertThat(outputOf(new KeyspaceCommand.Limit(), "carts"))
         .as("it is only shown")
         .isEqualTo(limits);
 
-    assertThat(orders(new KeyspaceCommand.Limit(), "carts", "--none"))
+    assertThat(outputOf(new KeyspaceCommand.Limit(), "carts", "--none"))
         .isEqualTo("keyspace carts has no quota\n");
     assertQuota("carts", "no quota");
     drop("carts");
@@ -120,10 +121,10 @@ class KeyspaceCommandTest {
   @Test
   void aLeaderlessKeyspaceHasSettingsOfItsOwn() {
     create("notes", "--mode", "leaderless", "--copies", "2", "--merge", "siblings", "--ack", "one");
-    assertThat(orders(new KeyspaceCommand.ListAll()))
+    assertThat(outputOf(new KeyspaceCommand.ListAll()))
         .containsPattern("notes +leaderless +- +2 +memory +one +one +siblings +- +0 +0 B\n");
     assertThat(
-            orders(
+            outputOf(
                 new KeyspaceCommand.Create(),
                 "notes",
                 "--mode=leaderless",
@@ -162,7 +163,7 @@ class KeyspaceCommandTest {
                 .toArray(String[]::new));
     assertThat(ended.code()).isNotZero();
     assertThat(ended.err()).contains(why);
-    assertThat(orders(new KeyspaceCommand.ListAll())).doesNotContain("wrong");
+    assertThat(outputOf(new KeyspaceCommand.ListAll())).doesNotContain("wrong");
   }
 
   @ParameterizedTest
@@ -173,7 +174,7 @@ class KeyspaceCommandTest {
   }
 
   @Test
-  void whatIsImpossibleIsSaid() {
+  void impossibleCommandsAreExplained() {
     assertThat(run(new KeyspaceCommand.Drop(), "default", "--yes"))
         .satisfies(ended -> assertThat(ended.code()).isEqualTo(1))
         .satisfies(ended -> assertThat(ended.err()).contains("is in memdi.keyspaces"));

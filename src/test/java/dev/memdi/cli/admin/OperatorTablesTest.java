@@ -58,7 +58,7 @@ class OperatorTablesTest {
   }
 
   @Test
-  void shardsSayWhereTheyMoveAndWhy() throws IOException {
+  void shardsTableShowsWhereTheyMoveAndWhy() throws IOException {
     TextTable table =
         ShardCommands.Shards.table(ClusterCommand.parse(PLACEMENT, PlacementJson.class));
 
@@ -69,9 +69,9 @@ class OperatorTablesTest {
   @Test
   void internalKeyspaceIsExplainedWhereItExists() throws IOException {
     StringWriter out = new StringWriter();
-    ShardCommands.Shards.explainReferee(shardOf("default"), new PrintWriter(out));
+    ShardCommands.Shards.explainSequencer(shardOf("default"), new PrintWriter(out));
     assertThat(out.toString()).isEmpty();
-    ShardCommands.Shards.explainReferee(shardOf(".referee"), new PrintWriter(out));
+    ShardCommands.Shards.explainSequencer(shardOf(".referee"), new PrintWriter(out));
     assertThat(out.toString()).contains("internal keyspace .referee", "conditional writes");
   }
 

@@ -83,11 +83,11 @@ class RevisionsAcrossLivesTest {
   @ParameterizedTest
   @ValueSource(strings = {"leader", "leaderless"})
   void revisionsGrowAndTokenGetsGapInKeyspaceThatIsCreatedAgain(String mode) throws Exception {
-    order(new KeyspaceCommand.Create(), mode, "--mode", mode);
+    succeed(new KeyspaceCommand.Create(), mode, "--mode", mode);
     String token = firstLine("keyspace=" + mode, "id: ");
     long before = write(mode);
-    order(new KeyspaceCommand.Drop(), mode, "--yes");
-    order(new KeyspaceCommand.Create(), mode, "--mode", mode);
+    succeed(new KeyspaceCommand.Drop(), mode, "--yes");
+    succeed(new KeyspaceCommand.Create(), mode, "--mode", mode);
     firstLine("keyspace=" + mode, "id: "); // a leaderless keyspace notes changes from now on
 
     assertThat(write(mode)).isGreaterThan(before);
@@ -107,19 +107,19 @@ class RevisionsAcrossLivesTest {
       }
       backup.finish();
     }
-    order(new KeyspaceCommand.Create(), "locks", "--shards", "3");
+    succeed(new KeyspaceCommand.Create(), "locks", "--shards", "3");
 
     Ended restore = Ended.run(new RestoreCommand(), "--to", url, file.toString());
 
     assertThat(restore.complaints()).isEmpty();
     long restored = write("locks");
     assertThat(restored).isGreaterThan(ahead);
-    order(new KeyspaceCommand.Drop(), "locks", "--yes");
-    order(new KeyspaceCommand.Create(), "locks", "--shards", "1");
+    succeed(new KeyspaceCommand.Drop(), "locks", "--yes");
+    succeed(new KeyspaceCommand.Create(), "locks", "--shards", "1");
     assertThat(write("locks")).isGreaterThan(restored);
   }
 
-  private void order(Object command, String... arguments) {
+  private void succeed(Object command, String... arguments) {
     Stream<String> all = Stream.concat(Stream.of("--at", url), Stream.of(arguments));
     Ended ended = Ended.run(command, all.toArray(String[]::new));
     assertThat(ended.code()).as(ended.err()).isZero();

@@ -80,7 +80,7 @@ class BackupFileTest {
   }
 
   @Test
-  void whatIsWrittenIsRead() throws IOException {
+  void writtenBackupIsReadBack() throws IOException {
     Path file = sample();
     assertThat(keys(file))
         .containsExactly(
@@ -109,7 +109,7 @@ class BackupFileTest {
   }
 
   @Test
-  void itIsToldWhoseTheKeysAre() throws IOException {
+  void visitorGetsTheKeyspaceOfEachPage() throws IOException {
     List<String> places = new ArrayList<>();
     BackupReader.read(
         sample(),
@@ -120,7 +120,7 @@ class BackupFileTest {
   }
 
   @Test
-  void thoseOfTheFirstVersionAreRead() throws IOException {
+  void backupsOfFormatVersionOneAreRead() throws IOException {
     String golden = Files.readString(FOLDER.resolve("golden-backup-1.txt")).strip();
     Path file = file(HexFormat.of().parseHex(golden));
     assertThat(keys(file)).isEqualTo(keys(sample()));
@@ -129,13 +129,13 @@ class BackupFileTest {
   }
 
   @Test
-  void itIsReadAsEver() throws IOException {
+  void goldenBackupIsRead() throws IOException {
     byte[] golden = HexFormat.of().parseHex(Files.readString(GOLDEN).strip());
     assertThat(keys(file(golden))).isEqualTo(keys(sample()));
   }
 
   @Test
-  void itIsWrittenAsEver() throws IOException {
+  void writtenBackupHasTheGoldenBytes() throws IOException {
     assertThat(HexFormat.of().formatHex(Files.readAllBytes(sample())))
         .isEqualTo(Files.readString(GOLDEN).strip());
   }
@@ -162,7 +162,7 @@ class BackupFileTest {
   }
 
   @Test
-  void aShardThatIsBegunAnewLeavesNoTrace() throws IOException {
+  void restartedShardLeavesNoTrace() throws IOException {
     Path file = directory.resolve("again.backup");
     try (BackupWriter writer = BackupWriter.create(file, HEADER)) {
       writer.beginShard(new Part.Shard(0, 5, 1));
@@ -183,7 +183,7 @@ class BackupFileTest {
   }
 
   @Test
-  void whereverItIsCutItIsNoticed() throws IOException {
+  void truncationAtAnyByteIsNoticed() throws IOException {
     byte[] whole = Files.readAllBytes(sample());
     for (int length = 0; length < whole.length; length++) {
       Path cut = file(Arrays.copyOf(whole, length));
@@ -209,7 +209,7 @@ class BackupFileTest {
   }
 
   @Test
-  void whatFollowsTheEndIsNoticed() throws IOException {
+  void dataAfterTheEndIsNoticed() throws IOException {
     byte[] whole = Files.readAllBytes(sample());
     Path longer = file(Arrays.copyOf(whole, whole.length + 1));
     assertThatThrownBy(() -> keys(longer)).hasMessageContaining("there is data after its end");
@@ -237,7 +237,7 @@ class BackupFileTest {
   }
 
   @Test
-  void whereNothingCanBeWrittenIsSaid() {
+  void unwritableTargetIsReported() {
     Path nowhere = directory.resolve("none/such.backup");
     assertThatThrownBy(() -> BackupWriter.create(nowhere, HEADER))
         .isInstanceOf(IOException.class)
@@ -248,7 +248,7 @@ class BackupFileTest {
   }
 
   @Test
-  void aLinkStaysAndWhatItLeadsToIsReplaced() throws IOException {
+  void linkStaysAndItsTargetIsReplaced() throws IOException {
     Path real = Files.writeString(directory.resolve("real.backup"), "older");
     Path link = Files.createSymbolicLink(directory.resolve("latest"), Path.of("real.backup"));
 
@@ -261,7 +261,7 @@ class BackupFileTest {
   }
 
   @Test
-  void whatCameMeanwhileIsNotReplacedEither() throws Exception {
+  void targetIsCheckedAgainAtTheEnd() throws Exception {
     Path file = directory.resolve("late.backup");
     try (BackupWriter writer = BackupWriter.create(file, HEADER)) {
       Files.createDirectory(file);

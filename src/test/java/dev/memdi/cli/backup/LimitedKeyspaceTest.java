@@ -33,7 +33,7 @@ class LimitedKeyspaceTest {
   private final HttpClient http = HttpClient.newHttpClient();
   private String url = "";
 
-  private void order(Object command, String... arguments) {
+  private void succeed(Object command, String... arguments) {
     Ended ended =
         Ended.run(
             command,
@@ -42,7 +42,7 @@ class LimitedKeyspaceTest {
   }
 
   private void create(String name) {
-    order(
+    succeed(
         Ended.with(ALICE, new KeyspaceCommand.Create()),
         name,
         "--mode=leaderless",
@@ -82,7 +82,7 @@ class LimitedKeyspaceTest {
       String file = folder.resolve("backup").toString();
       Ended backup = Ended.run(Ended.with(ALICE, new BackupCommand()), "--from", url, file);
       assertThat(backup.out()).as(backup.err()).contains("1 key of 1 shard and 32 partitions");
-      order(Ended.with(ALICE, new KeyspaceCommand.Drop()), "carts", "--yes");
+      succeed(Ended.with(ALICE, new KeyspaceCommand.Drop()), "carts", "--yes");
       assertThat(ask("GET", "b:1", "carts").body()).contains("there is no keyspace 'carts'");
       Ended refused = Ended.run(Ended.with(ALICE, new RestoreCommand()), "--to", url, file);
       assertThat(refused.err()).contains("has no keyspace carts: nothing was written");

@@ -86,7 +86,7 @@ class NodeSignInTest {
   }
 
   @Test
-  void whoIsRefusedIsToldWhatToDo() {
+  void refusedUserGetsAdvice() {
     Ended nobody = backup(url, Map.of());
     assertThat(nobody.code()).isEqualTo(1);
     assertThat(nobody.err()).contains(url).contains("set MEMDI_USER and MEMDI_SECRET");
@@ -101,7 +101,7 @@ class NodeSignInTest {
   }
 
   @Test
-  void halfAUserIsExplained() {
+  void incompleteCredentialsAreExplained() {
     for (Ended noSecret :
         List.of(backup(url, Map.of("MEMDI_USER", "shop")), backup(urlOf("shop"), Map.of()))) {
       assertThat(noSecret.code()).isEqualTo(2);
@@ -126,7 +126,7 @@ class NodeSignInTest {
   /** Java reports these in another way than the answers to requests without a body. */
   @Test
   void aWriteThatIsRefusedIsExplainedToo() {
-    NodeClient client = new NodeClient(List.of(URI.create(url)), NodeSignIn.NONE, ClusterCa.USUAL);
+    NodeClient client = new NodeClient(List.of(URI.create(url)), NodeSignIn.NONE, ClusterCa.SYSTEM);
     Result.Entry entry =
         new Result.Entry(Key.utf8("k"), Bytes.utf8("v"), new Revision(1), Optional.empty());
     for (List<Result.Entry> entries : List.of(List.of(entry), List.of(entry, entry))) {

@@ -68,7 +68,7 @@ class NodeUrlTest {
         "http://my_memdi_1:3001/kv",
         "ftp://my_memdi_1",
       })
-  void whatIsNoAddressIsExplained(String text) {
+  void invalidAddressIsExplained(String text) {
     assertThatThrownBy(() -> NodeUrl.of(text, "--from", spec))
         .isInstanceOf(ParameterException.class)
         .hasMessageContaining("--from " + text + ": expected the address of a node");

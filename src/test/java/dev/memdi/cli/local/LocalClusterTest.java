@@ -45,8 +45,7 @@ class LocalClusterTest {
 
   @ParameterizedTest
   @CsvSource({"exit 0, 0", "kill -9 $$, 137"})
-  void saysWhenAllAreReadyAndSucceedsOnlyIfTheyEndInOrder(String end, int exitCode)
-      throws Exception {
+  void reportsReadinessAndSucceedsOnlyIfNodesEndCleanly(String end, int exitCode) throws Exception {
     HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 1);
     http.createContext(
         "/health/ready",

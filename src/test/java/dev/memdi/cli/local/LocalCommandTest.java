@@ -56,7 +56,7 @@ class LocalCommandTest {
   }
 
   @Test
-  void nothingIsOnDiskIfNothingShallBe() {
+  void inMemoryClusterHasNoDataDirectory() {
     assertThat(plan("--in-memory").getFirst().options()).doesNotContain("--data");
   }
 
@@ -92,7 +92,7 @@ class LocalCommandTest {
   }
 
   @Test
-  void aTakenPortIsToldBeforeAnythingIsStarted() throws Exception {
+  void takenPortIsReportedBeforeAnyNodeStarts() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
       int elsewhere = port > 30000 ? 2000 : 40000;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class StartupReportTest {
   @Test
-  void whatIsTheSameIsSaidOnce() {
+  void unchangedAnswersArePrintedOnce() {
     StartupReport start = new StartupReport();
     List<String> said = new ArrayList<>();
 

@@ -92,7 +92,7 @@ class UserCommandTest {
   }
 
   @Test
-  void whatPeopleWroteStays() throws IOException {
+  void handWrittenPartsOfTheFileStay() throws IOException {
     String written =
         """
         # our roles

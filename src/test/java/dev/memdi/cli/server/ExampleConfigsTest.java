@@ -43,7 +43,7 @@ class ExampleConfigsTest {
 
   /** An upgrade replaces these files, also in a cluster that has grown from one node. */
   @Test
-  void nodesThatAreAddedToASingleOneGetCopies() {
+  void nodesAddedToASingleOneGetReplicas() {
     for (String file : List.of("conf/single-node.conf", "src/packaging/deb/memdi.conf")) {
       assertStartsWell(Path.of(file));
       assertThat(read(Path.of(file)).cluster().replicas()).as(file).isEqualTo(3);

@@ -23,7 +23,7 @@ class IdleHeapTest {
     }
 
     @Override
-    public void giveBack() {
+    public void releaseMemory() {
       givenBack++;
       collections++;
     }
@@ -34,11 +34,11 @@ class IdleHeapTest {
 
   private void lookAfter(int collections) {
     heap.collections += collections;
-    idle.look();
+    idle.check();
   }
 
   @Test
-  void givesBackOnceWhenABusyTimeIsOver() {
+  void releasesMemoryOnceAfterLoadEnds() {
     lookAfter(20);
     lookAfter(20);
     assertThat(heap.givenBack).as("while it is busy").isZero();
@@ -56,7 +56,7 @@ class IdleHeapTest {
   }
 
   @Test
-  void givesBackAgainAfterTheNextBusyTime() {
+  void releasesMemoryAgainAfterTheNextLoad() {
     for (int times = 0; times < 2; times++) {
       lookAfter(20);
       lookAfter(0);
@@ -68,7 +68,7 @@ class IdleHeapTest {
   }
 
   @Test
-  void burstsWithPausesBetweenThemAreNoRest() {
+  void pausesBetweenBurstsDoNotCountAsIdle() {
     for (int times = 0; times < 10; times++) {
       lookAfter(20);
       lookAfter(0);
@@ -79,7 +79,7 @@ class IdleHeapTest {
   }
 
   @Test
-  void beatsAloneDoNotMakeItCollect() {
+  void heartbeatsAloneDoNotCauseACollection() {
     for (int i = 0; i < 14; i++) {
       lookAfter(i % 2);
     }
@@ -125,7 +125,7 @@ class IdleHeapTest {
       long before = Runtime.getRuntime().totalMemory();
       System.out.print("ratios " + ratios(jvm));
       for (int looks = 0; looks < 4; looks++) {
-        idle.look(); // it has been busy, and is not any more
+        idle.check(); // it has been busy, and is not any more
       }
       System.out.println(", then " + ratios(jvm));
       System.out.println("less: " + (Runtime.getRuntime().totalMemory() < before));

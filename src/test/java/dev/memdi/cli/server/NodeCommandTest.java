@@ -106,7 +106,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void anOptionGoesBeforeTheFileAndTheFileBeforeTheDefault() throws Exception {
+  void optionOverridesFileAndFileOverridesDefault() throws Exception {
     Path file = directory.resolve("node.conf");
     Files.writeString(
         file,
@@ -138,7 +138,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void whatIsWrongIsSaidWithTheOptionThatSaidIt() {
+  void errorNamesTheOptionThatCausedIt() {
     assertThat(refuse("--http=4001")).contains("--http 4001: expected HOST:PORT");
     assertThat(refuse("--config=" + directory.resolve("none.conf"))).contains("none.conf");
     assertThat(refuse("--set=memdi.cluster.expect=${nothing}"))
@@ -160,7 +160,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void aFileThatCanNotBeReadIsSaidToBeSoInALine() throws Exception {
+  void unreadableFileIsReportedInOneLine() throws Exception {
     Path utf16 = directory.resolve("utf-16.conf");
     Files.write(utf16, "\ufeffmemdi.node.name = a".getBytes(StandardCharsets.UTF_16LE));
 
@@ -180,31 +180,31 @@ class NodeCommandTest {
   }
 
   @Test
-  void whatAFileSaysToNobodyIsDoubted() {
+  void settingsWithoutEffectCauseAWarning() {
     String where = "String: 1";
 
-    assertThat(doubts("")).containsExactly("a.conf has no settings: all defaults apply");
-    assertThat(doubts("node.name = a"))
+    assertThat(warnings("")).containsExactly("a.conf has no settings: all defaults apply");
+    assertThat(warnings("node.name = a"))
         .containsExactly(
             where + " sets 'node', which memdi does not read: did you mean memdi.node?");
-    assertThat(doubts("mine = 1, memdi.node.name = ${mine}")).isEmpty();
+    assertThat(warnings("mine = 1, memdi.node.name = ${mine}")).isEmpty();
   }
 
   @Test
-  void aFileInAnotherEncodingIsReadAndDoubted() throws Exception {
+  void fileInAnotherEncodingIsReadWithAWarning() throws Exception {
     Path latin = directory.resolve("latin-1.conf");
     Files.write(latin, "memdi {\n# für\n}".getBytes(StandardCharsets.ISO_8859_1));
     Path utf8 = Files.writeString(directory.resolve("utf-8.conf"), "memdi {\n# für\n}");
 
-    assertThat(ConfigFile.doubts(latin, ConfigFile.read(latin)))
+    assertThat(ConfigFile.warnings(latin, ConfigFile.read(latin)))
         .containsExactly(latin + ": line 2 is not valid UTF-8; save the file as UTF-8");
-    assertThat(ConfigFile.doubts(utf8, ConfigFile.read(utf8))).isEmpty();
+    assertThat(ConfigFile.warnings(utf8, ConfigFile.read(utf8))).isEmpty();
     Path mac = Files.writeString(directory.resolve("cr.conf"), "memdi {}\r# a\rmemdi.b = 1\r");
-    assertThat(ConfigFile.doubts(mac, ConfigFile.read(mac)).getFirst()).contains("CR only");
+    assertThat(ConfigFile.warnings(mac, ConfigFile.read(mac)).getFirst()).contains("CR only");
   }
 
-  private static List<String> doubts(String text) {
-    return ConfigFile.doubts(Path.of("a.conf"), ConfigFactory.parseString(text));
+  private static List<String> warnings(String text) {
+    return ConfigFile.warnings(Path.of("a.conf"), ConfigFactory.parseString(text));
   }
 
   private Config start(String... options) {

@@ -34,7 +34,7 @@ public final class RegistryRoutes {
   }
 
   /** Those of a registry that runs by itself. */
-  public static List<Route> routesOfItsOwn() {
+  public static List<Route> standaloneRoutes() {
     return at("/");
   }
 

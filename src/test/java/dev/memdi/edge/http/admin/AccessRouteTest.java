@@ -41,7 +41,7 @@ class AccessRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void whoHasNotSignedInLearnsWhatEverybodyMayDo() {
+  void anonymousClientGetsTheRightsOfEverybody() {
     access.withAnonymous("read");
     assertThat(get("/access/me").is(200).text()).startsWith("{\"user\":null,").contains("[\"\"]");
   }

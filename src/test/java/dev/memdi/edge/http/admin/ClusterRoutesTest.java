@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class ClusterRoutesTest extends HttpEdgeFixture {
 
   @Test
-  void theStatusTellsOfThisNode() {
+  void statusDescribesThisNode() {
     get("/status")
         .isJson(
             200,
@@ -39,7 +39,7 @@ class ClusterRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void eachNodeTellsWhatItDoes() {
+  void loadHasEachNode() {
     get("/cluster/load")
         .isJson(
             200,
@@ -52,7 +52,7 @@ class ClusterRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void whatWasLostIsListedAndWhoDidNotAnswerIsNamed() {
+  void lostWritesAndSilentNodesAreListed() {
     get("/cluster/losses")
         .isJson(
             200,
@@ -67,7 +67,7 @@ class ClusterRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aReplicaIsMovedAndTheMoveTakenBack() {
+  void replicaIsMovedAndTheMoveCancelled() {
     post("/cluster/moves?shard=0&from=n1&to=n2:25521", "")
         .isJson(202, "{\"message\":\"shard 0 moves from n1 to n2:25521\"}");
     get("/cluster/moves")
@@ -117,7 +117,7 @@ class ClusterRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void theShardOfAKeyIsTold() {
+  void shardOfAKeyIsReturned() {
     get("/cluster/shards?key=%7Bc%7Dat")
         .isJson(
             200,
@@ -133,7 +133,7 @@ class ClusterRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void leadershipIsHandedOver() {
+  void leadershipIsTransferred() {
     post("/cluster/shards/0/leader?node=n1", "")
         .isJson(202, "{\"message\":\"n1 already leads shard 0\"}");
     post("/cluster/shards/9/leader?node=n1", "")
@@ -160,7 +160,7 @@ class ClusterRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aClusterThatDoesNotAnswerIsSaidNotTo() {
+  void unresponsiveClusterIsReported() {
     administration.silent = true;
     get("/status?timeout=1ms").isProblem(503, "unavailable", "refused", "not within 1ms");
     get("/cluster")
@@ -184,7 +184,7 @@ class ClusterRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void theMetricsTellOfRequestsByRouteAndOutcome() {
+  void metricsCountRequestsByRouteAndOutcome() {
     put("/kv/a", "1").is(201);
     put("/kv/a", "1", "If-None-Match", "*").is(412);
     get("/nowhere").is(404);

@@ -40,7 +40,7 @@ class KeyspaceRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void whereARequestSaysNothingItsKeyspaceDoes() {
+  void requestHasTheDefaultsOfItsKeyspace() {
     put("/kv/a?keyspace=cache", "1").is(201);
     assertThat(cache.lastRequest().ack()).isEqualTo(Ack.LEADER);
     get("/kv/a?keyspace=cache").is(200);
@@ -69,7 +69,7 @@ class KeyspaceRoutesTest extends HttpEdgeFixture {
     "GET, /get/a",
     "GET, /cluster/shards"
   })
-  void oneThatThereIsNotIsNamed(String method, String path) {
+  void unknownKeyspaceIsNamed(String method, String path) {
     Answer answer =
         send(method, path + "?keyspace=cahce" + (path.endsWith("shards") ? "&key=a" : ""), "");
 

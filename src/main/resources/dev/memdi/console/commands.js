@@ -11,7 +11,7 @@ const showObstacles = list(byId('obstacles'), () => {
 });
 
 export const lead = (shard, node) =>
-  order({
+  submit({
     title: `Let ${node} lead shard ${shard}?`,
     text: 'The change takes a moment, in which requests to this shard wait.',
     action: 'Hand over',
@@ -20,7 +20,7 @@ export const lead = (shard, node) =>
   });
 
 export const stop = (node) =>
-  order({
+  submit({
     title: `Stop ${node}?`,
     text:
       'Other nodes lead its shards first. Then its process ends. It keeps its place in the ' +
@@ -31,7 +31,7 @@ export const stop = (node) =>
   });
 
 export const remove = (node) =>
-  order({
+  submit({
     title: `Remove ${node} from the cluster?`,
     text: 'Its copies move to other nodes, as far as these have room. Then its process ends for good.',
     action: 'Remove',
@@ -41,7 +41,7 @@ export const remove = (node) =>
     insist: `memdi remove ${node} --gone`,
   });
 
-async function order({ method, path, insist, ...question }) {
+async function submit({ method, path, insist, ...question }) {
   if (!(await confirmed(question))) {
     return;
   }
