@@ -41,9 +41,9 @@ class WarmUpIT {
     start(temporary);
 
     assertThat(log()).contains("warming up for 1000 ms", "warmed up after");
-    assertThat(log()).doesNotContain("rehearsal-");
+    assertThat(log()).doesNotContain("training-");
     assertThat(get("/kv")).doesNotContain("key:", "page-");
-    assertThat(temporary).isDirectoryNotContaining("glob:**memdi-rehearsal*");
+    assertThat(temporary).isDirectoryNotContaining("glob:**memdi-training*");
   }
 
   @Test

@@ -1,21 +1,15 @@
 /**
- * The subcommands of {@code memdi}: they start nodes, run local clusters, operate clusters, and
- * make backups.
+ * The subcommands of {@code memdi}. This package has only {@code help} and {@code version}.
  *
  * <pre>
- *   memdi node    options, file, system properties ─ NodeOptions ─► Config ─► the code that starts a node
- *                 when the node is idle, IdleHeap returns unused memory to the system (G1Heap)
- *   memdi local   LocalCommand ─► LocalCluster ─ child processes "memdi node …" ─ one log file each
- *                                     │  └─ ReadinessProbe polls /health/ready of each
- *                                     └─ stops all nodes when it is stopped; a child stops by
- *                                        itself when its parent has died (ParentWatch)
- *   memdi cli     CliCommand, or Repl ─ CommandWords ─► a KeyCommand ─► NodeClient ─► a node
- *                 TerminalText escapes what is printed
- *   memdi log     LogCommand ─► node.LogInspection, which reads a node's data directory
- *   memdi backup  BackupCommand ◄─ NodeClient ◄─ a node, shard by shard;  ─► backup.BackupWriter ─► file
- *   memdi restore RestoreCommand ◄─ backup.BackupReader ◄─ file;  ─► NodeClient ─► a node, burst by burst
- *   memdi nodes, shards, moves, move, drain, remove, operations, set, settings
- *           ClusterCommand ─► NodeClient ─► a node;  its answer as a TextTable, or as it is
+ *   server    memdi node, registry, log   options and files ─ NodeOptions ─► Config ─► a node
+ *   local     memdi local, rehearse       child processes, or the nodes of a training run
+ *   admin     memdi status, drain, …      ClusterCommand ─► NodeClient ─► a node's admin routes
+ *   keys      memdi cli                   CliCommand or Repl ─► a KeyCommand ─► NodeClient
+ *   backup    memdi backup, restore       NodeClient ◄─► BackupWriter, BackupReader ◄─► a file
+ *   security  memdi certs, user           files on this machine
+ *   client    the HTTP client of these commands, and their base class
+ *   terminal  tables, confirmations and escaped text
  * </pre>
  *
  * Exit codes: 0 success, 1 failure, 2 an error in the command line or the configuration.

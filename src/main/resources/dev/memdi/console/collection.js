@@ -25,7 +25,7 @@ const value = byId('element-value');
 const ttl = byId('collection-ttl');
 const news = byId('collection-news');
 
-/** What was typed and not saved, by key. */
+/** Unsaved drafts, by key. */
 const drafts = new Map();
 
 let open; // {keyspace, key, back, type, starts, next, isChanging}
@@ -166,7 +166,7 @@ async function edit(field) {
 
 async function remove(one) {
   const asked = open;
-  const text = `Remove the ${WORDS[asked.type]} ${label(one.name)}? This can't be taken back.`;
+  const text = `Remove the ${WORDS[asked.type]} ${label(one.name)}? This can't be undone.`;
   if ((await confirmed({ title: 'Remove', text, action: 'Remove' })) && asked === open) {
     change('Removed.', () => removeElement(asked, asked.type, one));
   }
@@ -221,7 +221,7 @@ byId('collection-tools').addEventListener('submit', (event) => {
 
 byId('collection-delete').addEventListener('click', async () => {
   const asked = open;
-  const text = `Delete the key ${label(asked.key)} with all that it holds? This can't be taken back.`;
+  const text = `Delete the key ${label(asked.key)} with all that it holds? This can't be undone.`;
   if ((await confirmed({ title: 'Delete', text, action: 'Delete' })) && asked === open) {
     change('', async () => {
       await deleteAll(asked);

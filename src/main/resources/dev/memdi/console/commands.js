@@ -1,4 +1,4 @@
-// What operators tell the cluster to do. Each order is confirmed, and its answer shown.
+// Operators' commands. The page asks for confirmation, and shows the response.
 
 import { json } from './api.js';
 import { confirmed } from './dialog.js';
@@ -14,7 +14,7 @@ export const lead = (shard, node) =>
   submit({
     title: `Let ${node} lead shard ${shard}?`,
     text: 'The change takes a moment, in which requests to this shard wait.',
-    action: 'Hand over',
+    action: 'Transfer',
     method: 'POST',
     path: `cluster/shards/${shard}/leader?node=${encode(node)}`,
   });
@@ -33,7 +33,7 @@ export const stop = (node) =>
 export const remove = (node) =>
   submit({
     title: `Remove ${node} from the cluster?`,
-    text: 'Its copies move to other nodes, as far as these have room. Then its process ends for good.',
+    text: 'Its replicas move to other nodes, if these have room. Then its process ends for good.',
     action: 'Remove',
     mustType: node,
     method: 'DELETE',
@@ -50,7 +50,7 @@ async function submit({ method, path, insist, ...question }) {
     const { message, obstacles } = await json(path, { method, patience: 60_000 });
     report(`${message}.`, obstacles);
   } catch ({ message, fields }) {
-    // what the request would need is a decision that takes more than a click
+    // declaring a node gone is too dangerous for a click
     const text = message.replace('repeat the request with gone=true', `use the command ${insist}`);
     report(fields?.outcome === 'refused' ? `Not done: ${text}` : `It may have been done: ${text}`);
   }

@@ -1,4 +1,4 @@
-// Asks before something is done that can't be taken back.
+// Asks before something is done that can't be undone.
 
 import { byId, say } from './dom.js';
 

@@ -1,4 +1,4 @@
-// The form beside the list: one key, with its value and the time that it still lives.
+// The form beside the list: one key, with its value and its TTL.
 
 import { address } from './api.js';
 import { hideCollection, showCollection } from './collection.js';
@@ -18,7 +18,7 @@ const ttl = byId('ttl');
 const type = byId('type');
 const first = byId('first'); // the first field or member of a new hash or set
 
-/** What was typed and not saved, by key; it is there again when the key is opened again. */
+/** Unsaved drafts, by key; it is there again when the key is opened again. */
 const drafts = new Map();
 
 let open; // {keyspace, key, back, isChanging}
@@ -245,7 +245,7 @@ form.addEventListener('submit', (event) => {
 byId('delete').addEventListener('click', async () => {
   const asked = open;
   const { revision } = stored; // the form goes on behind the dialog
-  const text = `Delete the key ${label(asked.key)}? This can't be taken back.`;
+  const text = `Delete the key ${label(asked.key)}? This can't be undone.`;
   if (!(await confirmed({ title: 'Delete', text, action: 'Delete' }))) {
     return;
   }

@@ -7,7 +7,7 @@ import { SEPARATOR, nameOf } from './names.js';
 const ROWS = 50;
 const REQUESTS = 25; // for one page, however many keys the folders have
 
-/** Is greater than all keys of a folder that people may have. */
+/** Sorts after all keys that a folder is likely to have. */
 const AFTER_FOLDER = '%FF'.repeat(8);
 
 /**

@@ -47,7 +47,7 @@ export function closeKeys() {
   timer = undefined;
 }
 
-/** Each change below the folder leads to a new look, which is cheaper than to follow them all. */
+/** Any change below the folder reloads the list, which is cheaper than applying each one. */
 function listen() {
   closeKeys();
   const { keyspace, folder } = shown;

@@ -1,4 +1,4 @@
-// Keyspaces without leaders: each node has all their keys.
+// Leaderless keyspaces, with their size on this node.
 
 import { byId, element, list, say } from './dom.js';
 import { bytes, whole } from './units.js';

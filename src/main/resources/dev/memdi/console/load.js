@@ -1,4 +1,4 @@
-// What the nodes did in the last ten minutes, as far as this page has seen it.
+// The load of the nodes since the page was opened, for at most ten minutes.
 
 import { SPAN, chart } from './chart.js';
 import { byId } from './dom.js';

@@ -1,4 +1,4 @@
-// Begins: finds out what the user may do, and shows the page that the address names.
+// The entry point: reads the user's rights, and shows the page that the address names.
 
 import { ask } from './api.js';
 import { byId, element, say } from './dom.js';

@@ -1,4 +1,4 @@
-// Copies of shards that are on their way to another node, and writes that were lost.
+// Replicas that are moving to another node, and writes that were lost.
 
 import { byId, element, list, say } from './dom.js';
 import { label, nameOf } from './names.js';

@@ -1,4 +1,4 @@
-// The table of nodes: what each is and does.
+// The table of nodes, with their state and load.
 
 import { byId, element, list, say } from './dom.js';
 import { remove, stop } from './commands.js';

@@ -71,7 +71,7 @@ function mood(name, sentence) {
   document.title = name === 'well' ? 'memdi' : `(!) ${sentence}`;
 }
 
-/** What was known stays on the page, pale, while the page goes on asking. */
+/** Keeps the last known state on the page, greyed out, while the page retries. */
 function showSilence({ status, message }) {
   const others = nodes.filter(({ node, http, reachable }) => node !== own && http && reachable);
   mood('silent', status === 0 ? `${own || 'This node'} does not answer.` : `No news: ${message}.`);

@@ -1,4 +1,4 @@
-// Which node has a copy of which shard: a grid for each keyspace.
+// The replicas of each shard: a grid for each keyspace.
 
 import { byId, element, list, say } from './dom.js';
 import { lead } from './commands.js';
@@ -17,12 +17,12 @@ const show = list(byId('shards'), () => {
   return {
     root: element(
       'div',
-      { class: 'card grid', tabindex: 0, role: 'region', 'aria-label': 'Copies of shards' },
+      { class: 'card grid', tabindex: 0, role: 'region', 'aria-label': 'Replicas of shards' },
       element('table', {}, title, element('thead', {}, head), body),
     ),
     update({ keyspace, shards, nodes }) {
       const purpose =
-        keyspace === '.referee' ? ' (internal: decides conditional writes in leaderless keyspaces)' : '';
+        keyspace === '.referee' ? ' (internal: the sequencer of leaderless keyspaces)' : '';
       say(title, `${keyspace ?? 'a new keyspace'}, ${counted(shards.length, 'shard')}${purpose}`);
       showNumbers(['', ...shards.map(({ shard }) => shard)], (text) => text);
       showRows(
@@ -77,21 +77,21 @@ function cell() {
   };
 }
 
-/** What a node is to a shard, as a class, a text of at most four characters, and a sentence. */
+/** A node's role in a shard, as a class, a text of at most four characters, and a sentence. */
 function place({ shard, leader, replicas }, node, reachable) {
   const own = replicas.find((replica) => replica.node === node);
   if (leader?.node === node) {
     return { kind: 'leader', text: '', says: `${node} leads shard ${shard}` };
   }
   if (!own) {
-    return { kind: 'none', text: '', says: `${node} has no copy of shard ${shard}` };
+    return { kind: 'none', text: '', says: `${node} has no replica of shard ${shard}` };
   }
   if (!reachable) {
-    const says = `${node} has a copy of shard ${shard}, but does not answer`;
+    const says = `${node} has a replica of shard ${shard}, but does not answer`;
     return { kind: 'silent', text: '?', says };
   }
   if (own.lag === null) {
-    return { kind: 'replica', text: '', says: `${node} has a copy of shard ${shard}` };
+    return { kind: 'replica', text: '', says: `${node} has a replica of shard ${shard}` };
   }
   const behind = own.lag ? `lacks ${counted(own.lag, 'change')}` : 'has all changes';
   return {

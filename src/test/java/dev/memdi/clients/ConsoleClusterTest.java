@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** People see in the web console how the cluster is, and give orders. */
+/** People see in the web console how the cluster is, and send commands. */
 @Tag("console")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("cluster")
@@ -99,7 +99,7 @@ class ConsoleClusterTest {
     assertThat(browser.run(OVERFLOW_WITH_LONG_TEXTS)).as("pixels to scroll").isEqualTo(0L);
   }
 
-  /** A transfer may come to nothing, so it is ordered until the page shows the new leader. */
+  /** A transfer may come to nothing, so it is repeated until the page shows the new leader. */
   @Test
   void anotherNodeTakesOverAShard() {
     String leader = "#shards tbody tr:nth-child(%d) td:nth-child(2) .leader";
@@ -125,9 +125,9 @@ class ConsoleClusterTest {
     assertThat(answer).contains("node-2");
   }
 
-  /** Confirms an order, and returns its answer. */
+  /** Confirms a command, and returns its answer. */
   private String confirm() {
-    browser.run("document.getElementById('answer').hidden = true"); // that of an earlier order
+    browser.run("document.getElementById('answer').hidden = true"); // that of an earlier command
     browser.click("#dialog-yes");
     return browser.text("#answer-text", text -> !text.isEmpty() && !text.equals("…"));
   }

@@ -12,7 +12,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code memdi catalog}: the settings, seats, created keyspaces and operations of the cluster. */
+/**
+ * {@code memdi catalog}: the settings, replica assignments, created keyspaces and operations of the
+ * cluster.
+ */
 @Command(
     name = "catalog",
     description =
@@ -35,11 +38,11 @@ public final class CatalogCommand implements Runnable {
   @Command(
       name = "rebuild",
       description = {
-        "Rebuilds the cluster's catalog from the newest copy that a node has.",
+        "Rebuilds the cluster's catalog from the newest cached catalog of any node.",
         "",
-        "Use it if a majority of the disks with the catalog is lost for good, or of the memories in a"
-            + " cluster without disks. Start all other nodes first: one of them may have a newer copy."
-            + " A catalog that has a leader is left as it is.",
+        "Use it if a majority of the disks with the catalog is lost for good, or of the memories"
+            + " in a cluster without disks. Start all other nodes first: one of them may have a"
+            + " newer one. A catalog that has a leader is left as it is.",
         ""
       })
   public static final class Rebuild extends ClusterCommand {
@@ -61,18 +64,18 @@ public final class CatalogCommand implements Runnable {
       submit(node, "POST", "/cluster/catalog/rebuild?timeout=50s");
     }
 
-    /** What the rebuilt catalog will have, and what it may lack. */
+    /** Describes the changes that the rebuilt catalog may lack. */
     private static String loss(CatalogJson catalog) {
       CatalogState.Copy newest = catalog.copies().getFirst();
-      String copy =
+      String source =
           newest.revision() == 0
-              ? "No node has a copy, so the new catalog will be empty."
-              : "The newest copy is that of %s, at revision %d. Changes after it are lost."
+              ? "No node has a cached catalog, so the new one will be empty."
+              : "The newest cached catalog is on %s, at revision %d. Changes after it are lost."
                   .formatted(newest.node(), newest.revision());
       String silent = String.join(", ", catalog.silent());
       return silent.isEmpty()
-          ? copy + " All nodes have answered."
-          : copy + " These nodes did not answer, and may have a newer one: " + silent;
+          ? source + " All nodes have answered."
+          : source + " These nodes did not answer, and may have a newer one: " + silent;
     }
   }
 }

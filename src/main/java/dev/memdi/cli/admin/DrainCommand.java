@@ -19,19 +19,21 @@ import picocli.CommandLine.Parameters;
       "Moves all replicas away from a node, which stays in the cluster and serves clients. Other"
           + " nodes need room for them.",
       "",
-      "The command ends when the order is given, and names what can't move. Repeat it to see the"
-          + " progress.",
+      "The command returns once the cluster accepts it, and names the replicas that can't move."
+          + " Repeat it to see the progress.",
       ""
     })
 public final class DrainCommand extends ClusterCommand {
 
-  /** What a balancer says when it has seen the order. */
+  /** The states in which the balancer has seen the drain. */
   private static final List<String> ANSWERS = List.of("moving", "blocked");
 
   private static final long BALANCER_ANSWERS_IN_NANOS = 10_000_000_000L;
   private static final long PAUSE_MILLIS = 500;
 
-  @Option(names = "--undo", description = "Let the node keep the replicas that it still has.")
+  @Option(
+      names = "--undo",
+      description = "Cancel the drain. The node keeps its remaining replicas.")
   private boolean undo;
 
   @Option(names = "--wait", description = "Wait until the node has no replica any more.")
@@ -97,9 +99,9 @@ public final class DrainCommand extends ClusterCommand {
       return Optional.empty();
     }
     if (wasDraining && !isDraining) {
-      throw new IOException(name + " is not draining any more: somebody took the order back");
+      throw new IOException(name + " is not draining any more: somebody has cancelled the drain");
     }
-    wasDraining = isDraining; // the node that answers may hear of the order later
+    wasDraining = isDraining; // the node that answers may learn of the drain later
     StringBuilder text =
         new StringBuilder(
             replicas == 0

@@ -73,13 +73,13 @@ public final class KeyspaceCommand implements Runnable {
     @Option(
         names = "--copies",
         paramLabel = "N",
-        description = "Leaderless: how many nodes have each key. Without it, all have.")
+        description = "Leaderless: the number of replicas of each key (default: all nodes).")
     private Optional<String> copies = Optional.empty();
 
     @Option(
         names = "--merge",
         paramLabel = "HOW",
-        description = "Leaderless: what becomes of values written at once: last or siblings.")
+        description = "Leaderless: how concurrent writes are merged: last or siblings.")
     private Optional<String> merge = Optional.empty();
 
     @Option(
@@ -158,7 +158,7 @@ public final class KeyspaceCommand implements Runnable {
               "KEYSPACE",
               "MODE",
               "SHARDS",
-              "COPIES",
+              "REPLICAS",
               "DURABILITY",
               "ACK",
               "READ",
@@ -227,7 +227,8 @@ public final class KeyspaceCommand implements Runnable {
   @Command(
       name = "quota",
       description = {
-        "Shows the quota of a keyspace, or changes it. Limits that are not given are taken away then.",
+        "Shows the quota of a keyspace, or changes it. A change removes the limits that it does"
+            + " not name.",
         "",
         "  memdi keyspace quota carts",
         "  memdi keyspace quota carts --bytes 1GiB",
@@ -240,7 +241,7 @@ public final class KeyspaceCommand implements Runnable {
 
     @Mixin private QuotaOptions quota = new QuotaOptions();
 
-    @Option(names = "--none", description = "Take all limits away.")
+    @Option(names = "--none", description = "Remove all limits.")
     private boolean none;
 
     @Override
@@ -316,7 +317,7 @@ public final class KeyspaceCommand implements Runnable {
         description = "The largest number of writes in a second.")
     private Optional<String> writes = Optional.empty();
 
-    /** Those that are given, as parameters of a route, which refuses empty values. */
+    /** Returns the given options as parameters of a route. */
     Map<String, String> parameters() {
       Map<String, String> given = new TreeMap<>();
       bytes.ifPresent(value -> given.put("bytes", value));

@@ -23,11 +23,11 @@ public final class MembershipCommands {
         "Lists the nodes of a cluster: how full they are, how many shards they hold a replica of, and"
             + " how many they lead.",
         "",
-        "STATE is up, or no answer. A node that was stopped in order is restarting, and one that has"
-            + " died is down. It is draining while its replicas move away, and then drained.",
+        "STATE is up, or no answer. A node that was stopped cleanly is restarting, and one that"
+            + " has died is down. It is draining while its replicas move away, and then drained.",
         "",
-        "Below is what the balancer is doing, what it can't move, and what anybody may do who reaches"
-            + " the node that answers.",
+        "Below the table are the balancer's work, its obstacles, and security warnings of the"
+            + " node that answers.",
         ""
       })
   public static final class Nodes extends ClusterCommand {
@@ -62,8 +62,7 @@ public final class MembershipCommands {
     }
 
     /**
-     * In the words of the console. Membership notices a crash late, but a report is missing at
-     * once.
+     * Uses the console's words. A missing report shows a crash earlier than the membership does.
      */
     private static String state(PlacementJson.Node node) {
       boolean answers = node.reachable() && node.memory().used().isPresent();
@@ -110,7 +109,7 @@ public final class MembershipCommands {
         "Removes a node from the cluster. First its replicas move to other nodes, as far as these"
             + " have room. Then its process ends.",
         "",
-        "The command ends when the order is given. Repeat it to see the progress.",
+        "The command returns once the cluster accepts it. Repeat it to see the progress.",
         ""
       })
   public static final class Remove extends ClusterCommand {

@@ -26,9 +26,9 @@ public final class MonitoringCommands {
   @Command(
       name = "status",
       description = {
-        "Says whether the cluster is well: a write and a read would succeed in every keyspace, and"
-            + " every shard has all its copies. If it is not, says what is wrong and what still works,"
-            + " and ends with exit code 1.",
+        "Checks whether the cluster is well: a write and a read would succeed in every keyspace,"
+            + " and every shard has all its replicas. If not, prints what is wrong and what"
+            + " still works, and ends with exit code 1.",
         ""
       })
   public static final class Health extends ClusterCommand {
@@ -70,7 +70,7 @@ public final class MonitoringCommands {
     @Override
     protected void run(NodeClient node) throws IOException, InterruptedException {
       boolean repeats = !wantsJson() && StandardStreams.terminal().isPresent();
-      node.send("GET", LOAD); // nodes tell what they did since the last question
+      node.send("GET", LOAD); // a node reports its load since the previous request
       do {
         Thread.sleep(PAUSE);
         String answer = Retry.poll(node, LOAD);
@@ -123,15 +123,12 @@ public final class MonitoringCommands {
   @Command(
       name = "operations",
       description = {
-        "Lists what was done to the cluster, the oldest first: nodes that joined, left or restarted,"
-            + " and the orders of operators.",
+        "Lists what was done to the cluster, the oldest first: nodes that joined, left or"
+            + " restarted, and the commands of operators.",
         ""
       })
   public static final class Operations extends ClusterCommand {
-    @Option(
-        names = "--from",
-        paramLabel = "REVISION",
-        description = "Leave out what has a lower revision.")
+    @Option(names = "--from", paramLabel = "REVISION", description = "Start at this revision.")
     private long from;
 
     @Override

@@ -5,7 +5,7 @@ import dev.memdi.json.PlacementJson;
 import java.io.PrintWriter;
 import java.util.Optional;
 
-/** Reads the parts of a node's answer about placement, as text for a terminal. */
+/** Formats parts of the cluster's placement for a terminal. */
 final class PlacementText {
   static final String NO_ANSWER = "no answer";
 
@@ -15,11 +15,11 @@ final class PlacementText {
     return number.map(ProgressPrinter::bytes).orElse("");
   }
 
-  /** Says why the balancer has changed a shard. An unknown reason stays as it is. */
+  /** Explains why the balancer has changed a shard. An unknown reason stays as it is. */
   static String reason(String why) {
     return switch (why) {
       case "adopted" -> ""; // the replicas are where they were
-      case "copies" -> "a copy was missing";
+      case "copies" -> "a replica was missing";
       case "drain" -> "a node is drained";
       case "zones" -> "spread over zones";
       case "full" -> "a node was full";
@@ -31,7 +31,7 @@ final class PlacementText {
     };
   }
 
-  /** Prints what the balancer does and what it can't do, if there is one. */
+  /** Prints the balancer's current work and its obstacles. */
   static void printBalancer(PlacementJson placement, PrintWriter out) {
     placement
         .balancer()

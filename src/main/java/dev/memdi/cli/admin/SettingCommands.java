@@ -20,7 +20,7 @@ public final class SettingCommands {
       description = {
         "Changes a setting on all nodes while they run. For keys, see memdi cli.",
         "",
-        "The value goes before the configuration file of a node, and after its command line. Settings"
+        "The value overrides a node's configuration file, but not its command line. Settings"
             + " that need a restart are refused.",
         "",
         "  memdi set memdi.requests.timeout 9s",
@@ -30,9 +30,7 @@ public final class SettingCommands {
   public static final class Change extends ClusterCommand {
     public static final String FOR_KEYS = "to store a key, use: memdi cli set KEY VALUE";
 
-    @Option(
-        names = "--default",
-        description = "Go back to what the configuration of each node says.")
+    @Option(names = "--default", description = "Use the value in each node's configuration again.")
     private boolean toDefault;
 
     @Parameters(index = "0", paramLabel = "SETTING", description = "The full name of the setting.")
@@ -49,7 +47,7 @@ public final class SettingCommands {
     protected void run(NodeClient node) throws IOException {
       if (!key.startsWith("memdi.") && !key.startsWith("pekko.")) {
         throw usageError(
-            "'%s' is no setting, such as memdi.requests.timeout; %s".formatted(key, FOR_KEYS));
+            "'%s' is not a setting such as memdi.requests.timeout; %s".formatted(key, FOR_KEYS));
       }
       if (toDefault == value.isPresent()) {
         throw usageError("give a value or --default, as in: memdi set memdi.requests.timeout 9s");

@@ -25,8 +25,8 @@ public final class ShardCommands {
       description = {
         "Lists the shards of a cluster with the nodes that hold their replicas.",
         "",
-        "While replicas move, MOVING TO has the nodes that will hold them in the end. LAST CHANGE"
-            + " says why a replica or the leader last moved.",
+        "While replicas move, MOVING TO has the shard's new replica assignment. LAST CHANGE"
+            + " shows why a replica or the leader last moved.",
         ""
       })
   public static final class Shards extends ClusterCommand {
@@ -40,12 +40,12 @@ public final class ShardCommands {
       }
     }
 
-    /** Explains the keyspace that memdi creates by itself, if one of the shards belongs to it. */
+    /** Explains the sequencer's internal keyspace, if one of the shards belongs to it. */
     static void explainSequencer(List<PlacementJson.Shard> shards, PrintWriter out) {
       if (shards.stream().anyMatch(shard -> shard.keyspace().equals(Keyspace.REFEREE))) {
         out.printf(
-            "The internal keyspace %s has 1 shard. It decides conditional writes in leaderless"
-                + " keyspaces.%n",
+            "The internal keyspace %s has 1 shard. It is the sequencer for conditional writes in"
+                + " leaderless keyspaces.%n",
             Keyspace.REFEREE);
       }
     }
@@ -80,9 +80,9 @@ public final class ShardCommands {
   @Command(
       name = "lead",
       description = {
-        "Lets another node lead a shard. It must have a replica.",
+        "Transfers the leadership of a shard to another node that has a replica of it.",
         "",
-        "Requests wait for some milliseconds. memdi shards shows who leads.",
+        "Requests wait for a few milliseconds. memdi shards shows the leaders.",
         "",
         "  memdi lead 3 node-2",
         ""
@@ -108,17 +108,15 @@ public final class ShardCommands {
       description = {
         "Moves a replica of a shard from one node to another.",
         "",
-        "The cluster keeps serving. The command ends when the order is given. memdi moves shows the"
-            + " progress, and waits for the end with --wait.",
+        "The cluster keeps serving. The command returns once the cluster accepts it. memdi moves"
+            + " shows the progress, and waits for the end with --wait.",
         "",
         "  memdi move 3 node-1 node-4",
         "  memdi move 3 --undo",
         ""
       })
   public static final class Move extends ClusterCommand {
-    @Option(
-        names = "--undo",
-        description = "Take back the move of this shard. It must not have ended.")
+    @Option(names = "--undo", description = "Cancel the unfinished move of this shard.")
     private boolean undo;
 
     @Parameters(index = "0", paramLabel = "SHARD", description = "The number of the shard.")

@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class BackupCommand implements Callable<Integer> {
-  /** How often the copy of a shard is tried before the backup fails. */
+  /** The number of attempts to download a shard's snapshot. */
   private static final int ATTEMPTS = 5;
 
   private static final long PAUSE_MILLIS = 1_000;
@@ -128,7 +128,7 @@ public final class BackupCommand implements Callable<Integer> {
       out.flush();
     }
 
-    /** What a node tells with each copy, so that a change of the keyspaces is noticed. */
+    /** The shard count in each snapshot's header. Another count means that keyspaces changed. */
     private static int expectedShards(
         Map.Entry<Integer, Part.Keyspace> keyspace, SortedMap<Integer, Part.Keyspace> all) {
       return keyspace.getKey() >= Keyspaces.FIRST_LEADERLESS
@@ -183,7 +183,7 @@ public final class BackupCommand implements Callable<Integer> {
       try (InputStream in = node.stream("/cluster/shards/" + shard + "/copy?timeout=15s")) {
         CopyStream.Decoder parts = new CopyStream.Decoder(in);
         if (!(parts.next() instanceof CopyStream.Head head) || head.shard() != shard) {
-          throw new MalformedBytesException("the answer is not a copy of shard " + shard);
+          throw new MalformedBytesException("the answer is not a snapshot of shard " + shard);
         }
         BackupWriter writer = writer(head, expected);
         writer.beginShard(new Part.Shard(copied, head.revision(), head.madeAtMillis()));
@@ -212,7 +212,7 @@ public final class BackupCommand implements Callable<Integer> {
       while (true) {
         switch (parts.next()) {
           case CopyStream.Head again ->
-              throw new MalformedBytesException("the copy has two headers");
+              throw new MalformedBytesException("the snapshot has two headers");
           case CopyStream.Page page -> {
             writer.page(new Part.Page(page.entries(), page.collections()));
             keysOfShard += page.keys();

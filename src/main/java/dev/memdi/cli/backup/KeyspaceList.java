@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The keyspaces of a cluster, and how to create them again. */
+/** Lists, counts and creates the keyspaces of a cluster, for backups and restores. */
 public final class KeyspaceList {
   private KeyspaceList() {}
 
@@ -73,7 +73,7 @@ public final class KeyspaceList {
     return count.asLong();
   }
 
-  /** Whether a write of a key is refused, or stands beside others, unless it replaces a context. */
+  /** Whether a write needs a causal context to replace the values of its key. */
   static boolean wantsContexts(Part.Keyspace keyspace) {
     return "siblings".equals(keyspace.settings().get("merge"))
         && !"replace".equals(keyspace.settings().get("blind"));

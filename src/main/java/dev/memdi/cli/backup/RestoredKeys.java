@@ -52,8 +52,8 @@ public final class RestoredKeys {
   }
 
   /**
-   * Sets each key in place of all values that it has. For keyspaces that keep these otherwise, or
-   * refuse a write that does not name them.
+   * Replaces all siblings of each key. For keyspaces in which a write without a causal context adds
+   * a sibling or is refused.
    */
   void replace(String keyspace, List<Result.Entry> entries) throws IOException {
     for (Result.Entry entry : entries) {

@@ -1,5 +1,5 @@
 /**
- * The file format of backups, which {@code memdi backup} writes and {@code memdi restore} reads.
+ * {@code memdi backup}, {@code memdi restore}, and the format of their file.
  *
  * <pre>
  *   file   = "memdi-backup" | version 2 bytes | records of api.codec.CheckedRecords, numbered from 0

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that asks any node of a running cluster about it, or gives an order to it. */
+/** A command that sends its requests to any node of a running cluster. */
 @Command(
     footer = {
       "",
@@ -71,7 +71,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
     return CommandEnvironment.of(spec);
   }
 
-  /** How the command ends after an error. */
+  /** Returns the exit code for an error. */
   protected int exitCode(IOException error) {
     return ExitCode.SOFTWARE;
   }
@@ -95,13 +95,13 @@ public abstract class ClusterCommand implements Callable<Integer> {
     };
   }
 
-  /** Changes a message in which a node names parameters of its route. */
+  /** Replaces HTTP parameters in a node's error message with this command's options. */
   protected String rephrase(String message) {
     return message;
   }
 
   /**
-   * Gives an order, prints the answer, and returns it.
+   * Submits an operator's command, prints the response, and returns it.
    *
    * @param target as in {@link NodeClient#send}
    */
@@ -109,12 +109,12 @@ public abstract class ClusterCommand implements Callable<Integer> {
     return submit(() -> node.send(method, target));
   }
 
-  /** Asks a node for something. */
+  /** Sends one request to a node. */
   protected interface Request {
     String answer() throws IOException;
   }
 
-  /** Gives an order, prints the answer, and returns it. */
+  /** Submits an operator's command, prints the response, and returns it. */
   protected final String submit(Request request) throws IOException {
     String answer;
     try {
@@ -123,7 +123,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
       throw e;
     } catch (IOException e) {
       throw new IOException(
-          NodeUrl.reason(e) + "; the cluster may have got the order all the same", e);
+          NodeUrl.reason(e) + "; the cluster may still have received the command", e);
     }
     if (!printedAsJson(answer)) {
       VerdictJson verdict = parse(answer, VerdictJson.class);
@@ -157,7 +157,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
     return json;
   }
 
-  /** Prints an answer as it is, if that is wanted. */
+  /** Prints the response if {@code --json} is given, and returns whether it did. */
   protected final boolean printedAsJson(String answer) {
     if (json) {
       out().println(answer.strip());
@@ -198,7 +198,7 @@ public abstract class ClusterCommand implements Callable<Integer> {
     return URLEncoder.encode(bytes, ISO_8859_1).replace("+", "%20");
   }
 
-  /** What a node answers is not trusted, so nothing that is printed here controls a terminal. */
+  /** Standard output with control characters escaped, because responses are not trusted. */
   protected final PrintWriter out() {
     return TerminalText.guarded(unguardedOut());
   }

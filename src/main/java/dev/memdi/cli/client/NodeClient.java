@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An HTTP client for a cluster, for the commands that ask any of its nodes. */
 public final class NodeClient {
-  /** The header with what a client has seen of a key. */
+  /** The header with the causal context of a key. */
   public static final String CONTEXT = "Memdi-Context";
 
   static final JsonMapper JSON = new JsonMapper();
@@ -140,7 +140,7 @@ public final class NodeClient {
   }
 
   /**
-   * Returns what a keyspace without leaders has seen of a key, which may be missing.
+   * Returns the causal context of a key in a leaderless keyspace. The key need not exist.
    *
    * @param target the key, with the parameters of a read
    */

@@ -83,7 +83,7 @@ public final class NodeSignIn {
     }
   }
 
-  /** What to do if a node does not know who asks. */
+  /** Returns the advice for a 401 response. */
   String advice() {
     return authorization.isEmpty()
         ? "the cluster has users: set MEMDI_USER and MEMDI_SECRET in the environment"

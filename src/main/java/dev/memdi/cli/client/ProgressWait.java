@@ -19,7 +19,7 @@ public final class ProgressWait {
     this.err = err;
   }
 
-  /** Reads from an answer how far it is; empty if it has ended. */
+  /** Describes the progress in a response. Returns empty after the end. */
   public interface Progress<T> {
     Optional<String> of(T answer) throws IOException;
   }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands for what keys of all types have: they exist, and have a type and a TTL. */
+/** The commands that work on keys of any type: existence, type, TTL and deletion. */
 final class AnyKeyCommands {
   private AnyKeyCommands() {}
 

@@ -50,7 +50,7 @@ abstract class KeyCommand extends ClusterCommand {
   /** The environment variable with the keyspace. */
   static final String KEYSPACE = "MEMDI_KEYSPACE";
 
-  /** Nobody knows whether the command was done. */
+  /** The exit code of a write whose outcome is unknown. */
   static final int UNKNOWN = 3;
 
   @Option(
@@ -104,7 +104,7 @@ abstract class KeyCommand extends ClusterCommand {
   }
 
   /**
-   * Reads a key with its value and what else is known of it.
+   * Reads a key with its value, revision and TTL.
    *
    * @param read as in {@code ?read=}; empty for the keyspace's own
    */

@@ -79,7 +79,7 @@ final class Repl {
     return ENDS.contains(line.strip().toLowerCase(Locale.ROOT));
   }
 
-  /** Talks to a person. */
+  /** Runs the interactive shell. */
   void run(Terminal terminal, Path history) throws IOException {
     LineReader reader =
         LineReaderBuilder.builder()
@@ -170,7 +170,7 @@ final class Repl {
     return code == ExitCode.OK ? keys : List.of();
   }
 
-  /** Only its owner may read what was typed. */
+  /** Creates the history file so that only its owner can read it. */
   private static Path createPrivate(Path history) throws IOException {
     if (!Files.exists(history)) {
       Files.createDirectories(history.toAbsolutePath().getParent());

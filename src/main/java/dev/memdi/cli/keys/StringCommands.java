@@ -29,7 +29,7 @@ final class StringCommands {
     @Option(
         names = "--read",
         paramLabel = "READ",
-        description = "linearizable, or local: the copy of the node that answers.")
+        description = "linearizable, or local: the replica on the node that answers.")
     private String read = "";
 
     @Option(names = "--raw", description = KeyCommand.RAW)

@@ -33,7 +33,7 @@ final class WatchKeysCommand extends KeyCommand {
       description = "Begin with the oldest change that is still stored, and not at the present.")
   private boolean fromStart;
 
-  @Option(names = "--count", paramLabel = "N", description = "End after so many changes.")
+  @Option(names = "--count", paramLabel = "N", description = "End after N changes.")
   private long count = Long.MAX_VALUE;
 
   private String token = "";

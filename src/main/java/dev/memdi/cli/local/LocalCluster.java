@@ -49,7 +49,7 @@ final class LocalCluster {
   /**
    * Starts the nodes, waits until all are ready, and then until all have ended.
    *
-   * @return whether all nodes became ready, and then were stopped in order
+   * @return whether all nodes became ready, and then stopped cleanly
    */
   boolean run() throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop-nodes"));

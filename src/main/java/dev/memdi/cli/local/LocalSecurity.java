@@ -96,7 +96,7 @@ record LocalSecurity(Path directory) {
             LocalNode.quote(secret().toString()));
   }
 
-  /** What a person needs to know to connect in another way. */
+  /** Names the user and the files, for users of other clients. */
   String description() {
     return "clients need TLS and a user: user %s, secret in %s, CA in %s"
         .formatted(FirstAdmin.NAME, secret(), ca());

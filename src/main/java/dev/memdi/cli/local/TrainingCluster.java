@@ -39,7 +39,7 @@ public final class TrainingCluster {
 
   private static final int NODES = 3;
   private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final String ORIGIN = "the rehearsal";
+  private static final String ORIGIN = "the training run";
 
   /**
    * The nodes take little memory and disk space, and end without ending the process. Nobody waits
@@ -78,7 +78,7 @@ public final class TrainingCluster {
       run(time, "");
       return;
     }
-    Path data = Files.createTempDirectory("memdi-rehearsal");
+    Path data = Files.createTempDirectory("memdi-training");
     Thread atExit = new Thread(() -> delete(data));
     Runtime.getRuntime().addShutdownHook(atExit);
     try {
@@ -116,7 +116,7 @@ public final class TrainingCluster {
 
   private Config config(
       int node, List<Integer> http, List<Integer> redis, List<Integer> cluster, String data) {
-    String name = "rehearsal-" + node;
+    String name = "training-" + node;
     return new NodeOptions()
         .with(SETTINGS, ORIGIN)
         .with("memdi.node.name", name, ORIGIN)
@@ -134,7 +134,7 @@ public final class TrainingCluster {
     for (int port : http) {
       while (!ReadinessProbe.ask(URI.create("http://127.0.0.1:" + port)).ready()) {
         if (System.nanoTime() - begun > PATIENCE.toNanos()) {
-          throw new IOException("the nodes of the rehearsal did not become ready in time");
+          throw new IOException("the nodes of the training run did not become ready in time");
         }
         Thread.sleep(20);
       }

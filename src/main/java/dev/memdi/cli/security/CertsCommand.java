@@ -25,8 +25,9 @@ import picocli.CommandLine.Spec;
     description = {
       "Makes certificates for the nodes of a cluster and for clients, signed by a CA of its own.",
       "",
-      "The first run in a directory creates the CA: ca.crt and ca.key. Later runs add certificates"
-          + " of the same CA. Who has ca.key can make nodes and users: keep it off the nodes."
+      "The first run in a directory creates the CA: ca.crt and ca.key. Later runs add"
+          + " certificates of the same CA. Anyone with ca.key can create nodes and users: keep"
+          + " it off the nodes."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)

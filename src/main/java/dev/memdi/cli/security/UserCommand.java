@@ -113,7 +113,7 @@ public final class UserCommand implements Runnable {
       if (!known.contains(role)) {
         throw new IOException(
             ("there is no role %s: choose one of %s. For keys with one prefix, use --grant"
-                    + " 'read,write default/PREFIX'. Roles of your own stand in %s")
+                    + " 'read,write default/PREFIX'. Define your own roles in %s")
                 .formatted(role, String.join(", ", known), file));
       }
     }

@@ -43,7 +43,7 @@ public final class ConfigFile {
       if (!(e instanceof TextFile.NotUtf8Exception other) || other.isUtf16()) {
         throw new ConfigException.Generic("--config " + e.getMessage(), e);
       }
-      // a doubt, since the letters may stand in a comment
+      // only a warning, since the bytes may be in a comment
     }
     return ConfigFactory.parseFile(
         file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));

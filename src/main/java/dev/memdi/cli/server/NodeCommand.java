@@ -140,7 +140,8 @@ public final class NodeCommand implements Callable<Integer> {
       names = "--warm-up",
       paramLabel = "TIME",
       description =
-          "Rehearse requests for this time before the node starts, such as 10s. The first real ones are then faster (memdi.node.warm-up).")
+          "Do a training run of this length before the node starts, such as 10s. The first real"
+              + " ones are then faster (memdi.node.warm-up).")
   private Optional<String> warmUp = Optional.empty();
 
   @Option(

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Asks a person whether an order is meant. Without a terminal there is nobody to ask. */
+/** Asks the user to confirm a command. Without a terminal, the command goes ahead. */
 public final class Confirmation {
   private static final Set<String> CONSENT = Set.of("y", "yes");
 

@@ -22,7 +22,7 @@ public final class UndecodedText {
     }
   }
 
-  /** Says what is wrong with a text and what to do, if it is damaged. */
+  /** Returns an error message with advice if the text is damaged. */
   public static Optional<String> problem(String text, String encoding) {
     return text.contains("\uFFFD")
         ? Optional.of(

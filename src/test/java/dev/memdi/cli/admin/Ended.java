@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** What a command said, and how it ended. */
+/** The exit code and the output of a command. */
 public record Ended(int code, String out, String err) {
   /** Standard error without the progress that a backup or a restore prints on a slow machine. */
   String complaints() {

@@ -96,10 +96,10 @@ class KeyspaceCommandTest {
     assertThat(outputOf(new KeyspaceCommand.ListAll()))
         .isEqualTo(
             """
-            KEYSPACE  MODE        SHARDS  COPIES  DURABILITY  ACK     READ          MERGE  QUOTA    KEYS  SIZE
-            default   leader      1       -       memory      quorum  linearizable  -      -        0     0 B
-            carts     leader      2       -       memory      leader  local         -      1.0 MiB  0     0 B
-            presence  leaderless  -       -       memory      quorum  one           last   -        1     6 B
+            KEYSPACE  MODE        SHARDS  REPLICAS  DURABILITY  ACK     READ          MERGE  QUOTA    KEYS  SIZE
+            default   leader      1       -         memory      quorum  linearizable  -      -        0     0 B
+            carts     leader      2       -         memory      leader  local         -      1.0 MiB  0     0 B
+            presence  leaderless  -       -         memory      quorum  one           last   -        1     6 B
             """);
 
     assertThat(

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Tells clients what they may do, so that a program can offer only that. */
+/** The route that lists a client's rights, so that a program can hide what is not allowed. */
 public final class AccessRoute {
   private AccessRoute() {}
 

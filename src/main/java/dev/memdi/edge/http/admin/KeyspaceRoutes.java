@@ -37,7 +37,7 @@ public final class KeyspaceRoutes {
   private static final String KEYS = "keys";
   private static final String WRITES = "writes-per-second";
 
-  /** The settings that only keyspaces without leaders have. */
+  /** The settings that only leaderless keyspaces have. */
   private static final List<String> OF_LEADERLESS = List.of("copies", "merge", "blind");
 
   /** The settings of all keyspaces, without the mode and the quota. */
@@ -170,7 +170,7 @@ public final class KeyspaceRoutes {
     return context.integer(parameter).map(number -> positive(parameter, number)).orElse(0L);
   }
 
-  /** Whoever writes 0 may expect that nothing is allowed, or that everything is. */
+  /** Rejects 0, which could mean "nothing allowed" or "no limit". */
   private static long positive(String parameter, long number) {
     if (number < 1) {
       throw Rejection.invalid("%s: %d is no limit: use 1 or more".formatted(parameter, number));

@@ -28,12 +28,12 @@ public final class RegistryRoutes {
 
   private RegistryRoutes() {}
 
-  /** Those of every node. */
+  /** The routes that every node serves. */
   public static List<Route> routes() {
     return at("/registry");
   }
 
-  /** Those of a registry that runs by itself. */
+  /** The routes of a registry without a node. */
   public static List<Route> standaloneRoutes() {
     return at("/");
   }

@@ -1,4 +1,4 @@
-/** HTTP routes for operators, probes and the console. */
+/** HTTP routes for operators, probes and the console. Their JSON is in {@code dev.memdi.json}. */
 @NullMarked
 package dev.memdi.edge.http.admin;
 
