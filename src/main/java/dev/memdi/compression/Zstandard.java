@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Loads the native zstd library and tells whether it is available. The library has to be unpacked
+ * Loads the native zstd library and reports whether it is available. The library has to be unpacked
  * into an executable file. That fails where temporary files are read-only or not executable. If it
  * only failed at the first use, the resulting error would end the process.
  */

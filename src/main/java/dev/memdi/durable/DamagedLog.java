@@ -15,8 +15,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * those of {@link DurableLog}.
  *
  * <pre>
- *   damaged ── DurableLog.giveUp: quarantined, noted ──► being discarded ── all is deleted, a new
- *     log begins, begunAnew ──► in quarantine ── no longer needed, dispose ──► deleted
+ *   damaged ── DurableLog.quarantine ──► being discarded ── a new log begins, markReplaced ──►
+ *     in quarantine ── no longer needed, dispose ──► deleted
  * </pre>
  */
 public final class DamagedLog {

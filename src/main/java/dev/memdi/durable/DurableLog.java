@@ -140,7 +140,7 @@ public final class DurableLog<E, S>
   private final ActorRef<Recovered<S>> recoveredTo;
   private final ActorRef<Unreadable> unreadableTo;
   private boolean recovered;
-  private Optional<E> only = Optional.empty(); // the latest event, if it begins anew
+  private Optional<E> only = Optional.empty(); // the latest event, if it resets the state
 
   private DurableLog(
       ActorContext<Command<E>> context,
@@ -239,8 +239,8 @@ public final class DurableLog<E, S>
   }
 
   /**
-   * The same as Pekko's, except that nothing is published to the system's event stream, an option
-   * that only the Scala API has. There are no subscribers, and each batch would wake a thread.
+   * Creates Pekko's behavior without publishing to the system's event stream, an option that only
+   * the Scala API has. There are no subscribers, and each batch would wake a thread.
    */
   @Override
   @SuppressWarnings("unchecked") // in Scala it is one: a trait may extend a class there

@@ -1,6 +1,7 @@
 /**
- * The event-sourced log of a replica, on any Pekko Persistence journal. Below it are memdi's own
- * embedded journal and snapshot store, and the disk that they write to.
+ * An event-sourced log on any Pekko Persistence journal ({@link dev.memdi.durable.DurableLog}), the
+ * quarantine of damaged logs, and a node's small durable notes. The packages below this one are
+ * memdi's own plugins and their disk.
  */
 @NullMarked
 package dev.memdi.durable;

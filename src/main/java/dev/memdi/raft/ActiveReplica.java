@@ -125,7 +125,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
       case ShardReplica.Dismiss dismiss
           when dismiss.lineage() != created.initialVoters().lineage() -> {
         if (rollback.isPossible()) {
-          return RecoveringReplica.rollBackCreation(replica); // others founded the shard
+          return RecoveringReplica.rollBackCreation(replica); // other nodes bootstrapped the shard
         }
       }
       case ShardReplica.Dismiss dismiss -> {
@@ -198,7 +198,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
                 blank.id(), new ShardBootstrap.Message.Exists(ballot, created.initialVoters())));
   }
 
-  /** Whether it has just founded the shard, and is the founder that should lead it. */
+  /** Whether the shard is new, and this replica is the initial voter that should lead it. */
   private boolean isFirstCandidate(InitialState state) {
     return replica.environment.orderlyStart()
         && state.core().term() == 0
@@ -206,7 +206,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
             .equals(created.self());
   }
 
-  /** Whether it was founded in an earlier run of the node, and recovered from its log. */
+  /** Whether the replica was created in an earlier run of the node, and recovered from its log. */
   private boolean isRecovered() {
     return !ReplicaIdentity.isOf(replica.environment.self().id(), created.self());
   }

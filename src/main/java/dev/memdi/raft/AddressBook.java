@@ -35,7 +35,7 @@ final class AddressBook {
     return Optional.ofNullable(peers.get(id));
   }
 
-  /** The same members, with their current addresses. */
+  /** Replaces the addresses of the members by their current ones. */
   Configuration locate(Configuration configuration) {
     return new Configuration(
         configuration.members().stream()

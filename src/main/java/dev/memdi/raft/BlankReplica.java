@@ -22,9 +22,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * A replica that holds no data of its shard. It waits until the shard is created, or until the
  * leader adds it as a member. If there is a log, that is written first.
  *
- * <p>It sends nothing and needs no timer while nobody needs it: when a replica elsewhere has told
- * it that the shard exists, and when it has nothing to say. A change of the cluster, or a leader
- * that does not know yet that it is blank, wakes it again.
+ * <p>It sends nothing and has no timer once it knows that the shard exists elsewhere, or has
+ * nothing to report or propose. A change of the cluster, or a leader that does not know yet that it
+ * is blank, wakes it again.
  */
 final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
   private static final long NOTED = 1;
@@ -46,7 +46,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
   /**
    * @param log empty if replicas are only in memory
    * @param mayBootstrap false if the replica has lost its data of the shard: the shard exists then,
-   *     and the replica must not help to found another
+   *     and the replica must not help to bootstrap another
    */
   BlankReplica(
       ReplicaContext replica,
@@ -86,7 +86,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     });
   }
 
-  /** Canvasses as soon as the interval since the last time allows. */
+  /** Announces itself as soon as the interval since the last time allows. */
   private void wake() {
     long since = replica.environment.clock().nanos() - announcedAt;
     wakeAfter(Duration.ofNanos(Math.max(0, ANNOUNCE_INTERVAL.toNanos() - since)));
@@ -156,7 +156,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
       }
       case ShardReplica.Dismiss dismiss -> {
         if (creating.isEmpty() && replica.skipTo(dismiss.to())) {
-          yield new BlankReplica(replica, log, mayBootstrap); // removed before it was founded
+          yield new BlankReplica(replica, log, mayBootstrap); // removed before it was created
         }
         wake(); // the leader does not know that it is blank
         yield this;
@@ -169,7 +169,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     };
   }
 
-  /** Reports that it is blank, and proposes founders if it is its turn. */
+  /** Reports that it is blank, and proposes initial voters if it is its turn. */
   private Behavior<ShardReplica.Command> announce() {
     if (creating.isPresent()) {
       return this;
@@ -210,15 +210,15 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
   }
 
   /**
-   * Once a replica is about to join a shard, it makes no promises to found another: the others
-   * would take it for blank although it soon is not.
+   * Once a replica is about to join a shard, it promises no other bootstrap. The others would take
+   * it for blank although it soon is not.
    */
   private Behavior<ShardReplica.Command> hear(ShardBootstrap.Message message) {
     if (creating.isPresent()) {
       return this;
     }
     if (isAgreedVoter()) {
-      return announce(); // it starts with its founders, and promises no others
+      return announce(); // it starts with its initial voters, and promises no others
     }
     if (message instanceof ShardBootstrap.Message.Prepare prepare && isFirstOther(prepare.from())) {
       askedAt = replica.environment.clock().nanos();
@@ -226,7 +226,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     if (message instanceof ShardBootstrap.Message.Exists exists
         && !exists.initialVoters().include(self.id())) {
       if (log.isPresent() && mayBootstrap) {
-        // The shard exists. Nodes that return before its members must not found another.
+        // The shard exists. Nodes that return before its members must not bootstrap another.
         mayBootstrap = false;
         replica.write(log.orElseThrow(), new DurableChange.Discarded(), NOTED);
       }
@@ -245,16 +245,17 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
   }
 
   /**
-   * Founders have the identities of their processes. So a later replica promises to found no other
-   * shard, since all nodes must, but it is no founder. The leader adds it then.
+   * Whether this is the first replica of its process. Only that one can be an initial voter, which
+   * has the identity of its process. A later replica takes part in the bootstrap, since all nodes
+   * must, and then waits for the leader to add it.
    */
   private boolean isFirstOfProcess() {
     return self.equals(replica.environment.self());
   }
 
   /**
-   * Whether this process is to found the shard, and has not done so yet. The others need not be
-   * asked: all have the same founders from the catalog.
+   * Whether this process is an agreed initial voter that has not created its replica yet. The
+   * others need not be asked: all have the same initial voters from the catalog.
    */
   private boolean isAgreedVoter() {
     return mayBootstrap

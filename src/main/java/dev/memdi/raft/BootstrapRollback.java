@@ -8,22 +8,22 @@ import java.util.TreeSet;
 
 /**
  * Detects that the creation of a shard was interrupted before a majority took part. That is so when
- * enough of the founders' nodes have restarted and report that they hold no data of the shard: the
- * remaining founders are no majority.
+ * enough of the initial voters' nodes have restarted and report that they hold no data of the
+ * shard: the remaining initial voters are no majority.
  *
- * <p>A leader needs the votes of a majority of the founders, and each of them had the shard's
+ * <p>A leader needs the votes of a majority of the initial voters, and each of them had the shard's
  * creation on disk before it voted. So if there ever was a leader, a majority of disks knows of the
  * shard. A node with such a disk is blank only if the disk was damaged or emptied. If it was
- * damaged, the node has noted that the shard exists, and founds no other.
+ * damaged, the node has noted that the shard exists, and bootstraps no other.
  *
  * <p>Should the decision still be wrong because of a very old message, the shard loses one voter
  * that has never voted or acknowledged anything. A shard may lose such a voter at any time. The
  * replica never uses that identity again, and returns under another one.
  *
- * <p>Until there has been a leader, such a founder reports the shard to the other founders only,
- * since they may have missed its declaration. Other nodes would store the report for good, and
- * never help to found this shard. They need no report for a veto: a shard is created only if every
- * node in view promises.
+ * <p>Until there has been a leader, such an initial voter reports the shard to the other initial
+ * voters only, since they may have missed its declaration. Other nodes would store the report for
+ * good, and never help to bootstrap this shard. They need no report for a veto: a shard is created
+ * only if every node in view promises.
  */
 final class BootstrapRollback {
   private final ShardBootstrap.InitialVoters initialVoters;
@@ -45,7 +45,7 @@ final class BootstrapRollback {
 
   /**
    * Whether the replica has done nothing since it was created, as far as is known. If another set
-   * of founders has a leader, this one can't have had one.
+   * of initial voters has a leader, this one can't have had one.
    */
   boolean isPossible() {
     return !established;

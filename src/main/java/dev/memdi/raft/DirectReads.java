@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  *       that time was valid at (2). A leader that gives up its lease early, because it transfers
  *       leadership or has heard of another leader, publishes a new permit before it sends any
  *       message. And (2) reads the latest permit.
- *   <li>The table has everything that any client was told of by then. What an earlier leader
- *       committed lies before this term's first entry, which is committed. What this leader commits
- *       is in a permit before the store and the followers learn of it, and so before any client
- *       gets an answer. A table that lacks anything that the permit calls committed is not read.
- *       The table is older than the permit, so the check can only be too strict.
+ *   <li>The table has everything that was acknowledged to any client by then. What an earlier
+ *       leader committed lies before this term's first entry, which is committed. What this leader
+ *       commits is in a permit before the store and the followers learn of it, and so before any
+ *       client gets an answer. A table that lacks anything that the permit calls committed is not
+ *       read. The table is older than the permit, so the check can only be too strict.
  * </ul>
  *
  * The table contains committed writes only, so no client sees a write that is undone later. A pause

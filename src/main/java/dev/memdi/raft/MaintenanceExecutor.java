@@ -76,8 +76,8 @@ final class MaintenanceExecutor {
   }
 
   /**
-   * The winner of a shard's first term waits until it sees the other founders. If one of them never
-   * appears, the next term goes on without it.
+   * The winner of a shard's first term waits until it sees the other initial voters. If one of them
+   * never appears, the next term goes on without it.
    */
   void becomeLeader(Replicator.BecomeLeader won) {
     boolean waits = won.term() == 1 && skips.awaitsInitialVoters(core().log());
@@ -128,8 +128,8 @@ final class MaintenanceExecutor {
   }
 
   /**
-   * Whether leaders have not known this replica for long. The one that added it as a learner may
-   * have lost its office before that was committed. A single notice may be late.
+   * Whether leaders have not known this replica for long. The leader that added it as a learner may
+   * have stepped down before that was committed. A single notice may be late.
    */
   private boolean isUnknownForLong() {
     long now = clock.nanos();

@@ -44,7 +44,7 @@ final class MissingLeaderMonitor {
     }
   }
 
-  /** The catalog is the only shard that can be founded again while the cluster runs. */
+  /** The catalog is the only shard that can be bootstrapped again while the cluster runs. */
   private String advice() {
     return environment.keyspace().name().equals(Keyspace.SYSTEM)
         ? ". This is the cluster's catalog: clients are served, but settings, moves and keyspaces"

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * under a token.
  */
 final class ReadQueue {
-  /** What to do once a linearizable read may be served, or can't be. */
+  /** A request that waits until a linearizable read is allowed or rejected. */
   interface Waiting {
     /** A message to the store arrives after every committed entry, so the store can answer. */
     void serve(ActorRef<Store.Command> store, long shardTime);

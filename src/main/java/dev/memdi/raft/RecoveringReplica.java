@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  *
  * <pre>
  *   RecoveringReplica ── empty log ──► BlankReplica ── created, invited ──► ActiveReplica
- *     │  ▲  └───── founded before ────────────────────────────────────────► │
+ *     │  ▲  └───── created before ────────────────────────────────────────► │
  *     │  └──────── after a pause ── the log failed ─────────────────────────┘
  * </pre>
  */

@@ -32,8 +32,9 @@ public final class ReplicaRefs {
   }
 
   /**
-   * For a replica. Its log has addresses at which nodes of another cluster may run now, so it sends
-   * only where the gate allows it. Do not keep the references: the gate changes.
+   * Creates the references for a replica. Its log has addresses at which nodes of another cluster
+   * may run now, so it sends only where the {@link AdmissionStatus} allows it. Do not keep the
+   * references: that status changes.
    */
   static ReplicaRefs guarded(ActorSystem<?> system, int shard) {
     return new ReplicaRefs(system, shard, AdmissionStatus.of(system)::maySendTo);

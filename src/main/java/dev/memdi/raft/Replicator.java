@@ -62,7 +62,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       implements Command, RemoteMessage {}
 
   /**
-   * Requests a copy of the state, at least as new as a linearizable read. The answer is {@link
+   * Requests a snapshot of the state, at least as new as a linearizable read. The answer is {@link
    * SnapshotExporter.Opened} or {@link RejectedBurst}.
    */
   public record OpenSnapshot(
@@ -126,7 +126,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   /**
    * The leader of that term has no such member, or ({@code certain}) has removed it.
    *
-   * @param recovered whether the replica was founded in an earlier run of the node
+   * @param recovered whether the replica was created in an earlier run of the node
    */
   record Dismissed(long term, boolean certain, boolean recovered) implements Command {}
 

@@ -23,23 +23,23 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * #IDLE}, and after {@link #LONGEST} in any case.
  *
  * <pre>
- *   edge                         Replicator                     SnapshotExporter            Store
- *     ── OpenCopy ─────────────────► linearizable read allowed ──► starts ── Capture ──►
- *     ◄─ Opened(revision) ─────────────────────────────────────────   ◄── snapshot ─────
- *     ── Pull(from) ───────────────────────────────────────────────►
- *     ◄─ Piece(from, next) ────────────────────────────────────────
+ *   edge                    Replicator                       SnapshotExporter       Store
+ *     ── OpenSnapshot ────────► linearizable read allowed ──► starts ── Capture ──►
+ *     ◄─ Opened(revision) ───────────────────────────────────    ◄───── snapshot ──
+ *     ── Pull(from) ─────────────────────────────────────────►
+ *     ◄─ Page(from, next) ───────────────────────────────────
  * </pre>
  */
 public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Command> {
   /** An edge that has requested nothing for this long is gone. */
   static final Duration IDLE = Duration.ofSeconds(30);
 
-  /** The longest time that a copy may take. */
+  /** The longest time that an export may take. */
   static final Duration LONGEST = Duration.ofHours(1);
 
   public sealed interface Command {}
 
-  /** Requests the keys at a position: 0, or where the last piece ended. */
+  /** Requests the keys at a position: 0, or where the last page ended. */
   public record Pull(long from, ActorRef<Reply> replyTo) implements Command, RemoteMessage {
     public Pull {
       if (from < 0) {
@@ -48,7 +48,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     }
   }
 
-  /** Ends the copy. */
+  /** Releases the snapshot. */
   public record Close() implements Command, RemoteMessage {}
 
   private record Captured(ShardSnapshot snapshot) implements Command {}
@@ -58,7 +58,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   /** Messages to the edge. */
   public sealed interface Reply extends RemoteMessage permits Opened, Page {}
 
-  /** The copy is ready: it has the state at that revision. */
+  /** The snapshot is ready: it has the state at that revision. */
   public record Opened(long revision, ActorRef<Command> reader) implements Reply {}
 
   /**
@@ -76,14 +76,14 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
       entries = List.copyOf(entries);
     }
 
-    /** A piece of values. */
+    /** A page of values. */
     public Page(long from, long next, boolean last, List<Result.Entry> entries) {
       this(from, next, last, false, entries);
     }
   }
 
   private final MessageSender post;
-  private final int pieceBytes;
+  private final int pageBytes;
   private final long readAtMillis;
   private final ActorRef<Reply> openedTo;
   private Optional<ShardSnapshot> snapshot = Optional.empty();
@@ -92,14 +92,14 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       MessageSender post,
-      int pieceBytes,
+      int pageBytes,
       long readAtMillis,
       Duration longest,
       ActorRef<Store.Command> store,
       ActorRef<Reply> openedTo) {
     super(context);
     this.post = post;
-    this.pieceBytes = pieceBytes;
+    this.pageBytes = pageBytes;
     this.readAtMillis = readAtMillis;
     this.openedTo = openedTo;
     context.setReceiveTimeout(IDLE, new Over("no request for " + IDLE));
@@ -108,14 +108,14 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   }
 
   /**
-   * Reads a copy of the state that {@code store} has when this actor starts.
+   * Exports the state that {@code store} has when this actor starts.
    *
-   * @param readAtMillis the shard time; keys that have expired by then are not in the copy
+   * @param readAtMillis the shard time; keys that have expired by then are left out
    * @param longest {@link #LONGEST}, except in tests
    */
   static Behavior<Command> create(
       MessageSender post,
-      int pieceBytes,
+      int pageBytes,
       long readAtMillis,
       Duration longest,
       ActorRef<Store.Command> store,
@@ -123,7 +123,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     return Behaviors.withTimers(timers ->
         Behaviors.setup(context ->
             new SnapshotExporter(
-                context, timers, post, pieceBytes, readAtMillis, longest, store, openedTo)));
+                context, timers, post, pageBytes, readAtMillis, longest, store, openedTo)));
   }
 
   @Override
@@ -142,7 +142,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
         return Behaviors.stopped();
       }
       case Over(String why) -> {
-        getContext().getLog().info("closed the copy for a backup: {}", why);
+        getContext().getLog().info("released the snapshot for a backup: {}", why);
         return Behaviors.stopped();
       }
     }
@@ -150,16 +150,14 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   }
 
   private void tell(Pull pull, ShardSnapshot held) {
-    ShardSnapshot.Page page =
-        held.page(pull.from(), pieceBytes, Math.max(readAtMillis, held.stampMillis()));
-    Page piece =
-        new Page(pull.from(), page.next(), page.last(), page.collections(), page.entries());
-    post.send(pull.replyTo(), piece, sizeEstimate(piece));
+    ShardSnapshot.Page keys =
+        held.page(pull.from(), pageBytes, Math.max(readAtMillis, held.stampMillis()));
+    Page page = new Page(pull.from(), keys.next(), keys.last(), keys.collections(), keys.entries());
+    post.send(pull.replyTo(), page, sizeEstimate(page));
   }
 
-  private static int sizeEstimate(Page piece) {
+  private static int sizeEstimate(Page page) {
     return (int)
-        Math.min(
-            Integer.MAX_VALUE, 64 + piece.entries().stream().mapToLong(SizeEstimate::of).sum());
+        Math.min(Integer.MAX_VALUE, 64 + page.entries().stream().mapToLong(SizeEstimate::of).sum());
   }
 }

@@ -33,7 +33,7 @@ final class SnapshotTransfer {
   /**
    * The chunk with its bytes; empty if it has to wait.
    *
-   * @param forMove whether the shard has all its copies without the receiver
+   * @param forMove whether the shard has all its replicas without the receiver
    */
   Optional<Message> fill(Message.SnapshotChunk chunk, boolean forMove) {
     Offered current = offered;

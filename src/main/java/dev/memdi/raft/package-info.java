@@ -3,7 +3,7 @@
  * decisions of {@link dev.memdi.raft.core}.
  *
  * <pre>
- *   ShardReplica (creation, supervision)
+ *   ShardReplica (bootstrap, supervision)
  *    ├─ Replicator           owns term, vote, log and commit index; drives RaftCore
  *    ├─ ElectionCoordinator  when to campaign; pre-votes and votes; owns nothing durable
  *    ├─ HeartbeatMonitor     timers: when a heartbeat is due, when a leader is silent
@@ -16,27 +16,23 @@
  * A replicator is one actor with several parts:
  *
  * <pre>
- *   edges ── Write, Read ──► RequestBatcher ─┐                       ┌─► EffectExecutor
- *   time, cluster ──► MaintenanceExecutor ───┼─ Input ─► CoreDriver ─┤
- *   peers ── FromPeer ───────────────────────┘          (RaftCore)   └─► LogWriter, waiting effects
+ *   edges ── Write, Read ──► RequestBatcher ─┐                       ┌─► peers
+ *   time, cluster ──► MaintenanceExecutor ───┼─ Input ─► CoreDriver ─┼─► Store
+ *   peers ── FromPeer ───────────────────────┘          (RaftCore)   └─► LogWriter
  * </pre>
  *
- * If there is a log ({@link dev.memdi.durable.DurableLog}), a replica goes through stages. Other
- * nodes know its replicator and election coordinator by their paths, so these two actors outlive a
- * restart of the replica:
+ * A replica goes through stages. Without a log, it starts blank, and is blank again after its
+ * removal. Other nodes know its replicator and election coordinator by their paths, so these two
+ * actors outlive a restart of the replica:
  *
  * <pre>
  *   RecoveringReplica ─ empty log ─► BlankReplica ─ created, invited ─► ActiveReplica
- *      ▲  └───────────── founded before ──────────────────────────────►  │
+ *      ▲  └───────────── created before ──────────────────────────────►  │
  *      └──────────────── the log failed, or the replica was removed ─────┘
- *
- *   Replicator ─ StepResult ─► WriteAhead (order) ─ LogWriter ─► DurableLog
  * </pre>
  *
- * Without a log, a replica that was removed goes through {@link dev.memdi.raft.RemovedReplica}.
- *
  * <p>Messages between nodes are {@link dev.memdi.raft.RemoteMessage}. They name the shard's lineage
- * and the identity that they are meant for. All others ignore them.
+ * and the identity that they are meant for. All other replicas ignore them.
  */
 @NullMarked
 package dev.memdi.raft;

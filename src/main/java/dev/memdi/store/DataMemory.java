@@ -88,7 +88,7 @@ public final class DataMemory {
     return bytes;
   }
 
-  /** What the other nodes that are full have reported lately: see {@link #sharesIfFull}. */
+  /** Records the latest reports of the other nodes that are full: see {@link #sharesIfFull}. */
   public void reported(Map<String, Map<Integer, Long>> byNode) {
     reported = new TreeMap<>(byNode);
   }

@@ -37,7 +37,7 @@ public final class KeyspaceUse {
     this.quota = quota;
   }
 
-  /** That of a keyspace without a quota, which is never asked for more. */
+  /** An account for a keyspace that never gets a quota. */
   public static KeyspaceUse unlimited() {
     return new KeyspaceUse(1, Quota.NONE);
   }
@@ -117,8 +117,8 @@ public final class KeyspaceUse {
   }
 
   /**
-   * Whether a leader on this node may accept so many writes now. The leaders on a node share the
-   * part of the quota that belongs to their shards.
+   * Whether a leader on this node may accept that number of writes now. The leaders on a node share
+   * the part of the quota that belongs to their shards.
    */
   public boolean admits(int writes, long nanos) {
     long perSecond = quota.writesPerSecond();

@@ -66,8 +66,8 @@ final class PendingWatches {
 
   /**
    * Answers the watches that have waited long enough. If the revision that was asked for is beyond
-   * this replica's, the answer tells so. If this replica has been leader for the whole time, it has
-   * everything that was ever committed, so the answer is that no such revision exists.
+   * this replica's, the answer shows that. If this replica has been leader for the whole time, it
+   * has everything that was ever committed, so the answer is that no such revision exists.
    */
   void dismiss(StateMachine state, long nowNanos, Optional<Long> leadingSinceNanos) {
     while (!parked.isEmpty() && patienceNanos(nowNanos) <= 0) {

@@ -104,7 +104,7 @@ public final class PublishedTable {
     }
   }
 
-  /** The published view, if there is one. Also tells the store that there are readers. */
+  /** The published view, if there is one. Also signals to the store that there are readers. */
   public @Nullable View look() {
     if (!wanted) { // written only if it changes, since readers on all cores share it
       wanted = true;

@@ -50,8 +50,8 @@ final class Sessions {
   }
 
   /**
-   * The most bytes of outcomes that are kept for clients, which say themselves how many they wait
-   * for. Replicas may differ in what they have dropped, since no key depends on it.
+   * The most bytes of outcomes that are kept for clients, which choose their own floors. Replicas
+   * may differ in what they have dropped, since no key depends on it.
    */
   private static final long MOST_BYTES = 32 << 20;
 

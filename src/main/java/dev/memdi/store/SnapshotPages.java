@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a snapshot page by page, for copies of a shard: first all values, then all collections.
+ * Reads a snapshot page by page, for the export of a shard: first all values, then all collections.
  *
  * <pre>
  *   position of a value      = rank of its key

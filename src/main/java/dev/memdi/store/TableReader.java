@@ -110,7 +110,7 @@ final class TableReader {
     return look(key, visible(key, shardTime), true, shardTime);
   }
 
-  /** The result for a key that holds {@code stored}; without its value, that tells the type. */
+  /** The result for a key that holds {@code stored}; without its value, the result has the type. */
   static Result look(Key key, @Nullable StoredValue stored, boolean withValue, long shardTime) {
     if (stored == null) {
       return MISSING;

@@ -4,12 +4,13 @@
  * byte.
  *
  * <pre>
- *   Replicator --Apply(entries)----> Store --------> StateMachine
- *              --Read, ReadLocal--->    |               |- Table     key -> value or collection, in trees of dev.memdi.table
- *              --Lead, Follow------>    |               |- Sessions  stored outcomes, for repeated writes
- *              --Capture, Install-->    |               `- History   the latest changes, for watches
- *   edges  &lt;---Answers, Changes------   |
- *   log    &lt;---Burst (Expire)--------   `-- capture() -> ShardSnapshot -> chunks -> SnapshotAssembler -> install()
+ *   Replicator ─ Apply, Read, Install ─► Store ─► StateMachine
+ *   edges ◄───── Answers, Changes ─────────┤       ├─ Sessions       outcomes, for repeated writes
+ *   log ◄─────── Burst (Expire) ───────────┘       ├─ WriteExecutor  one write, all or nothing
+ *                                                  ├─ Table          keys, values, collections
+ *                                                  └─ History        latest changes, for watches
+ *
+ *   StateMachine.capture ─► ShardSnapshot ─► chunks ─► SnapshotAssembler ─► StateMachine.install
  * </pre>
  *
  * <p><i>Shard time</i> is the time in milliseconds that the leader stamps on entries; only it

@@ -190,7 +190,7 @@ public final class Cell {
     return head(cell, at + from, at + keyLength(cell));
   }
 
-  /** The same number for a key that is in no cell. */
+  /** Like {@link #head(byte[], int)}, for a key that is in no cell. */
   static int headOfKey(byte[] key, int from) {
     return head(key, from, key.length);
   }

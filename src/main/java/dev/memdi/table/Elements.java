@@ -52,7 +52,7 @@ public final class Elements {
     return Bytes.wrap(Arrays.copyOfRange(cell, at, Cell.valueAt(cell)));
   }
 
-  /** What is below all elements of a part; the next part follows its last element. */
+  /** The key below all elements of a part; the next part follows its last element. */
   static byte[] start(long number, int part) {
     return key(number, part, Bytes.EMPTY);
   }

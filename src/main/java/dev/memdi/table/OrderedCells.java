@@ -2,7 +2,7 @@ package dev.memdi.table;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a tree and its views have in common: entries that are found by key and by rank. */
+/** Entries that are found by key and by rank, in a tree or in one of its views. */
 public interface OrderedCells {
   @Nullable StoredValue get(byte[] key);
 

@@ -100,7 +100,7 @@ public final class StoredValue {
     return cell.length - Cell.valueAt(cell);
   }
 
-  /** The same value or collection for another key, revision or deadline. */
+  /** This value or collection for another key, revision or deadline. */
   public StoredValue as(Bytes key, long revision, long deadline) {
     return new StoredValue(Cell.repack(cell, key.array(), revision, deadline));
   }

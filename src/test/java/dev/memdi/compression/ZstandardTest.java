@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ZstandardTest {
   @TempDir private Path folder;
 
-  /** What the other processes run. */
+  /** The main class of the other processes. */
   public static final class Loading {
     private Loading() {}
 
@@ -34,7 +34,7 @@ class ZstandardTest {
   }
 
   @Test
-  void itNeedsNoTemporaryDirectoryAndLeavesNothing() throws Exception {
+  void loadingNeedsNoTemporaryDirectoryAndLeavesNothing() throws Exception {
     Files.createDirectory(folder.resolve("zstd-library")); // of a process that was killed
 
     assertThat(load(folder)).isEqualTo("loaded, true");
@@ -42,7 +42,7 @@ class ZstandardTest {
   }
 
   @Test
-  void thatItCannotBeLoadedIsToldAndEndsNothing() throws Exception {
+  void failureToLoadIsReportedAndHarmless() throws Exception {
     assertThat(load(folder.resolve("missing"))).isEqualTo("told why not, false");
   }
 }

@@ -43,7 +43,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void whoComesFirstOwnsIt() throws IOException {
+  void firstNodeOwnsTheDirectory() throws IOException {
     Path directory = parent.resolve("a/b");
 
     assertThat(claim(directory, "n1", EIGHT)).isEmpty();
@@ -103,7 +103,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void whatAnEarlierVersionMadeGoesOn() throws IOException {
+  void directoryOfAnEarlierVersionIsAccepted() throws IOException {
     Files.writeString(parent.resolve("memdi.properties"), "format=1\nnode=n1\nshards=8\n");
 
     assertThat(claim(parent, "n1", layout("default:4:sync")))
@@ -135,7 +135,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void whatALaterVersionMadeIsNotTouched() throws IOException {
+  void directoryOfALaterVersionIsNotTouched() throws IOException {
     Files.writeString(parent.resolve("memdi.properties"), "format=4\nnode=n1\n");
 
     assertThat(claim(parent, "n1", EIGHT))
@@ -145,7 +145,7 @@ class DataDirectoryTest {
   /** Zeros are what some file systems leave of content that was never forced. */
   @ParameterizedTest
   @ValueSource(strings = {"", "\0\0\0\0\0\0\0\0"})
-  void whatAPowerLossLeftOfTheNoteIsNobodys(String left) throws IOException {
+  void emptyFileAfterAPowerLossHasNoOwner(String left) throws IOException {
     Files.writeString(parent.resolve("memdi.properties"), left);
 
     assertThat(claim(parent, "n1", EIGHT)).isEmpty();

@@ -150,7 +150,7 @@ class DurableLogTest {
   }
 
   @Test
-  void whatWasConfirmedIsFoundAgainInItsOrder() {
+  void confirmedEventsAreRecoveredInOrder() {
     ActorRef<DurableLog.Command<String>> log = start();
     recovered.receiveMessage();
     append(log, 1, "a", "b");
@@ -233,7 +233,7 @@ class DurableLogTest {
   }
 
   @Test
-  void aSnapshotIsNoPartOfWhatBeginsAnewAfterIt() {
+  void snapshotIsDroppedByAnEventThatResetsTheState() {
     ActorRef<DurableLog.Command<String>> log = start();
     recovered.receiveMessage();
     keep(log, 1, "mark", List.of("sum of all"));
@@ -264,7 +264,7 @@ class DurableLogTest {
   }
 
   @Test
-  void aSnapshotThatCouldNotBeKeptIsSaidToBeNone() {
+  void failedSnapshotIsReported() {
     ActorRef<DurableLog.Command<String>> log = start();
     recovered.receiveMessage();
     SNAPSHOTS.failNextPersisted(NAME, new IOException("no space left"));
@@ -293,7 +293,7 @@ class DurableLogTest {
   }
 
   @Test
-  void whatCannotBeReadIsToldAndEndsTheLog() {
+  void unreadableEventIsReportedAndStopsTheLog() {
     JOURNAL.failNextRead(NAME, new IOException("a damaged record"));
 
     ActorRef<DurableLog.Command<String>> log = start();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is kept of a damaged log: files of a real directory, and of a disk that fails. */
+/** Quarantines damaged logs: files of a real directory, and of a disk that fails. */
 class QuarantineTest {
   private static final String ID = "memdi/a/default/0";
   private static final String ASIDE = "damaged-memdi%2fa%2fdefault%2f0";
@@ -84,7 +84,7 @@ class QuarantineTest {
   }
 
   @Test
-  void whatIsSetAsideFirstStaysUntilItIsDisposedOf() throws IOException {
+  void firstQuarantinedLogStaysUntilItIsDisposedOf() throws IOException {
     keep(subdirectory);
     write(disk, SegmentName.plain(3), "later");
 
@@ -136,7 +136,7 @@ class QuarantineTest {
   }
 
   @Test
-  void whatAnEarlierLifeDidNotFinishIsDoneAnew() throws IOException {
+  void unfinishedQuarantineOfAnEarlierRunIsRepeated() throws IOException {
     Path unfinished = Files.createDirectory(directory.resolve(ASIDE + ".new"));
     Files.writeString(unfinished.resolve("of old"), "rest");
     assertThat(subdirectory.place()).isEmpty();
@@ -158,7 +158,7 @@ class QuarantineTest {
   }
 
   @Test
-  void whatMayNotLastIsNotTakenForSetAside() throws IOException {
+  void unsyncedLinksDoNotCountAsQuarantined() throws IOException {
     FragileDisk fragile = new FragileDisk();
     write(fragile, SEGMENT, "records");
     Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile)));
@@ -174,7 +174,7 @@ class QuarantineTest {
   }
 
   @Test
-  void thatALogIsBeingGivenUpIsKnownUntilItHasBegunAnewWhateverFailsOrCrashes() throws IOException {
+  void discardMarkSurvivesFailuresAndCrashesUntilTheLogIsReplaced() throws IOException {
     FragileDisk fragile = new FragileDisk();
     write(fragile, SEGMENT, "records");
     Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile)));
@@ -196,9 +196,9 @@ class QuarantineTest {
     assertThat(last.place()).isPresent();
   }
 
-  /** Else the log that took its place would be given up with all that it has acknowledged. */
+  /** Otherwise the new log would be discarded with all that it has acknowledged. */
   @Test
-  void thatItHasBegunAnewIsNotKnownBeforeThatWillLast() throws IOException {
+  void replacementCountsOnlyOnceItIsDurable() throws IOException {
     FragileDisk fragile = new FragileDisk();
     write(fragile, SEGMENT, "records");
     Quarantine there = new Quarantine(ID, List.of(new SharedDisk(fragile)));

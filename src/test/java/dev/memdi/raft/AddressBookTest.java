@@ -24,14 +24,14 @@ class AddressBookTest {
   }
 
   @Test
-  void whoHasMovedIsAskedWhereItIsNow() {
+  void movedNodeIsAskedAtItsNewAddress() {
     book.learn(MOVED);
 
     assertThat(book.locate(both(Stage.OTHER))).isEqualTo(both(MOVED));
   }
 
   @Test
-  void whatAConfigurationSaysIsNoNews() {
+  void addressInAConfigurationDoesNotReplaceAKnownOne() {
     book.learn(MOVED);
     book.introduce(Stage.OTHER);
 

@@ -53,7 +53,7 @@ class CompactionTest {
   }
 
   @Test
-  void itIsAskedForOnce() {
+  void compactionIsRequestedOnce() {
     Compaction compaction = new Compaction();
     assertThat(compaction.due(log("a"), HANDED_OVER, limit(1 << 20))).isPresent();
     assertThat(compaction.due(log("a"), HANDED_OVER, limit(1 << 20))).isEmpty();

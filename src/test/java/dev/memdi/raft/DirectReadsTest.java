@@ -129,7 +129,7 @@ class DirectReadsTest {
     apply();
   }
 
-  /** Somebody finds nothing shown, and asks the store. */
+  /** A reader finds no published table, and asks the store. */
   private void beShown() {
     assertThat(read()).isEmpty();
     ask();
@@ -177,7 +177,7 @@ class DirectReadsTest {
   }
 
   @Test
-  void whoLeadsByALeaseIsReadPastTheActors() {
+  void leaderWithALeaseIsReadDirectly() {
     leadAndShow("v1");
     assertThat(read()).contains("v1");
     set("v2");
@@ -185,7 +185,7 @@ class DirectReadsTest {
   }
 
   @Test
-  void whatNobodyLooksAtIsNotShown() {
+  void tableIsNotPublishedWithoutReaders() {
     leadAndShow("v1");
     set("v2");
     assertThat(read()).isEmpty();
@@ -194,7 +194,7 @@ class DirectReadsTest {
   }
 
   @Test
-  void notOnceTheLeaseIsOver() {
+  void noDirectReadOnceTheLeaseIsOver() {
     leadAndShow("v1");
     clock.pass(LEASE.minusMillis(10));
     assertThat(read()).contains("v1");
@@ -205,7 +205,7 @@ class DirectReadsTest {
   }
 
   @Test
-  void notByALeaseFromBeforeTheMachineWasSuspended() {
+  void noDirectReadByALeaseFromBeforeASuspension() {
     leadAndShow("v1");
     clock.pass(Duration.ofMillis(1));
     clock.resume();
@@ -215,7 +215,7 @@ class DirectReadsTest {
   }
 
   @Test
-  void notBeforeTheTermsFirstCommit() {
+  void noDirectReadBeforeTheTermsFirstCommit() {
     lead();
     step(
         new Input.Received(
@@ -225,7 +225,7 @@ class DirectReadsTest {
   }
 
   @Test
-  void notWhileTheTableLacksWhatIsCommitted() {
+  void noDirectReadWhileTheTableLacksCommittedEntries() {
     leadAndShow("v1");
     propose(Operation.Set.of(KEY, Bytes.utf8("v2")));
     assertThat(read()).as("nobody was told of v2 yet").contains("v1");
@@ -236,21 +236,21 @@ class DirectReadsTest {
   }
 
   @Test
-  void notOnceTheLeadershipIsHandedOver() {
+  void noDirectReadAfterALeadershipTransfer() {
     leadAndShow("v1");
     step(new Input.Transfer(Stage.OTHER.id()));
     assertThat(read()).isEmpty();
   }
 
   @Test
-  void notByWhoFollows() {
+  void noDirectReadOnAFollower() {
     leadAndShow("v1");
     step(new Input.TermSeen(2));
     assertThat(read()).isEmpty();
   }
 
   @Test
-  void notByAnEarlierLife() {
+  void noDirectReadByAPermitOfAnEarlierRun() {
     leadAndShow("v1");
     reads.open(new PublishedTable());
     assertThat(read()).isEmpty();
@@ -280,7 +280,7 @@ class DirectReadsTest {
   }
 
   @Test
-  void aFollowerIsReadLocallyAndSaysHowStaleItIs() {
+  void localReadOnAFollowerReportsItsStaleness() {
     leadAndShow("v1");
     step(new Input.TermSeen(2)); // and heard of a leader just now
     clock.pass(Duration.ofMillis(30));

@@ -79,7 +79,7 @@ class ElectionCoordinatorTest {
   }
 
   @Test
-  void whatIsForAnotherIncarnationOrShardIsNotHeard() {
+  void messageForAnotherIncarnationOrShardIsIgnored() {
     coordinator.tell(
         new ElectionCoordinator.Ask(OTHER, new NodeId("a", 99), 7, voteRequest(), true));
     coordinator.tell(new ElectionCoordinator.Ask(OTHER, SELF.id(), 8, voteRequest(), true));
@@ -101,7 +101,7 @@ class ElectionCoordinatorTest {
   }
 
   @Test
-  void itIsReportedOnceNoLeaderHasBeenHeardForLongAndWhenThatIsOver() {
+  void longWaitForALeaderIsReportedAndSoIsItsEnd() {
     coordinator.tell(new ElectionCoordinator.Suspect());
     replicator.expectMessageClass(Replicator.DescribeCandidate.class);
     coordinator.tell(new ElectionCoordinator.Candidate(voteRequest(), true, BOTH));

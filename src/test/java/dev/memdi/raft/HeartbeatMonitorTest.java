@@ -12,7 +12,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** When a beat is due and when a leader is suspected; the test is the clock and the timers. */
+/** When a heartbeat is due and when a leader is suspected; the test is the clock and the timers. */
 class HeartbeatMonitorTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final NodeId LEADER = Stage.OTHER.id();
@@ -53,7 +53,7 @@ class HeartbeatMonitorTest {
         .isLessThan(Stage.raft().suspectAfter().max());
   }
 
-  /** Lets time pass without a sign of life until the leader is suspected; says how much. */
+  /** Lets time pass without a heartbeat until the leader is suspected; returns how much. */
   private Duration silenceUntilSuspected(BehaviorTestKit<HeartbeatMonitor.Command> monitor) {
     Duration silence = Duration.ZERO;
     while (!elections.hasMessages()) {
@@ -81,7 +81,7 @@ class HeartbeatMonitorTest {
   }
 
   @Test
-  void itGoesOnToSuspectALeaderThatStaysSilent() {
+  void followerKeepsSuspectingASilentLeader() {
     BehaviorTestKit<HeartbeatMonitor.Command> monitor = monitor(1);
     for (int i = 0; i < 3; i++) {
       assertDrawn(silenceUntilSuspected(monitor));
@@ -89,7 +89,7 @@ class HeartbeatMonitorTest {
   }
 
   @Test
-  void aSignOfLifePutsTheSuspicionOff() {
+  void heartbeatPostponesTheSuspicion() {
     BehaviorTestKit<HeartbeatMonitor.Command> monitor = monitor(1);
     ring(monitor, timer(monitor));
     clock.pass(Duration.ofMillis(100));
@@ -121,7 +121,7 @@ class HeartbeatMonitorTest {
     timer(monitor);
     monitor.run(new HeartbeatMonitor.LeaderHeard(LEADER));
 
-    // by its name: a replica may keep the identity of an earlier life of its node
+    // by its name: a replica may keep the identity of an earlier run of its node
     monitor.run(new HeartbeatMonitor.ConnectionLost(new NodeId(LEADER.name(), 99)));
 
     assertSuspected();
@@ -134,7 +134,7 @@ class HeartbeatMonitorTest {
   }
 
   @Test
-  void aLeaderHeardAfterItsConnectionWasLostIsGivenAWholeSilence() {
+  void leaderHeardAfterALostConnectionGetsAFullTimeout() {
     BehaviorTestKit<HeartbeatMonitor.Command> monitor = monitor(1);
     timer(monitor);
     monitor.run(new HeartbeatMonitor.LeaderHeard(LEADER));
@@ -156,7 +156,7 @@ class HeartbeatMonitorTest {
   void theLostConnectionOfAnotherNodeIsNoReasonToSuspect() {
     BehaviorTestKit<HeartbeatMonitor.Command> monitor = monitor(1);
     timer(monitor);
-    monitor.run(new HeartbeatMonitor.ConnectionLost(LEADER)); // whom it does not know to lead
+    monitor.run(new HeartbeatMonitor.ConnectionLost(LEADER)); // not its leader
     monitor.run(new HeartbeatMonitor.LeaderHeard(LEADER));
     monitor.run(new HeartbeatMonitor.ConnectionLost(Stage.THIRD.id()));
 
@@ -165,7 +165,7 @@ class HeartbeatMonitorTest {
   }
 
   @Test
-  void aLeaderBeatsAtTheIntervalAndSuspectsNobody() {
+  void leaderSendsHeartbeatsAtTheIntervalAndSuspectsNobody() {
     BehaviorTestKit<HeartbeatMonitor.Command> monitor = monitor(1);
     Timer silence = timer(monitor);
     monitor.run(new HeartbeatMonitor.LeaderHeard(LEADER));
@@ -276,7 +276,7 @@ class HeartbeatMonitorTest {
   }
 
   @Test
-  void leadersOfOneNodeBeatAtTheSameTimes() {
+  void leadersOfOneNodeSendHeartbeatsTogether() {
     TreeSet<Long> beats = new TreeSet<>();
     for (long seed = 0; seed < 8; seed++) {
       clock.pass(Duration.ofMillis(7)); // they don't begin together
@@ -289,7 +289,7 @@ class HeartbeatMonitorTest {
   }
 
   @Test
-  void whoLeadsNoMoreBeatsNoMoreAndListensAnew() {
+  void formerLeaderStopsItsHeartbeatsAndWatchesTheNextLeader() {
     BehaviorTestKit<HeartbeatMonitor.Command> monitor = monitor(1);
     timer(monitor);
     monitor.run(new HeartbeatMonitor.LeaderHeard(LEADER));
@@ -301,7 +301,7 @@ class HeartbeatMonitorTest {
 
     monitor.run(beat.message()); // on its way when the timer was replaced
     assertThat(replicator.hasMessages()).isFalse();
-    monitor.run(new HeartbeatMonitor.ConnectionLost(LEADER)); // whom it followed before it led
+    monitor.run(new HeartbeatMonitor.ConnectionLost(LEADER)); // its leader before it led itself
     assertThat(elections.hasMessages()).isFalse();
     assertDrawn(silenceUntilSuspected(monitor));
   }

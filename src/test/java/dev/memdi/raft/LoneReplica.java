@@ -33,15 +33,15 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * A replica whose peers, edge and listener are one probe, so that whatever it tells anyone is heard
- * in the order in which it told it. Its family is its own, but for the store.
+ * A replica whose peers, edge and listener are one probe, so that the test sees all its messages in
+ * their order. Its actors are real, except for the store.
  */
 final class LoneReplica {
   static final String LOG = "memdi/a/default/0";
   private static final long PATIENCE_NANOS = 60_000_000_000L;
   private static final Duration ANNOUNCE_INTERVAL = Duration.ofMillis(200);
 
-  /** What the listener hears. */
+  /** The events of the listener. */
   record Suspended(Throwable cause) {}
 
   record Failed(Throwable cause) {}
@@ -170,7 +170,7 @@ final class LoneReplica {
   }
 
   /** Stops another of its family than the store, as a failure would; returns once that is known. */
-  void failFamily() {
+  void failActors() {
     Adapter.toClassic(child("heartbeats-1")).tell(PoisonPill.getInstance(), null);
     Object next = all.receiveMessage();
     while (!(next instanceof Failed)) {
@@ -188,12 +188,12 @@ final class LoneReplica {
     return ActorRefResolver.get(kit.system()).resolveActorRef(ref.path() + "/" + name);
   }
 
-  /** Whoever waits for an answer. */
+  /** The recipient of answers. */
   <T> ActorRef<T> anyone() {
     return all.getRef().narrow();
   }
 
-  /** What it has said by the time that it has done what it was told. */
+  /** The messages that the replica has sent once its mailbox is empty. */
   List<Object> tell(ShardReplica.Command... commands) {
     for (ShardReplica.Command command : commands) {
       ref.tell(command);
@@ -225,7 +225,7 @@ final class LoneReplica {
     time.timePasses(duration);
   }
 
-  /** Goes on until it says this, while time stands still or passes in such steps. */
+  /** Runs until the replica sends this, while time stands still or passes in such steps. */
   Object await(Predicate<Object> what, Duration step, ShardReplica.Command... asking) {
     long begun = System.nanoTime();
     while (System.nanoTime() - begun < PATIENCE_NANOS) {
@@ -244,7 +244,7 @@ final class LoneReplica {
     return type.cast(await(type::isInstance, Duration.ZERO));
   }
 
-  /** Goes on until it is blank, with its log read, if it has one; takes care not to canvass. */
+  /** Goes on until it is blank, with its log read, if it has one; avoids a proposal. */
   void awaitBlank() {
     tell(view(Stage.SELF, Stage.OTHER));
     await(
@@ -278,7 +278,7 @@ final class LoneReplica {
         new TreeSet<>());
   }
 
-  /** A word about the birth, for this life of the node. */
+  /** A bootstrap message for this incarnation of the node. */
   static ShardReplica.BootstrapMessage hears(ShardBootstrap.Message message) {
     return new ShardReplica.BootstrapMessage(Stage.SELF.id(), message);
   }
@@ -297,7 +297,7 @@ final class LoneReplica {
     return new ShardBootstrap.Ballot(round, Stage.OTHER.id());
   }
 
-  /** What was said about the birth. */
+  /** The bootstrap messages that were sent. */
   static List<ShardBootstrap.Message> bootstraps(List<Object> said) {
     return LoneReplicator.only(ShardReplica.BootstrapMessage.class, said).stream()
         .map(ShardReplica.BootstrapMessage::message)

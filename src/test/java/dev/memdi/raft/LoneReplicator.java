@@ -25,8 +25,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 
 /**
- * A replicator among strangers: its family, its edge, its log and its peers are all one probe, so
- * that whatever it tells anyone is heard in the order in which it told it.
+ * A replicator by itself: its sibling actors, its edge, its log and its peers are all one probe, so
+ * that the test sees all its messages in their order.
  */
 final class LoneReplicator {
   final ActorRef<Replicator.Command> ref;
@@ -75,7 +75,7 @@ final class LoneReplicator {
                 why -> all.getRef().tell(why))));
   }
 
-  /** Whoever waits for an answer. */
+  /** The recipient of answers. */
   <T> ActorRef<T> anyone() {
     return all.getRef().narrow();
   }
@@ -101,7 +101,7 @@ final class LoneReplicator {
     }
   }
 
-  /** Everything that it says to anyone because of these, in order. */
+  /** All messages that the replicator sends in reaction to these, in order. */
   List<Object> tell(Replicator.Command... commands) {
     for (Replicator.Command command : commands) {
       ref.tell(command);
@@ -109,10 +109,12 @@ final class LoneReplicator {
     return heard();
   }
 
-  /** Everything that it has said until all that it was told is done. */
+  /** All messages that the replicator has sent once its mailbox is empty. */
   List<Object> heard() {
     List<Object> heard = new ArrayList<>();
-    for (int round = 0; round < 2; round++) { // what it tells itself it has heard by the second
+    for (int round = 0;
+        round < 2;
+        round++) { // its messages to itself are handled by the second round
       ref.tell(new Replicator.DescribeCandidate());
       Object next = all.receiveMessage();
       while (!(next instanceof ElectionCoordinator.Candidate)) {
@@ -137,7 +139,7 @@ final class LoneReplicator {
     return new Replicator.FromPeer(peer, Stage.SELF.id(), lineage, message);
   }
 
-  /** What it sends to a peer. */
+  /** A message to a peer. */
   Replicator.FromPeer to(Peer peer, Message message) {
     return new Replicator.FromPeer(Stage.SELF, peer.id(), lineage, message);
   }

@@ -37,7 +37,7 @@ public final class MemoryLog {
         .toList();
   }
 
-  /** Has been there since an earlier life. */
+  /** Has been there since an earlier run. */
   public static void hold(PersistenceTestKit journal, String name, DurableChange... changes) {
     journal.persistForRecovery(name, Stream.of(changes).<Object>map(LogEvent::of).toList());
   }

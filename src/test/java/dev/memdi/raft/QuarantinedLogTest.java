@@ -162,7 +162,7 @@ class QuarantinedLogTest {
   }
 
   @Test
-  void itIsKeptWhenItIsGivenUpAndDeletedOnceTheReplicaIsAVoterAgain() throws IOException {
+  void quarantinedLogIsDeletedOnceTheReplicaIsAVoterAgain() throws IOException {
     turnABit();
     start();
     byte[] damaged = Files.readAllBytes(segments(directory).getFirst());
@@ -186,7 +186,7 @@ class QuarantinedLogTest {
   }
 
   @Test
-  void itIsDeletedOnceTheShardIsWholeWithoutTheReplica() throws IOException {
+  void quarantinedLogIsDeletedOnceTheShardIsCompleteWithoutTheReplica() throws IOException {
     turnABit();
     start();
     replica.awaitBlank();
@@ -205,7 +205,7 @@ class QuarantinedLogTest {
   }
 
   @Test
-  void itIsStillThereAfterARestart() throws IOException {
+  void quarantinedLogSurvivesARestart() throws IOException {
     turnABit();
     start();
     replica.awaitBlank();
@@ -220,7 +220,7 @@ class QuarantinedLogTest {
 
   /** Its snapshots are gone; the events before them are not, and are all that there was once. */
   @Test
-  void whatIsLeftOfOneThatAnEarlierLifeBeganToGiveUpIsNotRead() throws IOException {
+  void partlyDiscardedLogOfAnEarlierRunIsNotRead() throws IOException {
     Files.createDirectory(aside);
     Files.createDirectory(note);
     start();

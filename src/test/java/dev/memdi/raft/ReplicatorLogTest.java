@@ -199,7 +199,7 @@ class ReplicatorLogTest {
   }
 
   @Test
-  void whatAFollowerTookInIsAcknowledgedOnceItIsDurable() {
+  void followerAcknowledgesEntriesOnceTheyAreDurable() {
     List<Object> heard = replicator.tell(append(1));
 
     // that the leader lives need not wait
@@ -231,7 +231,7 @@ class ReplicatorLogTest {
   }
 
   @Test
-  void aBeatIsAnsweredWhileTheLogWritesAndNothingIsAcknowledgedByThat() {
+  void heartbeatIsAnsweredWithoutAcknowledgementWhileTheLogWrites() {
     done(appends(replicator.tell(append(1))).getFirst()); // and so is the term
     DurableLog.Append<LogEvent> second = appends(replicator.tell(append(2))).getFirst();
     Message.Append beat = new Message.Append(1, 2, 1, List.of(), 0, 99, 0);
@@ -374,7 +374,7 @@ class ReplicatorLogTest {
   }
 
   @Test
-  void whatWaitsForTheOwnDiskCountsAgainstTheLimit() {
+  void bytesThatWaitForTheOwnDiskCountAgainstTheLimit() {
     done(appends(replicator.tell(new Replicator.BeginTerm(0, false))).getFirst());
     List<Object> heard =
         replicator.tell(new Replicator.BecomeLeader(1, List.of(Stage.OTHER.id()), List.of()));

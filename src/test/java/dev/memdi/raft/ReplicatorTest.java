@@ -94,7 +94,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void whoDoesNotLeadRejectsWritesAndReadsAndNamesTheLeaderThatItKnows() {
+  void followerRejectsWritesAndReadsAndNamesItsLeader() {
     LoneReplicator replicator = replicator(BOTH);
     assertThat(replicator.tell(replicator.write(1, 10), read(replicator, 2)))
         .containsExactly(notLeader(1, Optional.empty()), notLeader(2, Optional.empty()));
@@ -114,7 +114,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void onlyWhoLeadsOpensCopiesAndOnlySoMany() {
+  void onlyTheLeaderExportsSnapshotsUpToALimit() {
     LoneReplicator replicator = replicator(ALONE);
     assertThat(replicator.tell(copy(replicator, 1)))
         .containsExactly(notLeader(1, Optional.empty()));
@@ -130,7 +130,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void candidatesAskVotersWhereTheViewSaysThatTheyAreNow() {
+  void candidatesAskVotersAtTheirAddressesInTheView() {
     LoneReplicator replicator = replicator(BOTH);
     Peer moved = new Peer(Stage.OTHER.id(), "127.0.0.1:99");
     ClusterView view =
@@ -152,7 +152,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void whatArrivesBeforeItKnowsItsFamilyIsLost() {
+  void messagesBeforeTheStartAreDropped() {
     LoneReplicator replicator = replicator(ALONE);
     ReplicaEnvironment environment = Stage.environment(KIT.system(), new Stage.HandClock(), 1);
     BehaviorTestKit<Replicator.Command> early =
@@ -165,7 +165,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void theOnlyVoterTakesOfficeAndTellsItsFamilyAndItsEdge() {
+  void onlyVoterBecomesLeaderAndNotifiesItsActorsAndItsEdge() {
     LoneReplicator replicator = replicator(ALONE);
 
     List<Object> heard = replicator.lead();
@@ -182,7 +182,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void aMinorityDoesNotTakeOffice() {
+  void minorityElectsNoLeader() {
     LoneReplicator replicator = replicator(BOTH);
 
     List<Object> heard = replicator.lead();
@@ -194,7 +194,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void aWriteIsHandedToTheStoreWithWhoeverWaitsForIt() {
+  void writeReachesTheStoreWithItsRequester() {
     LoneReplicator replicator = replicator(ALONE);
     replicator.lead();
     Replicator.Write write = replicator.write(1, 10);
@@ -239,7 +239,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void withoutRoomTheLogSaysSoAndTheLeadersMemoryIsNoAnswer() {
+  void lackOfRoomIsLoggedAndAckLeaderDoesNotApply() {
     LoneReplicator replicator = replicator(ALONE);
     replicator.lead();
     replicator.memory.share(0).heldBy(true, _ -> false);
@@ -273,7 +273,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void whatWaitsInTheMailboxIsOneAppend() throws InterruptedException {
+  void writesInTheMailboxBecomeOneAppend() throws InterruptedException {
     CountDownLatch beating = new CountDownLatch(1);
     CountDownLatch told = new CountDownLatch(1);
     ReplicaListener busy =
@@ -326,7 +326,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void whatIsForAnotherLineageOrIdentityIsIgnored() {
+  void messageForAnotherLineageOrIdentityIsIgnored() {
     LoneReplicator replicator = replicator(BOTH);
     Replicator.FromPeer mine = replicator.from(Stage.OTHER, BEAT);
 
@@ -343,7 +343,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void whoStepsAsideBeginsNoTerm() {
+  void replicaThatStepsAsideBeginsNoTerm() {
     LoneReplicator replicator = replicator(ALONE);
 
     replicator.tell(new ShardReplica.StepAside());
@@ -351,7 +351,7 @@ class ReplicatorTest {
     assertThat(replicator.lead()).isEmpty();
   }
 
-  /** A leader of three, of whom the others have all that it has. */
+  /** A leader of three, whose followers have its whole log. */
   private LoneReplicator leaderOfThree() {
     LoneReplicator replicator =
         replicator(Stage.initialVoters(Stage.SELF, Stage.OTHER, Stage.THIRD));
@@ -385,7 +385,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void whoHandsOverToOneThatTurnsOutToLeaveTakesWritesAgain() {
+  void leaderTakesWritesAgainIfItsTransferTargetLeaves() {
     LoneReplicator replicator = leaderOfThree();
     Optional<NodeId> other = Optional.of(Stage.OTHER.id());
     assertThat(replicator.tell(new Replicator.TransferLeadership(other)))
@@ -399,7 +399,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void ofSeveralThatStopEachHandsOverToOneThatStays() {
+  void stoppingLeadersTransferToANodeThatStays() {
     LoneReplicator replicator = leaderOfThree();
     assertThat(replicator.tell(new ShardReplica.StepAside()))
         .contains(campaignNow(replicator, Stage.OTHER));
@@ -419,7 +419,7 @@ class ReplicatorTest {
   }
 
   @Test
-  void aLeaderTellsANodeThatAsksThatItsShardIsWholeWithoutIt() {
+  void leaderAnswersThatAQuarantinedLogIsNotNeeded() {
     LoneReplicator replicator =
         replicator(Stage.initialVoters(Stage.SELF, Stage.OTHER, Stage.THIRD));
     Peer spare = new Peer(new NodeId("spare", 4), "127.0.0.1:4");

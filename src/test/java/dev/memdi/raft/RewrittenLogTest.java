@@ -49,7 +49,7 @@ class RewrittenLogTest {
     assertThat(deleted).as("old segments are deleted").isGreaterThan(RUNS);
   }
 
-  /** One life after another, each as long as it happens to be. */
+  /** One run after another, each of a random length. */
   private static final class Run {
     private final long seed;
     private DurableState confirmed = DurableState.BLANK;

@@ -26,13 +26,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of a replica with its log: when it comes back, and when the log fails. */
+/** A replica with a log: restarts, and failures of the log. */
 class ShardReplicaLogTest {
   private static final ActorTestKit KIT = ActorTestKit.create(MemoryLog.CONFIG);
   private static final PersistenceTestKit JOURNAL = PersistenceTestKit.create(KIT.system());
   private static final ShardBootstrap.InitialVoters ALONE = Stage.initialVoters(Stage.SELF);
 
-  /** An earlier life of this node. */
+  /** An earlier run of this node. */
   private static final Peer EARLIER =
       new Peer(new NodeId(Stage.SELF.id().name(), 99L << 32), "127.0.0.1:99");
 
@@ -67,7 +67,7 @@ class ShardReplicaLogTest {
     return replica;
   }
 
-  /** A shard of this replica alone, founded in this life. */
+  /** A shard of this replica alone, created in this run. */
   private LoneReplica created() {
     LoneReplica replica = replica();
     replica.awaitBlank();
@@ -151,7 +151,7 @@ class ShardReplicaLogTest {
   }
 
   @Test
-  void whoHasSteppedAsideBeginsNoTermAfterItsLogHasFailedEither() {
+  void replicaThatSteppedAsideBeginsNoTermAfterItsLogFailed() {
     LoneReplica replica = created();
     replica.tell(
         new ShardReplica.StepAside(), new ShardReplica.LogFailed(new IOException("no space left")));
@@ -165,7 +165,7 @@ class ShardReplicaLogTest {
   }
 
   @Test
-  void aBirthThatCouldNotBeWrittenDidNotHappen() {
+  void bootstrapThatCouldNotBeWrittenDidNotHappen() {
     LoneReplica replica = replica();
     replica.awaitBlank();
     JOURNAL.failNextPersisted(LoneReplica.LOG, new IOException("no space left"));
@@ -196,7 +196,7 @@ class ShardReplicaLogTest {
   }
 
   @Test
-  void aDamagedLogOfAnEarlierLifeIsGivenUpForTheOthersToHeal() {
+  void damagedLogOfAnEarlierRunIsDiscarded() {
     Entry behindAGap = new Entry(3, 5, 0, Payload.NO_OP);
     earlier(CREATED_EARLIER, TERM_3, new DurableChange.EntriesAppended(List.of(behindAGap)));
     LoneReplica replica = replica();
@@ -206,7 +206,8 @@ class ShardReplicaLogTest {
     assertThat(LoneReplicator.only(LoneReplica.Suspended.class, replica.said)).isNotEmpty();
     assertThat(LoneReplicator.only(LoneReplica.Failed.class, replica.said)).isEmpty();
     assertThat(persisted()).containsExactly(new DurableChange.Discarded());
-    // what it promised or voted for is lost: it has no part in a birth, and needs another identity
+    // what it promised or voted for is lost: it takes no part in a bootstrap, and needs another
+    // identity
     assertThat(bootstraps(replica.tell(preVote(9, EARLIER_ALL)))).isEmpty();
     replica.tell(
         new ShardReplica.Invite(EARLIER_ALL, Stage.OTHER, EARLIER.id()),
@@ -219,7 +220,7 @@ class ShardReplicaLogTest {
   }
 
   @Test
-  void aDamagedLogOfThisVeryLifeIsReplacedUnderAnotherIdentity() {
+  void damagedLogOfThisRunIsReplacedUnderAnotherIdentity() {
     LoneReplica replica = created();
     JOURNAL.failNextPersisted(LoneReplica.LOG, new IOException("no space left"));
     replica.replicator().tell(new Replicator.BeginTerm(0, true));
@@ -238,7 +239,7 @@ class ShardReplicaLogTest {
     assertThat(persisted()).endsWith(new DurableChange.Created(next, EARLIER_ALL, false));
   }
 
-  /** Later lives of the nodes of this one's fellow founders. */
+  /** Later incarnations of the other initial voters. */
   private static final Peer OTHER_LATER = new Peer(new NodeId("b", 20), "127.0.0.1:20");
 
   private static final Peer THIRD_LATER = new Peer(new NodeId("c", 30), "127.0.0.1:30");
@@ -247,7 +248,7 @@ class ShardReplicaLogTest {
     return hears(new ShardBootstrap.Message.Blank(peer));
   }
 
-  /** Of the founders' disks, only this one's knows of the birth. */
+  /** Of the initial voters' disks, only this one's knows of the bootstrap. */
   private LoneReplica cutShort(DurableChange... changes) {
     earlier(changes);
     LoneReplica replica = replica();
@@ -257,7 +258,7 @@ class ShardReplicaLogTest {
   }
 
   @Test
-  void aBirthOfWhichAMinoritysDisksKnowIsTakenBackAndThereIsAnother() {
+  void bootstrapOnAMinorityOfDisksIsRolledBackAndRepeated() {
     LoneReplica replica = cutShort(CREATED_EARLIER);
     assertThat(bootstraps(replica.tell(isBlank(OTHER_LATER))))
         .as("whoever hears of the shard notes that for good")
@@ -284,19 +285,19 @@ class ShardReplicaLogTest {
   }
 
   @Test
-  void aMajorityThatMayHaveBeenBornIsWaitedFor() {
+  void replicaWaitsForAMajorityThatMayHaveBootstrapped() {
     LoneReplica replica = cutShort(CREATED_EARLIER);
 
     replica.tell(isBlank(OTHER_LATER), isBlank(OTHER_LATER));
     replica.tell(LoneReplica.view(Stage.SELF, OTHER_LATER));
-    replica.tell(isBlank(THIRD_LATER)); // of a life that is over, or not seen yet
+    replica.tell(isBlank(THIRD_LATER)); // of a run that is over, or not seen yet
 
     assertStaysCreated(replica);
     assertThat(persisted()).containsExactly(CREATED_EARLIER);
   }
 
   @Test
-  void whoHasVotedDoesNotTakeItsBirthBack() {
+  void replicaThatHasVotedDoesNotRollBackItsBootstrap() {
     LoneReplica replica = cutShort(CREATED_EARLIER, TERM_3);
 
     replica.tell(isBlank(OTHER_LATER), isBlank(THIRD_LATER));
@@ -306,7 +307,7 @@ class ShardReplicaLogTest {
   }
 
   @Test
-  void norDoesWhoHasVotedSinceItCameBack() {
+  void replicaThatHasVotedSinceItsRestartDoesNotRollBackItsBootstrap() {
     LoneReplica replica = cutShort(CREATED_EARLIER);
     replica.replicator().tell(new Replicator.BeginTerm(0, true));
     replica.await(said -> persisted().size() == 2, Duration.ZERO, isBlank(Stage.OTHER));
@@ -321,7 +322,7 @@ class ShardReplicaLogTest {
   }
 
   @Test
-  void aMemberOfAnEarlierLifeThatIsDismissedBeginsAnew() {
+  void dismissedMemberOfAnEarlierRunBecomesBlank() {
     earlier(CREATED_EARLIER, TERM_3);
     LoneReplica replica = replica();
     replica.awaitCreated(Duration.ZERO);
@@ -350,7 +351,7 @@ class ShardReplicaLogTest {
   }
 
   @Test
-  void whoWasFoundedInThisLifeIsNotDismissed() {
+  void replicaCreatedInThisRunIsNotDismissed() {
     LoneReplica replica = created();
 
     replica.tell(dismiss(ALONE, 9));
@@ -379,7 +380,7 @@ class ShardReplicaLogTest {
   }
 
   @Test
-  void whatItsReplicatorLearnedBeforeItHeardOfTheEndIsNotTheLastThatTheEdgeHears() {
+  void noReplicaIsTheLastLeaderChangeThatTheEdgeGets() {
     LoneReplica replica = created();
     replica.holdReplicatorInNewTerm(true);
 

@@ -77,7 +77,7 @@ class ShardReplicaTest {
   }
 
   @Test
-  void aBlankReplicaSaysAtOnceThatItHoldsNothing() {
+  void blankReplicaAnswersAtOnceThatItHasNoData() {
     TestProbe<Changes> pieces = KIT.createTestProbe();
 
     inMemory().tell(new ShardReplica.ReadChanges(Bytes.EMPTY, 5, pieces.getRef()));
@@ -86,7 +86,7 @@ class ShardReplicaTest {
   }
 
   @Test
-  void aBlankReplicaCanvassesWhomItSeesOnceTheyAreEnough() {
+  void blankReplicaProposesOnceItSeesEnoughNodes() {
     LoneReplica replica = inMemory();
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER));
     replica.pass(Duration.ofSeconds(1));
@@ -116,7 +116,7 @@ class ShardReplicaTest {
   }
 
   @Test
-  void aDeclaredFounderIsBornAndSaysSo() {
+  void declaredInitialVoterIsCreatedAndReportsTheShard() {
     List<Object> said = inMemory().tell(declare(1, ALL), preVote(2, ALL));
 
     assertThat(bootstraps(said))
@@ -124,7 +124,7 @@ class ShardReplicaTest {
   }
 
   @Test
-  void whatIsForAnotherLifeOfTheNodeIsNotHeard() {
+  void messageForAnotherIncarnationIsIgnored() {
     LoneReplica replica = inMemory();
     NodeId another = new NodeId(Stage.SELF.id().name(), 99);
 
@@ -137,7 +137,7 @@ class ShardReplicaTest {
   }
 
   @Test
-  void aFounderIsBornOnceThatIsDurable() {
+  void initialVoterStartsOnceItsCreationIsDurable() {
     LoneReplica replica = onDisk();
     replica.awaitBlank();
 
@@ -148,7 +148,7 @@ class ShardReplicaTest {
   }
 
   @Test
-  void whoeverIsBeingBornPromisesNothing() {
+  void replicaThatIsBeingCreatedPromisesNothing() {
     LoneReplica replica = onDisk();
     replica.awaitBlank();
     CountDownLatch disk = new CountDownLatch(1);
@@ -182,7 +182,7 @@ class ShardReplicaTest {
   }
 
   @Test
-  void aFounderThatIsInvitedIsAFounder() {
+  void invitedInitialVoterStartsAsOne() {
     LoneReplica replica = onDisk();
     replica.awaitBlank();
 
@@ -193,7 +193,7 @@ class ShardReplicaTest {
   }
 
   @Test
-  void whoIsTakenInLaterIsNoFounder() {
+  void laterMemberIsNoInitialVoter() {
     LoneReplica replica = onDisk();
     replica.awaitBlank();
     ShardBootstrap.InitialVoters others = Stage.initialVoters(Stage.OTHER, Stage.THIRD);
@@ -275,22 +275,22 @@ class ShardReplicaTest {
 
     replica.tell(hears(new ShardBootstrap.Message.Exists(LoneReplica.ballot(0), others)));
 
-    assertThat(canvassesIn(replica, Duration.ofMinutes(1))).isFalse();
+    assertThat(proposesIn(replica, Duration.ofMinutes(1))).isFalse();
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER, Stage.THIRD));
-    assertThat(canvassesIn(replica, Duration.ofMinutes(1))).as("nothing has changed").isFalse();
+    assertThat(proposesIn(replica, Duration.ofMinutes(1))).as("nothing has changed").isFalse();
 
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER, new Peer(FOURTH, "127.0.0.1:4")));
-    assertThat(canvassesIn(replica, Duration.ofMillis(200))).as("the cluster changed").isTrue();
+    assertThat(proposesIn(replica, Duration.ofMillis(200))).as("the cluster changed").isTrue();
 
     replica.tell(hears(new ShardBootstrap.Message.Exists(LoneReplica.ballot(0), others)));
-    assertThat(canvassesIn(replica, Duration.ofMinutes(1))).isFalse();
+    assertThat(proposesIn(replica, Duration.ofMinutes(1))).isFalse();
     if (hasLog) {
       replica.tell(new ShardReplica.Dismiss(Stage.SELF.id(), others.lineage(), 1));
-      assertThat(canvassesIn(replica, Duration.ofMillis(200))).as("the leader asks").isTrue();
+      assertThat(proposesIn(replica, Duration.ofMillis(200))).as("the leader asks").isTrue();
     }
   }
 
-  private static boolean canvassesIn(LoneReplica replica, Duration time) {
+  private static boolean proposesIn(LoneReplica replica, Duration time) {
     replica.tell();
     replica.pass(time);
     return !bootstraps(replica.tell()).isEmpty();
@@ -298,7 +298,7 @@ class ShardReplicaTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aReplicaThatIsRemovedBeforeItIsFoundedTakesAnotherIdentityToo(boolean hasLog) {
+  void replicaRemovedBeforeItsCreationTakesAnotherIdentity(boolean hasLog) {
     LoneReplica replica = hasLog ? onDisk() : inMemory();
     replica.tell(LoneReplica.view(Stage.SELF, Stage.OTHER));
     replica.await(said -> replica.isKnownToBeUnborn(), Duration.ZERO, preVote(1, ALL));
@@ -323,7 +323,7 @@ class ShardReplicaTest {
     replica.awaitCreated(Duration.ZERO);
     replica.holdReplicatorInNewTerm(false);
 
-    replica.failFamily();
+    replica.failActors();
     replica.letReplicatorGo();
 
     replica.expectEnd();

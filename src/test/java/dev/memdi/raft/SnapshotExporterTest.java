@@ -57,7 +57,7 @@ class SnapshotExporterTest {
   }
 
   @Test
-  void itTellsTheStateAsItWasPieceByPieceWhileWritesGoOn() {
+  void pagesShowTheOriginalStateWhileWritesGoOn() {
     for (int i = 10; i < 30; i++) {
       set("k" + i, "before");
     }
@@ -87,7 +87,7 @@ class SnapshotExporterTest {
   }
 
   @Test
-  void whatIsAskedForAgainIsToldAgain() {
+  void pageIsSentAgainOnRequest() {
     set("k", "v");
     ActorRef<SnapshotExporter.Command> reader = start();
     capture().tell(state.capture(1 << 20));
@@ -108,14 +108,14 @@ class SnapshotExporterTest {
   }
 
   @Test
-  void itIsLetGoOfWhenItIsClosed() {
+  void snapshotIsReleasedWhenItIsClosed() {
     ActorRef<SnapshotExporter.Command> reader = start();
     reader.tell(new SnapshotExporter.Close());
     edge.expectTerminated(reader);
   }
 
   @Test
-  void itIsLetGoOfWhenNobodyAsks() {
+  void snapshotIsReleasedWhenIdle() {
     ActorRef<SnapshotExporter.Command> reader = start();
     capture().tell(state.capture(1 << 20));
     edge.expectMessageClass(SnapshotExporter.Opened.class);
@@ -124,7 +124,7 @@ class SnapshotExporterTest {
   }
 
   @Test
-  void itIsLetGoOfHoweverSlowlyItIsAskedFor() {
+  void snapshotIsReleasedAfterTheLongestTime() {
     ActorRef<SnapshotExporter.Command> reader = start();
     capture().tell(state.capture(1 << 20));
     edge.expectMessageClass(SnapshotExporter.Opened.class);

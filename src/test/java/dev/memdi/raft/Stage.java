@@ -28,7 +28,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** What the actors of a replica are given in their tests. */
+/** The environment of a replica's actors in their tests. */
 public final class Stage {
   public static final Peer SELF = new Peer(new NodeId("a", 1), "127.0.0.1:1");
   public static final Peer OTHER = new Peer(new NodeId("b", 2), "127.0.0.1:2");

@@ -56,7 +56,7 @@ class ClientSessionsTest {
   }
 
   @Test
-  void whatIsIdleIsClosedUpToTheFirstThatIsNot() {
+  void idleSessionsAreClosedUpToTheFirstActiveOne() {
     shard.at(0).apply(first, 1, 1, PLUS_ONE);
     shard.apply(first + 1, 1, 1, PLUS_ONE);
     shard.apply(first + 3, 1, 1, PLUS_ONE);
@@ -70,7 +70,7 @@ class ClientSessionsTest {
   }
 
   @Test
-  void whoNeverChangesItsSessionLosesIt() {
+  void clientThatNeverChangesItsSessionLosesIt() {
     for (int minute = 0; minute <= 20; minute++) {
       shard.at(minute * MINUTE).apply(first, 1, 1 + minute, PLUS_ONE);
     }

@@ -29,7 +29,7 @@ import net.jqwik.api.constraints.IntRange;
 class CollectionsPropertyTest {
   private static final List<String> KEYS = List.of("a", "b", "c", "d");
 
-  /** What a key holds: the text of a string, or the elements of a collection. */
+  /** The content of a key: the text of a string, or the elements of a collection. */
   private record Held(Optional<CollectionType> type, String text, TreeMap<Bytes, Bytes> elements) {}
 
   private final Map<String, Held> model = new TreeMap<>();

@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a write may do that the log says came when the memory for data was full. */
+/** Writes that the log marks as accepted while the memory for data was full. */
 class FullMemoryTest {
   private static final WriteBounds FULL = new WriteBounds(1 << 20, 1 << 20, WriteBounds.Room.FULL);
   private static final Refusal NO_ROOM = Refusal.Busy.FULL;

@@ -64,7 +64,7 @@ class HistoryTest {
   }
 
   @Test
-  void holdsSoManyBytesAndSaysWhatItLost() {
+  void historyIsBoundedAndReportsAGap() {
     TestShard shard = new TestShard(StoreRules.SOUND, 1000);
     for (int i = 1; i <= 100; i++) {
       shard.apply(set("key", "" + i));
@@ -114,7 +114,7 @@ class HistoryTest {
   }
 
   @Test
-  void beginsAnewWithAnImage() {
+  void historyRestartsWithASnapshot() {
     TestShard shard = new TestShard();
     shard.apply(set("a", "1"));
     shard.apply(set("a", "2"));

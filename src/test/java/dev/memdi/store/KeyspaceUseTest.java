@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Quota;
 import org.junit.jupiter.api.Test;
 
-/** What a node counts of a keyspace with four shards. */
+/** A node's account of a keyspace with four shards. */
 class KeyspaceUseTest {
   private static final long SECOND = 1_000_000_000L;
 

@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What a shard should do, said as plainly as possible: it copies everything, forgets nothing of its
- * sessions, and drops what is due before each command.
+ * The simplest model of a shard: it copies everything, forgets nothing of its sessions, and drops
+ * what is due before each command.
  */
 final class NaiveStore {
   private record Value(Bytes bytes, long revision, Optional<Long> deadline) {}

@@ -130,7 +130,7 @@ class ShardSnapshotTest {
   }
 
   @Test
-  void aChunkOfAnotherImageIsRejected() {
+  void chunkOfAnotherSnapshotIsRejected() {
     assembler.add(shard.capture(500).chunk(0));
     rejected(shard.capture(501).chunk(1), "another snapshot"); // it was cut elsewhere
     shard.apply(set("key 5", "later"));
@@ -146,7 +146,7 @@ class ShardSnapshotTest {
   }
 
   @Test
-  void anImageThatIsNoNewerIsNotInstalled() {
+  void snapshotThatIsNoNewerIsNotInstalled() {
     ShardSnapshot snapshot = shard.capture(500);
     assertThat(shard.state.install(snapshot)).isFalse();
     TestShard fresh = new TestShard();
@@ -155,7 +155,7 @@ class ShardSnapshotTest {
     assertThat(fresh.state.appliedIndex()).isEqualTo(100);
   }
 
-  /** What is on disk stays readable: these bytes never change, whatever the code becomes. */
+  /** Old snapshots stay readable: these bytes never change, whatever the code becomes. */
   @Test
   void goldenBytesOfVersion1() {
     TestShard small = new TestShard();

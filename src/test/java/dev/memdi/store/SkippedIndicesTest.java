@@ -49,7 +49,7 @@ class SkippedIndicesTest {
   }
 
   @Test
-  void presentIsNotToldBeforeTheFirstEntry() {
+  void presentIsNotReportedBeforeTheFirstEntry() {
     TestStore store = new TestStore();
     store.watch("a", 0);
     assertThat(store.watcher.hasMessages()).isFalse();

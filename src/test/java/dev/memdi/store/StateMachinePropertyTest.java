@@ -67,7 +67,7 @@ class StateMachinePropertyTest {
   }
 
   @Property
-  void anImageIsTheWholeStateAndNothingElse(
+  void snapshotIsTheWholeStateAndNothingElse(
       @ForAll Logs.Log log,
       @ForAll @IntRange(max = 60) int captureAfter,
       @ForAll @IntRange(min = 1, max = 400) int chunkBytes) {

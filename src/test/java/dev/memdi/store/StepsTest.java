@@ -43,7 +43,7 @@ class StepsTest {
   }
 
   @Test
-  void theHistoryTellsWhatHappenedToEachKey() {
+  void historyHasTheCausesOfEachKey() {
     done(
         new Step.Make(set("a", "1")),
         new Step.Make(set("b", "x")),
@@ -57,7 +57,7 @@ class StepsTest {
   }
 
   @Test
-  void whatExpiredIsNotWhatWasDeleted() {
+  void expiryAndDeletionHaveDifferentCauses() {
     Operation.Set hasDeadline =
         new Operation.Set(
             key("a"), bytes("1"), new Expiry.After(Duration.ofMillis(10)), Condition.ALWAYS);
@@ -129,7 +129,7 @@ class StepsTest {
   }
 
   @Test
-  void whatIsTooMuchToWriteOrToAnswerFailsByItself() {
+  void oversizedStepFailsByItself() {
     WriteBounds bounds = new WriteBounds(200, 200);
     Operation.Steps steps =
         new Operation.Steps(
@@ -187,7 +187,7 @@ class StepsTest {
 
   @ParameterizedTest
   @CsvSource({"x", "1e309", "1e-1000000000", "0e2147483647", "NaN", "' 1'", "٣"})
-  void whatIsNoDecimalIsRefused(String old) {
+  void valueThatIsNoDecimalIsRefused(String old) {
     shard.apply(set("n", old));
     assertThat(done(new Step.AddDecimal(key("n"), BigDecimal.ONE)).getFirst())
         .isInstanceOf(Result.Failed.class);

@@ -303,7 +303,7 @@ class StoreTest {
   }
 
   @Test
-  void whatIsDueWhenLeadershipBeginsIsRemovedSoon() {
+  void keysDueAtTheStartOfLeadershipAreRemovedSoon() {
     store.apply(1000, set("a", "1", 50));
     store.pass(10_000);
     assertThat(store.proposed).isEmpty();
@@ -326,7 +326,7 @@ class StoreTest {
   }
 
   @Test
-  void whatOneExpiryLeavesTheNextRemoves() {
+  void nextExpiryRemovesTheRemainingKeys() {
     store.lead(1000);
     for (int i = 0; i < 10_000; i++) {
       store.apply(1000, set("key " + i, "1", 50));
@@ -350,7 +350,7 @@ class StoreTest {
   }
 
   @Test
-  void anImageGoesFromStoreToStore() {
+  void snapshotGoesFromStoreToStore() {
     store.apply(1000, set("a", "1", 50));
     store.apply(1000, set("b", "2"));
     ShardSnapshot snapshot = store.<ShardSnapshot>ask(Store.Capture::new);

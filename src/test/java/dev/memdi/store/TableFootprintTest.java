@@ -12,7 +12,7 @@ import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares what a table says that it takes with what the heap says. */
+/** Compares a table's estimate of its size with the measured heap. */
 @Tag("long")
 class TableFootprintTest {
   private static final long ENOUGH = 32 << 20;

@@ -69,7 +69,7 @@ final class TestShard {
     return encoder.build(floor);
   }
 
-  /** What comes later is stamped with this shard time. */
+  /** Later entries are stamped with this shard time. */
   TestShard at(long millis) {
     stamp = millis;
     return this;
@@ -145,7 +145,7 @@ final class TestShard {
     return texts(state.changes(bytes(prefix), from, 1 << 20));
   }
 
-  /** What happened to which keys, from a revision on. */
+  /** The changes of keys, from a revision on. */
   List<String> causes(long from) {
     return state.changes(Bytes.EMPTY, from, 1 << 20).events().stream()
         .map(event -> event.key() + " " + event.causes())

@@ -29,7 +29,7 @@ final class TestStore {
   final TestInbox<Answers> edge = TestInbox.create("edge");
   final TestInbox<Changes> watcher = TestInbox.create("watcher");
 
-  /** What the store proposed, in order. */
+  /** The store's proposals, in order. */
   final List<LoggedCommand> proposed = new ArrayList<>();
 
   final List<String> heard = new ArrayList<>();
@@ -180,7 +180,7 @@ final class TestStore {
     tell(new Store.ReadChanges(TestShard.bytes(prefix), from, watcher.getRef()));
   }
 
-  /** What the edge was told since the last time, as text: "sequence result". */
+  /** The edge's answers since the last call, as text: "sequence result". */
   List<String> answers() {
     return answers(edge);
   }

@@ -20,7 +20,7 @@ class WatchTest {
   }
 
   @Test
-  void whatIsThereIsToldAtOnce() {
+  void existingChangesAreSentAtOnce() {
     store.apply(0, set("a", "1"));
     store.apply(0, set("b", "1"));
     store.watch("a", 1);
@@ -46,7 +46,7 @@ class WatchTest {
   }
 
   @Test
-  void whoWaitedLongEnoughLearnsHowFarNothingMatched() {
+  void timedOutWatchLearnsHowFarNothingMatched() {
     store.watch("a", 1);
     store.pass(2000);
     store.apply(0, set("b", "1"));
@@ -89,7 +89,7 @@ class WatchTest {
   }
 
   @Test
-  void whoHasJustComeToLeadDoesNotKnowItYet() {
+  void newLeaderDoesNotYetReportAFutureRevisionAsAGap() {
     store.watch("a", 9);
     store.pass(1);
     store.lead(0).pass(4999);
@@ -97,7 +97,7 @@ class WatchTest {
   }
 
   @Test
-  void aGapIsToldAtOnce() {
+  void gapIsReportedAtOnce() {
     StoreBounds small = StoreBounds.DEFAULT.withHistoryBytes(100);
     TestStore forgetful = new TestStore(StoreRules.SOUND, small);
     for (int i = 1; i <= 5; i++) {
@@ -111,7 +111,7 @@ class WatchTest {
   }
 
   @Test
-  void expiriesAreTold() {
+  void expiriesAreReported() {
     store.lead(0).apply(0, set("a", "1", 20));
     store.watch("", 2);
     store.pass(20);

@@ -46,7 +46,7 @@ class WritesTest {
   }
 
   @Test
-  void deleteSaysWhetherThereWasAnythingToDelete() {
+  void deleteReportsWhetherTheKeyExisted() {
     shard.apply(set("a", "1"));
     assertThat(shard.apply(Delete.of(key("a"))))
         .isEqualTo(done(new Result.Deleted(new Revision(2), true)));
@@ -151,7 +151,7 @@ class WritesTest {
   }
 
   @Test
-  void appendGrowsAValueOnlyAsFarAsTheWriteSays() {
+  void appendGrowsAValueOnlyUpToTheWritesLimit() {
     WriteBounds bounds = new WriteBounds(3, 100);
     assertThat(shard.apply(bounds, new Append(key("a"), bytes("xyz"))))
         .isEqualTo(updated("xyz", 1));

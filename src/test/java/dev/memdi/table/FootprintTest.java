@@ -24,7 +24,7 @@ class FootprintTest {
   }
 
   @Test
-  void asTheDecisionForThemSays() {
+  void footprintMatchesTheDesignDecision() {
     assertThat(Footprint.of(16, 100, false)).isEqualTo(144);
   }
 

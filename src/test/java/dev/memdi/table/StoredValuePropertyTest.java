@@ -8,7 +8,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/** What is packed into a cell comes out of it. */
+/** A cell returns the values that were packed into it. */
 class StoredValuePropertyTest {
   @Property(tries = 500)
   void givesBackWhatItWasMadeOf(

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 public interface DiskFile extends AutoCloseable {
   String name();
 
-  /** Its length in bytes. */
+  /** The length of the file in bytes. */
   long size() throws IOException;
 
   /**

@@ -102,7 +102,7 @@ final class JournalReader extends AbstractActor {
     }
   }
 
-  /** It continues when it is its turn, or has ended. */
+  /** Queues the replay for its next turn, or ends it. */
   private void queue(Running running) throws IOException {
     if (running.left > 0 && running.cursor.hasNext()) {
       replays.add(running);

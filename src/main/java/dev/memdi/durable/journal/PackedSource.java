@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compressed segment that reads like the original. A damaged block reads as zeros, so only those
- * who need its records notice.
+ * A compressed segment that reads like the original. A damaged block reads as zeros, so only the
+ * logs that need its records notice.
  */
 final class PackedSource implements Source {
   /** Bytes that are compressed together; reading a single record decompresses this much. */

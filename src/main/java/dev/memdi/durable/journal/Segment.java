@@ -59,7 +59,7 @@ final class Segment {
     dataEnd = end;
   }
 
-  /** Its full index in memory; null once it is sealed. */
+  /** The full index in memory; null once the segment is sealed. */
   @Nullable SegmentIndex live() {
     return live;
   }

@@ -143,7 +143,7 @@ final class SegmentCatalog {
     state(id).severed = true;
   }
 
-  /** Its actor recovers again, and so learns what is stored. */
+  /** Allows writes again: the id's actor recovers, and so learns what is stored. */
   void repair(String id) {
     IdState state = states.get(id);
     if (state != null) {

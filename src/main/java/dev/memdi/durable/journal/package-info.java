@@ -1,6 +1,12 @@
 /**
- * memdi's embedded journal and snapshot store: plugins for Pekko Persistence that keep all data of
- * a node in one directory. Any Pekko application can use them.
+ * memdi's embedded journal: a plugin for Pekko Persistence that keeps the events of all logs of a
+ * node in shared segments. Any Pekko application can use it.
+ *
+ * <pre>
+ *   write   EmbeddedJournal ─► JournalWriter ─► SegmentedLog ─► Appender ─► ActiveSegment
+ *   open    JournalRecovery ─► SegmentCatalog
+ *   replay  ReplayPlan ─► JournalReader ─► ReplayCursor
+ * </pre>
  *
  * <h2>The files of the journal, format version 1</h2>
  *

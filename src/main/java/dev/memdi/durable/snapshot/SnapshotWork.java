@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 
 /** A task of the snapshot store, executed in slices so that other tasks get their turn. */
 interface SnapshotWork<T> {
-  /** What follows a slice. */
+  /** The result of a slice. */
   sealed interface Next<T> {}
 
   /** Another slice follows. */

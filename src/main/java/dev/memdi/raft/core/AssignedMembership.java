@@ -14,17 +14,18 @@ import java.util.SortedSet;
 import java.util.stream.Stream;
 
 /**
- * Plans the changes of members that lead to a replica on each node with a seat and on no other. The
+ * Plans the changes of members that lead to a replica on each assigned node and on no other. The
  * next one, if any, is the first of these:
  *
  * <ol>
- *   <li>remove an incarnation that a newer one of the same node has replaced, or a learner without
- *       a seat;
- *   <li>remove a dead voter without a seat, once a learner has caught up;
+ *   <li>remove an incarnation that a newer one of the same node has replaced, or an unassigned
+ *       learner;
+ *   <li>remove a dead voter that is unassigned, once a learner has caught up;
  *   <li>promote that learner;
- *   <li>add a learner for the first empty seat, unless one is being copied to;
- *   <li>once every seat is a voter that answers, remove the other voters. A leader without a seat
- *       transfers its leadership first;
+ *   <li>add a learner on the first assigned node without a replica, unless a learner is still
+ *       catching up;
+ *   <li>once every assigned node is a voter that answers, remove the other voters. An unassigned
+ *       leader transfers its leadership first;
  *   <li>remove bars that are no longer needed.
  * </ol>
  *
@@ -94,7 +95,7 @@ record AssignedMembership(
         .map(Action.TransferLeadership::new);
   }
 
-  /** Its identity is barred, because the node may hold the replica for some time. */
+  /** Bars the member's identity, because the node may hold the replica for some time. */
   private Action remove(Member member) {
     return new Action.ChangeMembers(new MembershipChange.Remove(member.id(), true));
   }
@@ -104,7 +105,7 @@ record AssignedMembership(
         .filter(member -> core.rules().isVoter(member, isAssigned(member)) == voters);
   }
 
-  /** Voters without a seat that the others can do without. */
+  /** Unassigned voters that the others can do without. */
   private Stream<Member> surplus() {
     return members(true)
         .filter(voter -> !isAssigned(voter))
@@ -129,7 +130,8 @@ record AssignedMembership(
   }
 
   /**
-   * A busy machine may be silent for a second, and the shard needs that copy until it has another.
+   * A busy machine may be silent for a second, and the shard needs that replica until it has
+   * another.
    */
   private boolean isDead(Member member) {
     return view.reaches(member.id())

@@ -20,8 +20,8 @@ public sealed interface DurableChange {
       implements DurableChange {}
 
   /**
-   * The replica holds no data of its shard. The shard exists, so the replica must not help to found
-   * another one.
+   * The replica holds no data of its shard. The shard exists, so the replica must not help to
+   * bootstrap another one.
    */
   record Discarded() implements DurableChange {}
 

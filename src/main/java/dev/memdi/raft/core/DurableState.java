@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param created empty for a replica that holds no data of its shard
  * @param discarded whether it once held data: the shard exists then, and the replica must not help
- *     to found another one
+ *     to bootstrap another one
  * @param exposed whether the log may lack acknowledged entries
  */
 public record DurableState(
@@ -36,8 +36,8 @@ public record DurableState(
           false);
 
   /**
-   * Whether a founder has done nothing since it was created: it has neither voted nor accepted an
-   * entry, so no decision of its shard depends on it.
+   * Whether an initial voter has done nothing since it was created: it has neither voted nor
+   * accepted an entry, so no decision of its shard depends on it.
    */
   public boolean isUntouched() {
     return created.filter(DurableChange.Created::initialVoter).isPresent()

@@ -93,10 +93,10 @@ public final class MembershipPlan {
   }
 
   /**
-   * The next action, if any, towards a replica on each node with a seat and on no other: see {@link
+   * The next action, if any, towards a replica on each assigned node and on no other: see {@link
    * AssignedMembership}.
    *
-   * @param assigned the names of the nodes with a seat
+   * @param assigned the names of the assigned nodes
    */
   public static Optional<Action> next(
       RaftCore core, long now, ClusterView view, SortedSet<String> assigned) {
@@ -216,7 +216,7 @@ public final class MembershipPlan {
    * The voter that should lead shard {@code shard}: {@code lead} or, if that is none, each in turn
    * by name, so that leaders are spread evenly. Empty if that is this leader, or if the voter is
    * unreachable, does not answer or has not caught up. Also empty if {@code lead} has no vote yet:
-   * another leader would begin its copy anew.
+   * another leader would restart its snapshot transfer.
    *
    * @param lead the name of a node; may be empty
    */
@@ -252,7 +252,10 @@ public final class MembershipPlan {
         : Optional.empty();
   }
 
-  /** The founder that campaigns first. It is the preferred leader, so no transfer has to follow. */
+  /**
+   * The initial voter that campaigns first. It is the preferred leader, so no transfer has to
+   * follow.
+   */
   public static NodeId firstCandidate(Configuration initialVoters, int shard) {
     return inTurn(initialVoters.voters().stream().map(Member::id).toList(), shard);
   }

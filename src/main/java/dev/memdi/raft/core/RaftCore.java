@@ -32,7 +32,7 @@ public record RaftCore(
   /** A time that no monotonic clock shows. */
   public static final long NEVER = Long.MIN_VALUE;
 
-  /** The same state with other settings. */
+  /** Returns this state with other settings. */
   public RaftCore with(Parameters others) {
     return new RaftCore(
         self, others, rules, term, vote, log, commit, role, answeredLeaderAt, clock, tailState);
@@ -93,8 +93,8 @@ public record RaftCore(
   }
 
   /**
-   * Whether it may campaign. It must be a voter, or have been one until a change that may not be
-   * committed: the change may need its vote (thesis §4.2.2).
+   * Whether this replica may campaign. It must be a voter, or have been one until a change that may
+   * not be committed: the change may need its vote (thesis §4.2.2).
    */
   public boolean mayCampaign() {
     boolean changing = log.configurationIndex() > commit;
@@ -102,7 +102,7 @@ public record RaftCore(
         || (changing && log.truncateFrom(log.configurationIndex()).configuration().isVoter(self));
   }
 
-  /** Whether its log counts in an election: false while the log is suspect. */
+  /** Whether this replica's log counts in an election: false while the log is suspect. */
   public boolean logComplete() {
     return rules.logComplete(tailState);
   }
@@ -153,8 +153,8 @@ public record RaftCore(
   }
 
   /**
-   * Whether this replica knows that the shard has that many copies, none of them on the named node,
-   * and needs nothing that a replica there has acknowledged.
+   * Whether this replica knows that the shard has that many replicas, none of them on the named
+   * node, and needs nothing that a replica there has acknowledged.
    *
    * @param until before this time
    */
@@ -165,9 +165,10 @@ public record RaftCore(
   }
 
   /**
-   * Whether it leads, and the shard has replaced the candidate by another replica on its node. The
-   * candidate's disk was away then, and has been put back. A removed candidate with a later term
-   * counts too: it ignores the leader's other notices, so its node would never get a new replica.
+   * Whether this replica leads, and the shard has replaced the candidate by another replica on its
+   * node. The candidate's disk was away then, and has been put back. A removed candidate with a
+   * later term counts too: it ignores the leader's other notices, so its node would never get a new
+   * replica.
    *
    * <p>It campaigns, so it was a voter at its last entry, and the change that added it had been
    * committed by then. A leader of that term or a later one has this change in its log. If its
@@ -185,8 +186,8 @@ public record RaftCore(
   }
 
   /**
-   * Whether it leads and has nothing to send but heartbeats: its whole log is committed, and every
-   * member that answers has it.
+   * Whether this replica leads and has nothing to send but heartbeats: its whole log is committed,
+   * and every member that answers has it.
    */
   public boolean isAtRest(long now) {
     return role instanceof Role.Leader leader
@@ -201,7 +202,8 @@ public record RaftCore(
   }
 
   /**
-   * Whether it leads, and has not heard from a member since well before the last heartbeat.
+   * Whether this replica leads, and has not heard from a member since well before the last
+   * heartbeat.
    *
    * @param interval between heartbeats
    */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The identities that a node's replica of a shard takes, one for each time that it is founded. The
+ * The identities that a node's replica of a shard takes, one for each time that it is created. The
  * first one in a run of the node's process is that of the process. Each later one has the next
  * incarnation. So a replica that was removed and added again is a new member, and no message to the
  * earlier one reaches it.
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * in practice, as close as the identities of one process.
  */
 public final class ReplicaIdentity {
-  /** More than a replica is ever founded in one run of a process. */
+  /** More than a replica is ever created in one run of a process. */
   private static final long MOST_IN_A_PROCESS = 1L << 24;
 
   private static final Comparator<NodeId> BY_AGE =

@@ -182,7 +182,9 @@ public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRu
     return true;
   }
 
-  /** Only a founder that has neither voted nor accepted an entry may roll back its creation. */
+  /**
+   * Only an initial voter that has neither voted nor accepted an entry may roll back its creation.
+   */
   default boolean mayRollBackBootstrap(DurableState state) {
     return state.isUntouched();
   }

@@ -16,31 +16,31 @@ import java.util.TreeSet;
 
 /**
  * Creates a shard exactly once. It works like the first phase of Paxos, with the whole set of nodes
- * as the quorum. A blank replica proposes a set of initial voters, the founders, to every node in
- * view. Each node that is blank too promises to ignore lower ballots, and returns the sets that it
- * has promised before. A node that holds any data of the shard reports that, which is a veto. The
- * proposer declares the set when all nodes have promised, and no majority of an earlier set can
- * have created the shard.
+ * as the quorum. A blank replica proposes a set of initial voters to every node in view. Each node
+ * that is blank too promises to ignore lower ballots, and returns the sets that it has promised
+ * before. A node that holds any data of the shard reports that, which is a veto. The proposer
+ * declares the set when all nodes have promised, and no majority of an earlier set can have created
+ * the shard.
  *
  * <pre>
  *   proposer ── Prepare(ballot, voters) ──► every node in view
- *            ◄─ Promise(ballot, earlier) | Born(founders) ──
+ *            ◄─ Promise(ballot, earlier) | Exists(voters) ──
  *            ── Declare(ballot, voters) ──► each voter: created, unless it promised a later ballot
  * </pre>
  *
- * <p>After a veto, the proposer repeats the proposal with the founders of the existing shard, for
- * those of them that never received their declaration. In that case it need not wait for every
+ * <p>After a veto, the proposer repeats the proposal with the initial voters of the existing shard,
+ * for those of them that never received their declaration. In that case it need not wait for every
  * node, but it declares the set only to nodes whose promise it has.
  *
- * <p>Where the founders are agreed on elsewhere, as the catalog does for keyspaces that are created
- * at run time, nothing of this is needed: each of them starts with that set. They never promise
- * anything, so no other set can be declared while one of them is in view.
+ * <p>Where the initial voters are agreed on elsewhere, as the catalog does for keyspaces that are
+ * created at run time, nothing of this is needed: each of them starts with that set. They never
+ * promise anything, so no other set can be declared while one of them is in view.
  *
- * <p>The founders identify a shard, and replicas ignore messages of a shard with other founders. So
- * two shards could exist only if a majority of each set of founders had created its own. A node
- * creates a shard once, and before that it has reported every other set that it promised to its
- * proposer. A majority of each such set has then promised the later ballot, and can't follow the
- * earlier one, or consists of incarnations that are known to be dead.
+ * <p>The initial voters identify a shard, and replicas ignore messages of a shard with other
+ * initial voters. So two shards could exist only if a majority of each set of initial voters had
+ * created its own. A node creates a shard once, and before that it has reported every other set
+ * that it promised to its proposer. A majority of each such set has then promised the later ballot,
+ * and can't follow the earlier one, or consists of incarnations that are known to be dead.
  *
  * @param promised the highest ballot promised
  * @param earlier the sets promised so far
@@ -77,7 +77,7 @@ public record ShardBootstrap(
       return Configuration.of(peers.stream().map(Member::voter).toList());
     }
 
-    /** A hash that is the same for the same founders, and in practice never for others. */
+    /** A hash that is the same for the same initial voters, and in practice never for others. */
     public long lineage() {
       long hash = 1125899906842597L;
       for (Peer peer : peers) {
@@ -93,7 +93,7 @@ public record ShardBootstrap(
   /**
    * A proposal in progress: the nodes that were asked, and their answers.
    *
-   * @param exist whether a node holds data of the shard with these founders
+   * @param exist whether a node holds data of the shard with these initial voters
    */
   public record Attempt(
       Ballot ballot,
@@ -125,7 +125,7 @@ public record ShardBootstrap(
     /** The ballot was too low. The next one must be higher than {@code promised}. */
     record Outbid(Ballot ballot, Ballot promised) implements Message {}
 
-    /** The sender holds data of the shard with these founders. */
+    /** The sender holds data of the shard with these initial voters. */
     record Exists(Ballot ballot, InitialVoters initialVoters) implements Message {}
 
     record Declare(Ballot ballot, InitialVoters initialVoters) implements Message {}
@@ -139,7 +139,7 @@ public record ShardBootstrap(
 
   /** The reaction of a blank replica. */
   public record Reaction(ShardBootstrap next, List<Send> sends, Optional<InitialVoters> declared) {
-    /** It sends nothing, and its state is {@code bootstrap}. */
+    /** A reaction that sends nothing, and has the next state {@code bootstrap}. */
     public static Reaction nothing(ShardBootstrap bootstrap) {
       return new Reaction(bootstrap, List.of(), Optional.empty());
     }
@@ -150,8 +150,8 @@ public record ShardBootstrap(
   /**
    * Starts or repeats a proposal if this node sees at least {@code expect} nodes, can reach all of
    * them, and is the first of them by name. A node that has promised a set before may also do so,
-   * because those founders may have created the shard without it. Called periodically until the
-   * shard is created.
+   * because those initial voters may have created the shard without it. Called periodically until
+   * the shard is created.
    */
   public Reaction prepare(ClusterView view, int expect) {
     boolean all =
@@ -227,7 +227,7 @@ public record ShardBootstrap(
     return attempt.filter(asking -> asking.ballot().equals(ballot));
   }
 
-  /** Declares the set, if that is allowed, to the founders that have promised. */
+  /** Declares the set, if that is allowed, to the initial voters that have promised. */
   private Reaction declare(Attempt next, ClusterView view) {
     List<Send> sends = new ArrayList<>();
     boolean answered = next.exist() || next.promisedByEveryone();
@@ -274,7 +274,7 @@ public record ShardBootstrap(
     return Reaction.nothing(new ShardBootstrap(self, atLeast, earlier, Optional.empty()));
   }
 
-  /** The shard exists. Its founders are asked again, because some may not know of it. */
+  /** The shard exists. Its initial voters are asked again, because some may not know of it. */
   private Reaction adopt(Message.Exists exists, ClusterView view) {
     Optional<Attempt> asking = current(exists.ballot());
     if (asking.isPresent() && asking.get().initialVoters().equals(exists.initialVoters())) {

@@ -8,8 +8,8 @@ import java.util.Optional;
  *
  * <pre>
  *   replica (Partial, after a restart)            leader of its term
- *     ── AskCatchUpIndex(life) ──────────────────►  ignores what earlier runs acknowledged
- *     ◄─ CatchUpIndex(life, its last index) ──────
+ *     ── AskCatchUpIndex(runId) ─────────────────►  ignores what earlier runs acknowledged
+ *     ◄─ CatchUpIndex(runId, its last index) ─────
  *     ◄─ entries … ───────────────────────────────
  *     its log matches up to there: Complete
  * </pre>

@@ -11,7 +11,7 @@ import java.util.Set;
  */
 public final class CacheBudget {
   /**
-   * What each replica may keep.
+   * The memory that each replica may use.
    *
    * @param log sizes of its log on disk and in memory
    * @param historyBytes size of its history for watches
@@ -26,7 +26,7 @@ public final class CacheBudget {
 
   /**
    * @param raft the settings of a log that has all memory to itself
-   * @param historyBytes the same for a history
+   * @param historyBytes the size of a history that has all memory to itself
    */
   public CacheBudget(Limits limits, RaftSettings raft, long historyBytes) {
     this.limits = limits;

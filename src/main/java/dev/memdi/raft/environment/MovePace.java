@@ -10,7 +10,9 @@ import java.util.function.LongSupplier;
  * the way: the leader repeats it. Thread-safe.
  */
 public final class MovePace {
-  /** What may be sent at once. A leader repeats lost chunks about as often. */
+  /**
+   * The bytes of this much time may be sent at once. A leader repeats lost chunks about as often.
+   */
   private static final long AT_ONCE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);

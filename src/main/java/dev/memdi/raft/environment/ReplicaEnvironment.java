@@ -23,11 +23,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 
 /**
- * What a node provides to its replicas: identity, time, randomness, settings and the safety rules.
+ * The node's services for its replicas: identity, time, randomness, settings and the safety rules.
  *
  * @param keyspace the keyspace of the shard
- * @param agreedVoters the founders of the shard, if they are agreed on already
- * @param orderlyStart whether one node founds a new shard and one campaigns at once, while the
+ * @param agreedVoters the initial voters of the shard, if they are agreed on already
+ * @param orderlyStart whether one node bootstraps a new shard and one campaigns at once, while the
  *     others hold back. Without it all compete, which tests use
  * @param memory the memory that the data of all shards of the node takes
  * @param use what the keyspace holds, compared with its quota
@@ -80,7 +80,7 @@ public record ReplicaEnvironment(
     return logName(self.id(), keyspace, shard);
   }
 
-  /** The same for any node. */
+  /** The name of the log of a shard's replica on any node. */
   public static String logName(NodeId node, Keyspace keyspace, int shard) {
     return "memdi/%s/%s/%d".formatted(node.name(), keyspace.name(), shard);
   }

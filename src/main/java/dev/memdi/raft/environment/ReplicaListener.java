@@ -42,8 +42,8 @@ public interface ReplicaListener {
   default void quarantined(int shard, Optional<String> place) {}
 
   /**
-   * Whether so many voters may lack acknowledged entries that no leader can be elected without a
-   * possible loss. Called on the election coordinator's thread.
+   * Reports whether too many logs are suspect to elect a leader without a possible loss. Called on
+   * the election coordinator's thread.
    */
   default void majorityLost(int shard, boolean lost) {}
 

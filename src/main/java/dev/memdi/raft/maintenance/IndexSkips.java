@@ -52,7 +52,9 @@ public final class IndexSkips {
             || (seesMembers(log) && view.nodes().size() >= settings.get().expect()));
   }
 
-  /** Whether the shard is new, and this node does not know yet which release its founders run. */
+  /**
+   * Whether the shard is new, and this node does not know yet which release its initial voters run.
+   */
   public boolean awaitsInitialVoters(Log log) {
     return clock.isPresent() && log.lastIndex() == 0 && !seesEarlierRelease && !seesMembers(log);
   }

@@ -82,7 +82,7 @@ public final class MaintenancePlan {
   }
 
   /**
-   * Whether the shard has all its copies, and needs nothing from the log that this node had
+   * Whether the shard has all its replicas, and needs nothing from the log that this node had
    * quarantined before it asked.
    */
   public boolean isCompleteWithout(NodeId node, RaftCore core, long now) {
@@ -91,7 +91,7 @@ public final class MaintenancePlan {
   }
 
   /**
-   * The cluster as the shard sees it, with each node under the identity of its replica. Built anew
+   * The cluster as the shard sees it, with each node under the identity of its replica. Rebuilt
    * only after a change, since every heartbeat needs it, and there may be many nodes.
    */
   ReplicaView replicas(RaftCore core) {

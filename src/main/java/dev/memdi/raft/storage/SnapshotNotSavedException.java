@@ -8,6 +8,6 @@ public final class SnapshotNotSavedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   SnapshotNotSavedException(Throwable cause) {
-    super("the leader's snapshot can't be kept: " + cause.getMessage(), cause);
+    super("the leader's snapshot can't be saved: " + cause.getMessage(), cause);
   }
 }

@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Reads the log of a shard's replica, and changes nothing. */
 public final class StoredLog {
-  /** What the log says. */
+  /** The result of reading the log. */
   public sealed interface Result {}
 
   public record Found(DurableState state) implements Result {}
@@ -31,7 +31,7 @@ public final class StoredLog {
    */
   public record Unreadable(String why) implements Result {}
 
-  /** That of a replica whose damaged log is being discarded. */
+  /** The state of a replica whose damaged log is being discarded. */
   private static final DurableState DISCARDED =
       DurableState.BLANK.apply(new DurableChange.Discarded());
 
@@ -40,7 +40,7 @@ public final class StoredLog {
   /**
    * Reads it once, and stops. That takes as long as the recovery of a replica.
    *
-   * @param keyspace that of the shard, which is its first
+   * @param keyspace the keyspace whose first shard is read
    */
   public static Behavior<Object> read(
       NodeId node, Keyspace keyspace, DurableLog.Plugins plugins, Consumer<Result> reader) {
@@ -98,7 +98,7 @@ public final class StoredLog {
     return (DurableState) recovered.state();
   }
 
-  /** Tells the result when the log is free again. */
+  /** Passes on the result when the log is free again. */
   private static Behavior<Object> ending(Consumer<Result> reader, Result result) {
     return BehaviorBuilder.create()
         .onAnyMessage(late -> Behaviors.same())

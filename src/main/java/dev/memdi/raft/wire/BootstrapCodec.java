@@ -110,7 +110,7 @@ public final class BootstrapCodec {
       case PROMISE -> {
         Ballot ballot = readBallot(in);
         NodeId from = PeerCodec.readNode(in);
-        int count = in.takeCount("sets of founders");
+        int count = in.takeCount("sets of initial voters");
         List<InitialVoters> earlier = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
           earlier.add(readInitialVoters(in));
@@ -121,7 +121,7 @@ public final class BootstrapCodec {
       case EXISTS -> new ShardBootstrap.Message.Exists(readBallot(in), readInitialVoters(in));
       case DECLARE -> new ShardBootstrap.Message.Declare(readBallot(in), readInitialVoters(in));
       case BLANK -> new ShardBootstrap.Message.Blank(PeerCodec.read(in));
-      default -> throw new MalformedBytesException("no word about a birth has the tag " + tag);
+      default -> throw new MalformedBytesException("no bootstrap message has the tag " + tag);
     };
   }
 

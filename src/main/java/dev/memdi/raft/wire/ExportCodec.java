@@ -10,7 +10,7 @@ import dev.memdi.raft.Replicator;
 import dev.memdi.raft.SnapshotExporter;
 import java.util.List;
 
-/** Encodes the messages between edges and replicas about copies of a shard. */
+/** Encodes the messages between edges and replicas about the export of a shard's snapshot. */
 final class ExportCodec {
   private final RefCodec refs;
 
@@ -64,7 +64,7 @@ final class ExportCodec {
       result = pages.getFirst();
     }
     if (!(result instanceof Result.Page page)) {
-      throw new MalformedBytesException("a piece of a copy that is no page");
+      throw new MalformedBytesException("a part of a snapshot that is no page");
     }
     return new SnapshotExporter.Page(from, next, !page.more(), collections, page.entries());
   }

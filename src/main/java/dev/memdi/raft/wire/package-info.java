@@ -5,20 +5,20 @@
  * never encoded again.
  *
  * <pre>
- *   manifest  message                      codec            header
- *   p1        Replicator.FromPeer          MessageCodec     from, to, lineage, tag, its fields
- *   w1        Replicator.Write             RequestCodec     number, burst, sequences, two actors
- *   r1        Replicator.Read              RequestCodec     number, reads, two actors
- *   l1        Replicator.ReadLocal         RequestCodec     reads, an actor
- *   c1        ShardReplica.ReadChanges     RequestCodec     prefix, from, an actor
- *   h1        Replicator.TransferLeadership          ReplicaCodec     perhaps a node
- *   b1        ShardReplica.BootstrapMessage BootstrapCodec  to, tag, its fields
- *   i1        ShardReplica.Invite          BootstrapCodec   founders, leader, to
- *   q1        ElectionCoordinator.Ask      ElectionCodec    from, to, lineage, request, pre-vote
- *   v1        ElectionCoordinator.Answer   ElectionCodec    from, to, lineage, terms, answer, time
- *   x1        RejectedBurst                ReplicaCodec     shard, number, reason
- *   a1        Answers                      OutcomeCodec     shard, sequences with outcomes
- *   e1, e2    Changes                      ChangesCodec     shard, from, next, gap, events; causes
+ *   manifest message                       codec           header
+ *   p1      Replicator.FromPeer            MessageCodec    from, to, lineage, tag, its fields
+ *   w1      Replicator.Write               RequestCodec    number, burst, sequences, two actors
+ *   r1      Replicator.Read                RequestCodec    number, reads, two actors
+ *   l1      Replicator.ReadLocal           RequestCodec    reads, an actor
+ *   c1      ShardReplica.ReadChanges       RequestCodec    prefix, from, an actor
+ *   h1      Replicator.TransferLeadership  ReplicaCodec    perhaps a node
+ *   b1      ShardReplica.BootstrapMessage  BootstrapCodec  to, tag, its fields
+ *   i1      ShardReplica.Invite            BootstrapCodec  initial voters, leader, to
+ *   q1      ElectionCoordinator.Ask        ElectionCodec   from, to, lineage, request, pre-vote
+ *   v1      ElectionCoordinator.Answer     ElectionCodec   from, to, lineage, terms, answer, time
+ *   x1      RejectedBurst                  ReplicaCodec    shard, number, reason
+ *   a1      Answers                        OutcomeCodec    shard, sequences with outcomes
+ *   e1, e2  Changes                        ChangesCodec    shard, from, next, gap, events; causes
  * </pre>
  *
  * {@code FrameKind} has the others. The digit of a manifest is the version of its frame. A changed

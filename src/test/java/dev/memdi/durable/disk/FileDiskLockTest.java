@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FileDiskLockTest {
   @TempDir private Path folder;
 
-  /** What another process runs. */
+  /** The main class of another process. */
   public static final class Opening {
     private Opening() {}
 
@@ -31,7 +31,7 @@ class FileDiskLockTest {
   }
 
   @Test
-  void whoIsTurnedAwayInThisProcessLeavesTheLockToItsOwner() throws Exception {
+  void refusedOpenInThisProcessLeavesTheLockToItsOwner() throws Exception {
     Path link = folder.resolve("link");
     Path directory = Files.createDirectory(folder.resolve("data"));
     Files.createSymbolicLink(link, directory);

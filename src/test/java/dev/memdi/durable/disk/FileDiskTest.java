@@ -12,7 +12,7 @@ class FileDiskTest {
   @TempDir private Path folder;
 
   @Test
-  void whatCannotBeADirectoryIsNamed() throws IOException {
+  void errorNamesAPathThatIsNoDirectory() throws IOException {
     Path file = Files.createFile(folder.resolve("file"));
 
     assertThatThrownBy(() -> FileDisk.open(file)).hasMessage(file + " is not a directory");

@@ -6,7 +6,7 @@ import dev.memdi.durable.journal.FragileDisk;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** What one user of a disk hears when forcing the names failed for another. */
+/** A failed fsync of the directory also affects the other users of the disk. */
 class SharedDiskTest {
   private final FragileDisk fragile = new FragileDisk();
   private final SharedDisk disk = new SharedDisk(fragile);
@@ -23,7 +23,7 @@ class SharedDiskTest {
   }
 
   @Test
-  void aNameThatAnothersForceMayHaveLostIsNotSaidToLast() throws IOException {
+  void nameIsNotDurableAfterAnotherUsersFsyncFailed() throws IOException {
     disk.create("journal-1.tmp", 0);
     disk.rename("journal-1.tmp", "journal-1.seg.zst");
     aForceFails();
@@ -32,7 +32,7 @@ class SharedDiskTest {
   }
 
   @Test
-  void whoeverTakesItsNameBackLetsTheOthersGoOn() throws IOException {
+  void removingTheDoubtfulNameLetsFsyncsSucceed() throws IOException {
     disk.create("journal-1.seg", 0);
     aForceFails();
     disk.delete("journal-1.seg");
@@ -41,14 +41,14 @@ class SharedDiskTest {
   }
 
   @Test
-  void whatIsNamedAfterTheFailureIsNotInDoubt() throws IOException {
+  void nameCreatedAfterTheFailureIsNotInDoubt() throws IOException {
     aForceFails();
     disk.create("journal-1.seg", 0);
     assertThat(forceSucceeds()).isTrue();
   }
 
   @Test
-  void whatWasForcedBeforeIsNotInDoubt() throws IOException {
+  void nameSyncedBeforeTheFailureIsNotInDoubt() throws IOException {
     disk.create("journal-1.seg", 0);
     assertThat(forceSucceeds()).isTrue();
     aForceFails();
@@ -56,7 +56,7 @@ class SharedDiskTest {
   }
 
   @Test
-  void whatIsNotFinishedNeedsNoNameYet() throws IOException {
+  void unfinishedFileNeedsNoDurableName() throws IOException {
     disk.create("journal-1.tmp", 0);
     aForceFails();
     assertThat(forceSucceeds()).isTrue();

@@ -324,7 +324,7 @@ class JdbcJournalTest {
         """);
   }
 
-  /** One life of an actor system with a log. */
+  /** One run of an actor system with a log. */
   private static final class Life {
     private final ActorTestKit kit;
     private final TestProbe<DurableLog.Recovered<String>> recovered;

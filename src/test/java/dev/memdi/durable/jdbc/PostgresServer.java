@@ -112,7 +112,9 @@ final class PostgresServer implements AutoCloseable {
       this.name = name;
     }
 
-    /** What {@code conf/postgresql.conf} says, with this database in place of the operator's. */
+    /**
+     * The settings of {@code conf/postgresql.conf}, with this database in place of the operator's.
+     */
     Config config() {
       return config(port);
     }

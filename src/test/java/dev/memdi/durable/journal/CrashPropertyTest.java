@@ -28,8 +28,7 @@ class CrashPropertyTest {
   private int written;
 
   @Property(tries = 400)
-  void whatIsConfirmedOutlivesCrashesAndWhatHasFailedStaysAway(@ForAll long seed)
-      throws IOException {
+  void confirmedWritesSurviveCrashesAndFailedOnesStayAway(@ForAll long seed) throws IOException {
     random = new SplittableRandom(seed);
     disk = new FragileDisk();
     known.clear();

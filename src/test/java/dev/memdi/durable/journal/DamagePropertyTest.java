@@ -12,7 +12,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Bits that flip: each is reported by those whom it concerns, or changes nothing that is read. */
+/**
+ * Bits that flip: each is reported for the logs that it concerns, or changes nothing that is read.
+ */
 class DamagePropertyTest {
   private static final long SEGMENT = 8 * 1024;
 
@@ -92,7 +94,7 @@ class DamagePropertyTest {
   }
 
   @Test
-  void whoMayHaveLostSomethingIsNotRecovered() throws IOException {
+  void logThatMayHaveLostEventsIsNotRecovered() throws IOException {
     FragileDisk disk = new FragileDisk();
     var log = new LogDriver(disk, SEGMENT);
     log.write("before", 1, "one").get();
@@ -117,7 +119,7 @@ class DamagePropertyTest {
   }
 
   @Test
-  void whatIsGivenUpBeginsAnewAndStaysWhole() throws IOException {
+  void discardedLogStartsEmptyAndStaysIntact() throws IOException {
     FragileDisk disk = new FragileDisk();
     var log = new LogDriver(disk, SEGMENT);
     log.write("hit", 1, "one").get();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Persistent actors over the plugin, on a disk in memory. */
 class EmbeddedJournalTest {
-  /** Keeps what it is told, and says what it has. */
+  /** Persists the events that it gets, and returns them on request. */
   static final class Notebook extends AbstractPersistentActor {
     private final ActorRef reader;
     private final StringBuilder notes = new StringBuilder();

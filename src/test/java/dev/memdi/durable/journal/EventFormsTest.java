@@ -28,7 +28,7 @@ class EventFormsTest {
 
   record Blob(byte[] bytes) {}
 
-  /** Knows buffers only: whoever asks it for an array has not seen what it is. */
+  /** A serializer for buffers only: a request for an array fails. */
   public static final class BlobSerializer extends SerializerWithStringManifest
       implements ByteBufferSerializer {
     @Override
@@ -65,7 +65,7 @@ class EventFormsTest {
     }
   }
 
-  /** Tells the length and the content's hash of what it keeps. */
+  /** Reports the length and the hash of what it stores. */
   static final class Keeper extends AbstractPersistentActor {
     private final ActorRef reader;
     private String all = "";
@@ -158,7 +158,7 @@ class EventFormsTest {
     void play(TestKit kit, ActorRef keeper);
   }
 
-  /** In a life of its own. */
+  /** Runs in an actor system of its own. */
   private void in(Scene scene) throws Exception {
     var config =
         ConfigFactory.parseString(

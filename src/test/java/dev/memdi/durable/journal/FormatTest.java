@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The bytes of a segment are those of {@code segment-v1.txt}, so that a newer memdi reads what an
- * older one wrote. With {@code -Dmemdi.golden=rewrite} the file is written anew: for a new version
- * of the format make a new file, and leave the old one to be read.
+ * older one wrote. With {@code -Dmemdi.golden=rewrite} the file is rewritten: for a new version of
+ * the format make a new file, and leave the old one to be read.
  */
 class FormatTest {
   private static final Path FILE =
@@ -27,7 +27,7 @@ class FormatTest {
   }
 
   @Test
-  void whatWasWrittenInVersionOneIsRead() throws IOException {
+  void versionOneIsRead() throws IOException {
     FragileDisk disk = new FragileDisk();
     byte[] bytes = bytes(Files.readAllLines(FILE));
     disk.create(SegmentName.plain(1), bytes.length).write(java.nio.ByteBuffer.wrap(bytes), 0);

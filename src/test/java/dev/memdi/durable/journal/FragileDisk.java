@@ -18,12 +18,12 @@ import java.util.concurrent.CompletionStage;
 /**
  * A disk in memory that can fail and crash. At a crash each sector that was written since the last
  * force is as it was before or as it was written, by chance; so is the length. Of the changes of
- * names since they were forced, the first so many are kept: also of a file whose content is lost.
+ * names since they were forced, a random prefix is kept: also of a file whose content is lost.
  */
 public final class FragileDisk implements Disk {
   private static final int SECTOR = 512;
 
-  /** What is on the platter, and what the system holds in memory. */
+  /** A file's bytes on the disk and in the system's cache. */
   private static final class Content {
     byte[] durable = new byte[0];
     byte[] current = new byte[0];
@@ -108,7 +108,7 @@ public final class FragileDisk implements Disk {
     now.forEach(stage -> stage.complete(null));
   }
 
-  /** The same, with a failure. */
+  /** Injects a failure. */
   void failForces() {
     List<CompletableFuture<Void>> now = List.copyOf(pending);
     pending.clear();

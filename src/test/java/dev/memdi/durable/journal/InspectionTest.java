@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class InspectionTest {
   @Test
-  void everyRecordIsToldAndWhatIsWrongWithIt() throws IOException {
+  void everyRecordIsReportedWithItsDamage() throws IOException {
     FragileDisk disk = new FragileDisk();
     var log = new LogDriver(disk, 8192);
     log.write("a", 1, "one").get();
@@ -45,7 +45,7 @@ class InspectionTest {
   }
 
   @Test
-  void whatWasDeletedIsNotMissed() throws IOException {
+  void deletedEventsAreNotReportedAsMissing() throws IOException {
     FragileDisk disk = new FragileDisk();
     var log = new LogDriver(disk, 8192);
     for (int i = 1; i <= 12; i++) {

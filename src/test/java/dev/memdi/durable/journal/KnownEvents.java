@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** What one persistence id was told about its events, so that what it reads can be judged. */
+/** Records the outcomes of one persistence id's writes, to check what it reads later. */
 final class KnownEvents {
   /** An event of one number. */
   record Event(long number, String text) {
@@ -25,7 +25,7 @@ final class KnownEvents {
 
   long deletedTo;
 
-  /** What deletions asked for that failed. */
+  /** The bound of the deletions that failed. */
   final List<Long> perhapsDeletedTo = new ArrayList<>();
 
   void forced() {

@@ -12,7 +12,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Busy and quiet logs in one journal. Whoever's share is too large gives up its events, as for a
+ * Busy and quiet logs in one journal. A log whose share is too large deletes its events, as for a
  * snapshot: then the disk stays bounded, whatever is written, and through crashes.
  */
 class RetainedSegmentsTest {

@@ -15,7 +15,7 @@ class SegmentedLogTest {
   private final LogDriver log = new LogDriver(disk, SEGMENT);
 
   @Test
-  void whatWaitsIsForcedOnce() throws IOException {
+  void waitingWritesShareOneFsync() throws IOException {
     log.write("a", 1, "one").get();
     int before = disk.forces;
     var first = log.queue(false, LogDriver.events("a", 2, 2, "two"));
@@ -46,7 +46,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void whatMayWaitIsForcedWhenItIsAsked() throws IOException {
+  void unforcedWritesAreSyncedOnRequest() throws IOException {
     log.queue(true, LogDriver.events("a", 1, 1, "one"));
     log.log.turn();
     assertThat(log.log.hasUnforced()).isTrue();
@@ -91,7 +91,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void whatAFailedForceLeftBehindIsNeverReadAgain() throws IOException {
+  void bytesOfAFailedFsyncAreNeverReadAgain() throws IOException {
     log.write("a", 1, "one").get();
     disk.slow = true;
     var failing = log.write("a", 2, "two");
@@ -115,7 +115,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void whatWasConfirmedUnforcedAndIsCutOffIsNotWrittenOver() throws IOException {
+  void lostUnforcedEventsAreNotOverwritten() throws IOException {
     log.write("a", 1, "one").get();
     log.queue(true, LogDriver.events("a", 2, 2, "two")).isSettled();
     log.log.turn();

@@ -54,12 +54,12 @@ class ChunkedSerializerTest {
   }
 
   @Test
-  void whatWasEverWrittenIsRead() {
+  void bytesOfEarlierVersionsAreRead() {
     expect(read(HexFormat.of().parseHex(GOLDEN)), "the head", CHUNKS);
   }
 
   @Test
-  void itIsFoundByTheIdAndTheManifestThatStandBesideIt() {
+  void serializerIsFoundByItsIdAndManifest() {
     var serializer = SERIALIZATION.findSerializerFor(SAMPLE);
 
     assertThat(serializer.identifier()).isEqualTo(4104);
@@ -87,7 +87,7 @@ class ChunkedSerializerTest {
     }
   }
 
-  /** Whoever made them could count: all that is left is the content. */
+  /** The lengths are consistent, so only the content can be wrong. */
   @Test
   void bytesOfAnyContentAreReadOrRefusedWithAReason() {
     SplittableRandom random = new SplittableRandom(1);

@@ -54,7 +54,7 @@ class SnapshotDamageTest {
   }
 
   @Test
-  void whatStandsBehindTheEndIsNoticed() throws IOException {
+  void bytesBehindTheEndAreNoticed() throws IOException {
     DiskFile file = disk.open(NEWER_FILE);
     file.write(ByteBuffer.allocate(1), file.size());
     assertReported("a byte more");
@@ -119,7 +119,7 @@ class SnapshotDamageTest {
   }
 
   @Test
-  void aNewerFormatIsNotCalledRubbish() throws IOException {
+  void newerFormatIsReportedAsSuch() throws IOException {
     disk.open(NEWER_FILE).write(ByteBuffer.wrap(new byte[] {0, 0, 0, 2}), 8);
     assertThatThrownBy(() -> SnapshotRun.load(disk))
         .hasMessageContaining("it has format version 2, but this version of memdi reads version 1");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Snapshots that some version of memdi wrote are read by this one, and those without compression
  * (whose bytes are another library's) are written as ever. With {@code -Dmemdi.golden=rewrite} the
- * file is written anew; lines of versions that are no longer written stay.
+ * file is rewritten; lines of versions that are no longer written stay.
  */
 class SnapshotGoldenBytesTest {
   private static final Path FILE =

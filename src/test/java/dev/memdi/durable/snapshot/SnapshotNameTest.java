@@ -53,7 +53,7 @@ class SnapshotNameTest {
   }
 
   @Test
-  void longIdsAreToldApart() {
+  void longIdsGetDistinctNames() {
     String long1 = "a".repeat(500) + "1";
     String long2 = "a".repeat(500) + "2";
     assertThat(SnapshotName.ownerOf(long1)).isNotEqualTo(SnapshotName.ownerOf(long2));
@@ -62,7 +62,7 @@ class SnapshotNameTest {
   }
 
   @Test
-  void whatIsNoSnapshotIsLeftAlone() throws IOException {
+  void otherFilesAreLeftAlone() throws IOException {
     var disk = new SimDisk(new SplittableRandom(1)).open();
     var name = SnapshotName.of("a", 1, 2);
     for (String file :

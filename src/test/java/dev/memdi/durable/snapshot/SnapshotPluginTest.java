@@ -83,7 +83,7 @@ class SnapshotPluginTest {
   }
 
   @Test
-  void whatAKillLeftUnfinishedIsDeletedAtTheNextStart() throws IOException {
+  void unfinishedFileIsDeletedAtTheNextStart() throws IOException {
     save("a", 1, "older");
     run();
     List<String> finished = disk().names();
@@ -128,7 +128,7 @@ class SnapshotPluginTest {
   }
 
   @Test
-  void aFailureIsToldAndTheOlderSnapshotStays() {
+  void failureIsReportedAndTheOlderSnapshotStays() {
     save("a", 1, "older");
     run();
     node.disks().troubles().failForces(1);
@@ -149,7 +149,7 @@ class SnapshotPluginTest {
   }
 
   @Test
-  void damageIsToldAndNotHiddenBehindAnOlderSnapshot() {
+  void damageIsReportedAndNotHiddenBehindAnOlderSnapshot() {
     save("a", 1, "older");
     save("a", 2, "newer");
     run();
@@ -222,7 +222,7 @@ class SnapshotPluginTest {
   }
 
   @Test
-  void aDirectoryInUseIsToldToWhoAsks() throws IOException {
+  void directoryInUseFailsTheRequest() throws IOException {
     node.kill();
     Disk other = disk().open();
     node.start(Behaviors.empty(), CONFIG);
@@ -243,7 +243,7 @@ class SnapshotPluginTest {
 
   @Test
   void oneSeedGivesOneTrace() throws IOException {
-    whatAKillLeftUnfinishedIsDeletedAtTheNextStart();
+    unfinishedFileIsDeletedAtTheNextStart();
     String first = world.trace().dump();
     world.close();
     world = new World(1, RunTrace.ofLines());
@@ -251,7 +251,7 @@ class SnapshotPluginTest {
     answers.clear();
     count = 0;
     start();
-    whatAKillLeftUnfinishedIsDeletedAtTheNextStart();
+    unfinishedFileIsDeletedAtTheNextStart();
 
     assertThat(world.trace().dump()).isEqualTo(first);
   }

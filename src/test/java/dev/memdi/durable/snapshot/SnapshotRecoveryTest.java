@@ -47,7 +47,7 @@ class SnapshotRecoveryTest {
           memdi-snapshot-store { slice-bytes = 300 }
           """);
 
-  /** What an entity that starts says of itself, and then for each number that is there to stay. */
+  /** An entity's report at its start, and for each number that is durable. */
   private sealed interface Said {}
 
   private record Recovered(List<Integer> numbers) implements Said {}
@@ -170,7 +170,7 @@ class SnapshotRecoveryTest {
     assertThat(second.dump()).isEqualTo(first.dump());
   }
 
-  /** One life after another, each as long as it happens to be. */
+  /** One run after another, each of a random length. */
   private static final class Run {
     private final List<Integer> kept = new ArrayList<>();
     private final List<Integer> recovered = new ArrayList<>();

@@ -20,7 +20,7 @@ final class SnapshotRun {
   static final SnapshotFiles.Range ALL =
       new SnapshotFiles.Range(0, Long.MAX_VALUE, 0, Long.MAX_VALUE);
 
-  /** Remembers what it hears. */
+  /** Records all events. */
   static final class Heard implements SnapshotListener {
     final List<SnapshotProgress> progress = new ArrayList<>();
     final List<SnapshotDamagedException> passedOver = new ArrayList<>();
@@ -100,7 +100,7 @@ final class SnapshotRun {
     return finish(work, Integer.MAX_VALUE).orElseThrow();
   }
 
-  /** So many slices at most; empty if they were too few. */
+  /** Runs up to that number of slices; empty if they were too few. */
   static <T> Optional<T> finish(SnapshotWork<T> work, int slices) throws IOException {
     try {
       for (int i = 0; i < slices; i++) {

@@ -25,7 +25,7 @@ class SnapshotSaveTest {
   private static final Sample NEWER = new Sample(9, 12, 300);
 
   @Test
-  void whatIsSavedIsLoaded() throws IOException {
+  void savedSnapshotIsLoaded() throws IOException {
     for (int chunks : List.of(0, 1, 2, 30)) {
       Disk disk = new SimDisk(new SplittableRandom(1)).open();
       Sample sample = new Sample(3, chunks, 500);
@@ -183,7 +183,7 @@ class SnapshotSaveTest {
   }
 
   @Test
-  void whatDoesNotReadAsItWasWrittenIsNotNamed() throws IOException {
+  void snapshotThatFailsVerificationGetsNoFinalName() throws IOException {
     SimDisk place = new SimDisk(new SplittableRandom(1));
     Disk disk = place.open();
     SnapshotSave save = NEWER.save(disk);

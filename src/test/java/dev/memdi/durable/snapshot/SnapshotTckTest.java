@@ -58,7 +58,7 @@ class SnapshotTckTest {
             .formatted(directory));
   }
 
-  /** What a suite reports: nothing for a test that it passed. */
+  /** The reports of a suite: nothing for a test that it passed. */
   private static Map<String, Optional<Throwable>> run(Suite suite) {
     Map<String, Optional<Throwable>> results = new LinkedHashMap<>();
     Reporter reporter =

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** What a leader changes next if its shard has seats on certain nodes. */
+/** The leader's next change if its shard has a replica assignment. */
 class AssignedMembershipTest {
   private Subject leader = Subject.leader("b", "c");
   private final List<ClusterView.Node> nodes = new ArrayList<>();
@@ -37,8 +37,8 @@ class AssignedMembershipTest {
     }
   }
 
-  private Optional<Action> next(String... seats) {
-    TreeSet<String> names = new TreeSet<>(List.of(seats));
+  private Optional<Action> next(String... assigned) {
+    TreeSet<String> names = new TreeSet<>(List.of(assigned));
     return MembershipPlan.next(leader.core, leader.now, new ClusterView(nodes), names);
   }
 
@@ -71,7 +71,7 @@ class AssignedMembershipTest {
   }
 
   @Test
-  void nothingChangesWhenEverySeatIsAVoter() {
+  void nothingChangesWhenEveryAssignedNodeIsAVoter() {
     assertThat(seeing("a", "b", "c", "d").next("a", "b", "c")).isEmpty();
   }
 
@@ -81,7 +81,7 @@ class AssignedMembershipTest {
 
     assertThat(next("a", "b", "d")).isEqualTo(add("d"));
     carryOut(next("a", "b", "d"), "b", "c");
-    assertThat(next("a", "b", "d")).as("d has no copy yet").isEmpty();
+    assertThat(next("a", "b", "d")).as("d has no data yet").isEmpty();
     hear("d");
     assertThat(next("a", "b", "d")).isEqualTo(promote("d"));
     carryOut(next("a", "b", "d"), "b", "c", "d");
@@ -135,7 +135,7 @@ class AssignedMembershipTest {
     hear("b");
 
     carryOut(next("a", "b", "d"), "b");
-    assertThat(next("a", "b", "d")).as("d has no copy yet").isEmpty();
+    assertThat(next("a", "b", "d")).as("d has no data yet").isEmpty();
     hear("d");
     assertThat(next("a", "b", "d")).isEqualTo(remove("c"));
     carryOut(next("a", "b", "d"), "b", "d");
@@ -156,7 +156,7 @@ class AssignedMembershipTest {
   }
 
   @Test
-  void silentLearnerDoesNotKeepTheNextSeatEmpty() {
+  void silentLearnerDoesNotBlockTheNextAssignedNode() {
     seeing("a", "b", "c", "d", "e");
     carryOut(next("a", "b", "c", "d", "e"), "b", "c");
     assertThat(next("a", "b", "c", "d", "e")).as("d is being copied to").isEmpty();
@@ -170,22 +170,22 @@ class AssignedMembershipTest {
   @Test
   void twoLearnersBecomeVotersAlthoughAVoterIsDead() {
     seeing("a", "b", "c", "d", "e");
-    String[] seats = {"a", "b", "c", "d", "e"};
+    String[] assigned = {"a", "b", "c", "d", "e"};
     leader.after(200);
     hear("b");
-    carryOut(next(seats), "b", "d");
+    carryOut(next(assigned), "b", "d");
 
-    assertThat(next(seats)).as("four voters, one of them dead, are no gain").isEqualTo(add("e"));
-    carryOut(next(seats), "b", "d");
-    assertThat(next(seats)).as("e has no copy yet").isEmpty();
+    assertThat(next(assigned)).as("four voters, one of them dead, are no gain").isEqualTo(add("e"));
+    carryOut(next(assigned), "b", "d");
+    assertThat(next(assigned)).as("e has no data yet").isEmpty();
     hear("e");
-    assertThat(next(seats)).isEqualTo(promote("d"));
-    carryOut(next(seats), "b", "d", "e");
-    assertThat(next(seats)).isEqualTo(promote("e"));
+    assertThat(next(assigned)).isEqualTo(promote("d"));
+    carryOut(next(assigned), "b", "d", "e");
+    assertThat(next(assigned)).isEqualTo(promote("e"));
   }
 
   @Test
-  void learnerThatLostItsSeatMakesRoomForTheNextOne() {
+  void unassignedLearnerMakesRoomForTheNextOne() {
     seeing("a", "b", "c", "d", "e");
     carryOut(next("a", "b", "d"), "b", "c");
 
@@ -195,7 +195,7 @@ class AssignedMembershipTest {
   }
 
   @Test
-  void leaderWithoutASeatHandsOverToOneWithASeat() {
+  void unassignedLeaderTransfersToAnAssignedVoter() {
     leader = Subject.leader("b", "c", "d");
     seeing("a", "b", "c", "d");
 
@@ -207,7 +207,7 @@ class AssignedMembershipTest {
   }
 
   @Test
-  void restartedNodeKeepsItsSeat() {
+  void restartedNodeStaysAssigned() {
     seeing("a", "b", "c2");
     leader.after(200);
     hear("b");

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Seats change at random while nodes die and return: no move costs a living copy, and in the end
- * the voters are those with seats. The leader stays the same and keeps its seat.
+ * The assignment changes at random while nodes die and return. No move loses a living replica, and
+ * in the end the voters are the assigned nodes. The leader stays the same and stays assigned.
  */
 class AssignedMembershipWalkTest {
   private static final int SEEDS = 300;
@@ -51,7 +51,7 @@ class AssignedMembershipWalkTest {
   /** The identity of each node's replica, or of its next one. */
   private final Map<String, Integer> incarnations = new TreeMap<>();
 
-  private final TreeSet<String> seats = new TreeSet<>(List.of("a", "b", "c"));
+  private final TreeSet<String> assigned = new TreeSet<>(List.of("a", "b", "c"));
   private Optional<String> dead = Optional.empty();
 
   private String identity(String node) {
@@ -84,9 +84,9 @@ class AssignedMembershipWalkTest {
       }
       case 1 -> dead = Optional.empty();
       case 2 -> {
-        if (!seats.contains(node)) {
-          seats.remove(seats.last());
-          seats.add(node);
+        if (!assigned.contains(node)) {
+          assigned.remove(assigned.last());
+          assigned.add(node);
         }
       }
       default -> {}
@@ -107,7 +107,7 @@ class AssignedMembershipWalkTest {
             })
             .toList();
     Optional<Action> action =
-        MembershipPlan.next(leader.core, leader.now, new ClusterView(nodes), seats);
+        MembershipPlan.next(leader.core, leader.now, new ClusterView(nodes), assigned);
     if (action.isEmpty()) {
       return;
     }
@@ -133,18 +133,18 @@ class AssignedMembershipWalkTest {
   }
 
   @Test
-  void votersFollowTheSeatsWithoutLosingACopy() {
+  void votersFollowTheAssignmentWithoutLosingAReplica() {
     walkAll(SafetyRules.RAFT, TestProfile.count(30, SEEDS));
   }
 
   @Test
-  void itIsNoticedIfALivingVoterGoesWhileADeadOneStays() {
+  void walkNoticesIfALivingVoterGoesWhileADeadOneStays() {
     assertThatThrownBy(() -> walkAll(REMOVES_THE_LIVING_AND_KEEPS_THE_DEAD, SEEDS))
         .hasMessageContaining("living copies after Remove");
   }
 
   @Test
-  void itIsNoticedIfANodeCountsAsAVoterBecauseItHasASeat() {
+  void walkNoticesIfAnAssignedNodeCountsAsAVoter() {
     assertThatThrownBy(() -> walkAll(COUNTS_ASSIGNED_AS_VOTERS, SEEDS))
         .hasMessageContaining("living copies after Remove");
   }
@@ -169,6 +169,6 @@ class AssignedMembershipWalkTest {
     assertThat(
             configuration().voters().stream().map(v -> v.id().name()).collect(Collectors.toSet()))
         .as("seed %d: %s", seed, configuration())
-        .isEqualTo(seats);
+        .isEqualTo(assigned);
   }
 }

@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Nodes to which a shard may be born, and a network that waits to be told. */
+/** Blank replicas of a shard, and a network that delivers on request. */
 final class BlankReplicas {
   static final int EXPECT = 3;
 
-  /** Who each node was born with; blank ones are not in it. */
+  /** The initial voters with which each node was created; blank ones are not in it. */
   final SortedMap<NodeId, ShardBootstrap.InitialVoters> bootstrapped = new TreeMap<>();
 
   final SortedMap<NodeId, ShardBootstrap> blank = new TreeMap<>();
@@ -94,7 +94,7 @@ final class BlankReplicas {
     deliverAllButDeclarationsTo();
   }
 
-  /** The founders of which a majority lives and was born with them. */
+  /** The sets of initial voters of which a majority lives and was created with that set. */
   List<ShardBootstrap.InitialVoters> living() {
     return bootstrapped.values().stream()
         .distinct()

@@ -17,14 +17,14 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Every way in which a shard can be born to a few nodes with so many canvasses and restarts.
- * Whatever a node ever sent to another may arrive at any time, any number of times, or never: that
- * is loss, duplication and reordering at once. What it sends to itself arrives at once.
+ * Explores every bootstrap of a shard on a few nodes, with a bounded number of proposals and
+ * restarts. Whatever a node ever sent to another may arrive at any time, any number of times, or
+ * never: that is loss, duplication and reordering at once. What it sends to itself arrives at once.
  */
 final class BootstrapExploration {
   private static final int EXPECT = 3;
 
-  /** A node: blank, as {@code bootstrap} says, or born to {@code initialVoters}. */
+  /** A node: blank, as {@code bootstrap} says, or created with {@code initialVoters}. */
   record Node(ShardBootstrap bootstrap, Optional<ShardBootstrap.InitialVoters> initialVoters) {
     static Node blank(NodeId id) {
       return new Node(ShardBootstrap.blank(Given.peer(id)), Optional.empty());
@@ -36,9 +36,9 @@ final class BootstrapExploration {
   }
 
   /** Everything at one moment: nodes and messages by their numbers. */
-  private record State(List<Integer> nodes, BitSet sent, int canvasses, int restarts) {}
+  private record State(List<Integer> nodes, BitSet sent, int proposals, int restarts) {}
 
-  /** What a node becomes and sends when it is told something in a certain view of the cluster. */
+  /** The reaction of a node to a message in a certain view of the cluster. */
   private record Told(int node, int message, ClusterView view) {}
 
   private record Outcome(int node, BitSet sent) {}
@@ -62,7 +62,7 @@ final class BootstrapExploration {
     }
   }
 
-  private final int canvasses;
+  private final int proposals;
   private final int restarts;
   private final BiConsumer<List<Node>, List<ShardBootstrap.InitialVoters>> check;
   private final Numbers<Node> nodes = new Numbers<>();
@@ -72,16 +72,16 @@ final class BootstrapExploration {
   private final Deque<State> ahead = new ArrayDeque<>();
 
   /**
-   * Explores with so many canvasses and restarts altogether.
+   * Explores with these total numbers of proposals and restarts.
    *
-   * @param check is shown every state: its nodes, and the founders of which a majority lives and
-   *     was born
+   * @param check is shown every state: its nodes, and the sets of initial voters of which a
+   *     majority lives and was created
    */
   BootstrapExploration(
-      int canvasses,
+      int proposals,
       int restarts,
       BiConsumer<List<Node>, List<ShardBootstrap.InitialVoters>> check) {
-    this.canvasses = canvasses;
+    this.proposals = proposals;
     this.restarts = restarts;
     this.check = check;
   }
@@ -111,7 +111,7 @@ final class BootstrapExploration {
     ClusterView view = view(state);
     for (int i = 0; i < state.nodes().size(); i++) {
       Node node = nodes.get(state.nodes().get(i));
-      if (node.initialVoters().isEmpty() && state.canvasses() < canvasses) {
+      if (node.initialVoters().isEmpty() && state.proposals() < proposals) {
         Outcome outcome = settle(node.bootstrap().prepare(view, EXPECT), view);
         if (!outcome.sent().isEmpty()) {
           visit(after(state, i, outcome, 1, 0));
@@ -130,12 +130,12 @@ final class BootstrapExploration {
     }
   }
 
-  private static State after(State state, int i, Outcome outcome, int canvasses, int restarts) {
+  private static State after(State state, int i, Outcome outcome, int proposals, int restarts) {
     List<Integer> next = new ArrayList<>(state.nodes());
     next.set(i, outcome.node());
     BitSet sent = (BitSet) state.sent().clone();
     sent.or(outcome.sent());
-    return new State(next, sent, state.canvasses() + canvasses, state.restarts() + restarts);
+    return new State(next, sent, state.proposals() + proposals, state.restarts() + restarts);
   }
 
   private Outcome outcome(Told told) {
@@ -153,7 +153,7 @@ final class BootstrapExploration {
     return new Outcome(told.node(), sent);
   }
 
-  /** Lets a node hear what it says to itself. */
+  /** Delivers a node's messages to itself. */
   private Outcome settle(ShardBootstrap.Reaction reaction, ClusterView view) {
     Peer self = reaction.next().self();
     Node node = new Node(reaction.next(), reaction.declared());

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** No schedule lets a shard be born twice. */
+/** No schedule bootstraps a shard twice. */
 class BootstrapExplorationTest {
-  @ParameterizedTest(name = "{0} canvasses, {1} restarts")
+  @ParameterizedTest(name = "{0} proposals, {1} restarts")
   @CsvSource({"1,2", "2,0", "2,1"})
-  void noTwoBirthsBothLive(int canvasses, int restarts) {
+  void twoBootstrapsNeverBothSucceed(int proposals, int restarts) {
     boolean[] bootstrapped = new boolean[1];
     BootstrapExploration exploration =
         new BootstrapExploration(
-            canvasses,
+            proposals,
             restarts,
             (nodes, living) -> {
               if (living.size() > 1) {
@@ -24,6 +24,6 @@ class BootstrapExplorationTest {
 
     exploration.explore("a", "b", "c");
 
-    assertThat(bootstrapped[0]).as("some schedule leads to a birth").isTrue();
+    assertThat(bootstrapped[0]).as("some schedule leads to a bootstrap").isTrue();
   }
 }

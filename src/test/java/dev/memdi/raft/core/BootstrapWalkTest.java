@@ -10,20 +10,22 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Random walks through births of a shard among five nodes, of which each canvass sees some. */
+/**
+ * Random walks through bootstraps of a shard among five nodes, of which each proposal sees some.
+ */
 class BootstrapWalkTest {
   private static final int WALKS = TestProfile.count(400, 4_000);
   private static final int STEPS = 150;
 
   @Test
-  void noTwoBirthsBothLive() {
+  void twoBootstrapsNeverBothSucceed() {
     int bootstrapped = 0;
     for (long seed = 0; seed < WALKS; seed++) {
       BlankReplicas blanks = new BlankReplicas();
       walk(new Random(seed), blanks, seed);
       bootstrapped += blanks.living().size();
     }
-    assertThat(bootstrapped).as("walks that led to a birth").isGreaterThan(WALKS / 10);
+    assertThat(bootstrapped).as("walks that led to a bootstrap").isGreaterThan(WALKS / 10);
   }
 
   private static void walk(Random random, BlankReplicas blanks, long seed) {

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What is committed, and when (Raft paper §5.3, §5.4; thesis §10.2.1). */
+/** The commit rules (Raft paper §5.3, §5.4; thesis §10.2.1). */
 class CommitTest {
   @Test
   @Tag("raft-5.3")
@@ -26,7 +26,7 @@ class CommitTest {
 
   @Test
   @Tag("thesis-10.2.1")
-  void theLeadersOwnCopyCountsOnceItIsDurable() {
+  void leadersOwnLogCountsOnceItIsDurable() {
     Subject leader = Subject.leader("b", "c");
     leader.propose("x");
     leader.acknowledged("b");
@@ -86,7 +86,7 @@ class CommitTest {
         .isEqualTo(
             new DurableChange.EntriesAppended(
                 List.of(new Entry(4, 3, a.core.log().lastStamp(), Payload.NO_OP))));
-    assertThat(a.office().firstIndex()).isEqualTo(3);
+    assertThat(a.leaderRole().firstIndex()).isEqualTo(3);
   }
 
   @Test
@@ -102,7 +102,7 @@ class CommitTest {
 
   @Test
   @Tag("thesis-4.2.1")
-  void aLearnersCopyCountsForNothing() {
+  void learnersLogDoesNotCount() {
     Subject a = Subject.blank("a", Given.withLearner(Given.voters("a", "b"), "d")).elected("b");
 
     a.acknowledged("d");

@@ -38,7 +38,7 @@ final class Committed implements CoreInvariant {
     return facts.isEmpty() ? 0 : facts.lastKey();
   }
 
-  /** What was committed after {@code index}. */
+  /** The entries that were committed after {@code index}. */
   NavigableMap<Long, Fact> after(long index) {
     return facts.tailMap(index, false);
   }

@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * What a leader commits by counting, a majority of voters holds at that moment, as far as the
- * leader can know: it can't know of a voter that is down, or of a life of which it has not heard.
+ * A majority of voters holds each entry when the leader commits it by counting, as far as the
+ * leader can know: it can't know of a voter that is down, or of a run of which it has not heard.
  */
 final class CommittedEntriesAreHeld implements CoreInvariant {
   private final Collection<Host> hosts;

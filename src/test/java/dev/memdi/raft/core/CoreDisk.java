@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a host has made durable: one write after the other, at once or, on a slow disk, when it is
+ * The durable changes of a host: one write after the other, at once or, on a slow disk, when it is
  * synced. Folding the writes gives the durable part of a replica's state.
  */
 final class CoreDisk {
@@ -49,14 +49,14 @@ final class CoreDisk {
     slow = true;
   }
 
-  /** In this life entries may be acknowledged before they are synced. */
+  /** In this run entries may be acknowledged before they are synced. */
   void begin(SafetyRules rules) {
     if (lagging && !state.exposed()) {
       write(rules, List.of(new DurableChange.Exposed()), () -> {});
     }
   }
 
-  /** An orderly end of a life. */
+  /** An orderly end of a run. */
   void settle(RaftCore core) {
     sync();
     if (lagging && core.logComplete()) {

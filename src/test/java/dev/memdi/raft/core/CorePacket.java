@@ -3,7 +3,7 @@ package dev.memdi.raft.core;
 import dev.memdi.api.NodeId;
 import java.util.OptionalLong;
 
-/** What travels from host to host. */
+/** A packet between hosts. */
 sealed interface CorePacket {
   NodeId from();
 

@@ -47,7 +47,7 @@ final class CoreSimulation implements Host.World {
   /** Whether any number may crash at once, and the group goes on from the longest log. */
   final boolean acceptLoss;
 
-  /** What of a replica's state outlives a crash. */
+  /** The part of a replica's state that survives a crash. */
   final Durability durability;
 
   final Map<String, Host> hosts = new TreeMap<>();
@@ -146,9 +146,7 @@ final class CoreSimulation implements Host.World {
     crash(host);
   }
 
-  /**
-   * Stops a host; whoever is durable comes back as it was, others blank, as another incarnation.
-   */
+  /** Stops a host; a durable one comes back as it was, any other blank, as another incarnation. */
   void crash(Host host) {
     host.disk.crash();
     diedAt.put(host.id, time);
@@ -285,7 +283,7 @@ final class CoreSimulation implements Host.World {
 
   // ---- the run
 
-  /** Runs with faults for so long, then without until the group has recovered. */
+  /** Runs with faults for that time, then without until the group has recovered. */
   void run(long millisOfFaults) {
     SimulatedFaults faults = new SimulatedFaults(this);
     SimulatedClients clients = new SimulatedClients(this);
@@ -355,7 +353,7 @@ final class CoreSimulation implements Host.World {
 
   @Override
   public void acting(Host host, Effect effect) {
-    if (effect instanceof Effect.BecameLeader office && office.lossy()) {
+    if (effect instanceof Effect.BecameLeader elected && elected.lossy()) {
       losses++;
       invariants = CoreInvariant.all(hosts.values()); // what was committed before counts no more
     }

@@ -49,7 +49,7 @@ class CoreSimulationTest {
     assertThat(again).hasToString(once.toString());
   }
 
-  /** What is left after a loss, all agree on, and they go on from there. */
+  /** After a loss, all replicas agree on the rest and continue from it. */
   @Test
   void groupsThatAcceptALossGoOnFromTheLongestLog() {
     CoreCoverage coverage = new CoreCoverage();

@@ -112,7 +112,7 @@ record CoreTrace(Path file, List<String> lines) {
         }
         case "lose" -> scene.lose(rest[0], rest[1]);
         case "copy" -> scene.copy(rest[0], rest[1]);
-        case "again" -> scene.deliverCopies();
+        case "again" -> scene.deliverDuplicates();
         case "cut" -> scene.cut(rest[0], rest[1]);
         case "cut-off" -> scene.cutOff(rest[0]);
         case "heal" -> scene.heal();
@@ -122,7 +122,7 @@ record CoreTrace(Path file, List<String> lines) {
 
     private void host(String verb, Host host, String... rest) {
       switch (verb) {
-        case "canvass" -> host.preVote();
+        case "pre-vote" -> host.preVote();
         case "slow-disk" -> host.disk.slowDown();
         case "sync" -> host.sync();
         case "beat" -> host.tell(new Input.Heartbeat());

@@ -28,7 +28,7 @@ class DisksAfterOutageTest {
   private static final long MILLIS_OF_FAULTS = 2_000;
   private static final int MILLIS_BETWEEN_OUTAGES = 10;
 
-  /** What a node could tell of its log instead. */
+  /** Wrong summaries of a node's log. */
   private enum Mistake {
     GOES_BY_THE_OLDEST_LOG {
       @Override

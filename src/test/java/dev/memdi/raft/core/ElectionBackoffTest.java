@@ -27,7 +27,7 @@ class ElectionBackoffTest {
   }
 
   @Test
-  void itHasAnEnd() {
+  void backoffIsBounded() {
     ElectionBackoff backoff = ElectionBackoff.FRESH.candidateIn(1).candidateIn(1_000_000);
     assertThat(backoff.of(USUAL)).isLessThan(Duration.ofSeconds(2));
   }

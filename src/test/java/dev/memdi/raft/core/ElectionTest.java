@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Votes, terms and office. */
+/** Votes, terms and leadership. */
 class ElectionTest {
   private static VoteRequest voteRequest(
       String candidate, long term, long lastTerm, long lastIndex) {
@@ -22,7 +22,7 @@ class ElectionTest {
     return a.granted();
   }
 
-  private static boolean canvasses(Subject a, VoteRequest voteRequest) {
+  private static boolean proposals(Subject a, VoteRequest voteRequest) {
     a.tell(new Input.ConsiderVote(voteRequest, true));
     return a.granted();
   }
@@ -120,7 +120,7 @@ class ElectionTest {
   }
 
   @Test
-  void beginsNoTermIfItHasMovedOnSinceItCanvassed() {
+  void beginsNoTermIfTheTermChangedSinceThePreVote() {
     Subject a = Subject.follower(3);
 
     a.tell(new Input.BeginTerm(2, false));
@@ -130,7 +130,7 @@ class ElectionTest {
 
   @Test
   @Tag("thesis-4.2.2")
-  void whoIsNoVoterBeginsNoTerm() {
+  void nonVoterBeginsNoTerm() {
     Subject d = Subject.blank("d", Given.withLearner(Given.voters("a", "b", "c"), "d"));
 
     d.tell(new Input.BeginTerm(0, false));
@@ -141,7 +141,7 @@ class ElectionTest {
 
   @Test
   @Tag("thesis-4.2.2")
-  void whoIsBeingRemovedCampaignsUntilItsRemovalIsCommitted() {
+  void removedVoterCampaignsUntilItsRemovalIsCommitted() {
     Entry removal = new Entry(3, 2, 0, new Payload.Reconfigure(Given.voters("b")));
     Subject a = Subject.follower(3, 1).with(List.of(removal)).withCommit(1);
 
@@ -159,7 +159,7 @@ class ElectionTest {
 
   @Test
   @Tag("raft-5.2")
-  void takesOfficeWithTheVotesOfAMajority() {
+  void becomesLeaderWithTheVotesOfAMajority() {
     Subject a = Subject.follower(3);
     a.tell(new Input.BeginTerm(3, false));
     a.becomeLeader();
@@ -197,7 +197,7 @@ class ElectionTest {
 
   @Test
   @Tag("raft-5.2")
-  void takesNoOfficeOnceItFollows() {
+  void doesNotBecomeLeaderOnceItFollows() {
     Subject a = Subject.follower(3);
     a.tell(new Input.BeginTerm(3, false));
     beat(a, "b");
@@ -208,7 +208,7 @@ class ElectionTest {
   }
 
   @Test
-  void takesNoOfficeOfAnotherTerm() {
+  void doesNotBecomeLeaderOfAnotherTerm() {
     Subject a = Subject.follower(3);
     a.tell(new Input.BeginTerm(3, false));
 
@@ -231,15 +231,15 @@ class ElectionTest {
         .containsExactly(new DurableChange.TermAdvanced(8, Optional.empty()));
   }
 
-  // ---- canvass (pre-vote)
+  // ---- pre-vote
 
   @Test
   @Tag("thesis-9.6")
-  void aCanvassChangesNothing() {
+  void preVoteChangesNothing() {
     Subject a = Subject.follower(3, 1, 2);
     RaftCore before = a.core;
 
-    assertThat(canvasses(a, voteRequest("b", 9, 2, 2))).isTrue();
+    assertThat(proposals(a, voteRequest("b", 9, 2, 2))).isTrue();
 
     assertThat(a.core).isEqualTo(before);
     assertThat(a.last.persist()).isEmpty();
@@ -247,14 +247,14 @@ class ElectionTest {
 
   @Test
   @Tag("thesis-9.6")
-  void aCanvassIsAnsweredAsTheVoteWouldBe() {
+  void preVoteIsAnsweredAsTheVoteWouldBe() {
     Subject a = Subject.follower(3, 1, 2, 2);
 
-    assertThat(canvasses(a, voteRequest("b", 4, 2, 2))).as("shorter log").isFalse();
-    assertThat(canvasses(a, voteRequest("b", 3, 9, 9))).as("not a later term").isFalse();
-    assertThat(canvasses(a, voteRequest("b", 4, 2, 3))).isTrue();
+    assertThat(proposals(a, voteRequest("b", 4, 2, 2))).as("shorter log").isFalse();
+    assertThat(proposals(a, voteRequest("b", 3, 9, 9))).as("not a later term").isFalse();
+    assertThat(proposals(a, voteRequest("b", 4, 2, 3))).isTrue();
     asksForVote(a, voteRequest("c", 4, 2, 3));
-    assertThat(canvasses(a, voteRequest("b", 4, 2, 3))).as("voted already").isFalse();
+    assertThat(proposals(a, voteRequest("b", 4, 2, 3))).as("voted already").isFalse();
   }
 
   // ---- refusal while a leader lives
@@ -266,12 +266,12 @@ class ElectionTest {
     beat(a, "b");
 
     a.after(99);
-    assertThat(canvasses(a, voteRequest("c", 4, 2, 2))).isFalse();
+    assertThat(proposals(a, voteRequest("c", 4, 2, 2))).isFalse();
     assertThat(asksForVote(a, voteRequest("c", 9, 2, 2))).isFalse();
     assertThat(a.core.term()).as("not even its term is taken over").isEqualTo(3);
 
     a.after(1);
-    assertThat(canvasses(a, voteRequest("c", 4, 2, 2))).isTrue();
+    assertThat(proposals(a, voteRequest("c", 4, 2, 2))).isTrue();
     assertThat(asksForVote(a, voteRequest("c", 9, 2, 2))).isTrue();
   }
 
@@ -303,7 +303,7 @@ class ElectionTest {
 
   @Test
   @Tag("thesis-3.10")
-  void aCandidateWhomTheLeaderSentIsConsideredAtOnce() {
+  void transferCandidateIsConsideredAtOnce() {
     Subject a = Subject.follower(3, 1, 2);
     beat(a, "b");
 
@@ -314,7 +314,7 @@ class ElectionTest {
 
   @Test
   @Tag("thesis-6.2")
-  void aLeaderWhomNoMajorityAnswersStepsDown() {
+  void leaderStepsDownWhenMajorityIsSilent() {
     Subject leader = Subject.leader("b", "c", "d", "e");
 
     leader.after(399).acknowledged("b");
@@ -330,7 +330,7 @@ class ElectionTest {
 
   @Test
   @Tag("thesis-6.2")
-  void learnersKeepNobodyInOffice() {
+  void learnersDoNotCountForCheckQuorum() {
     Subject a = Subject.blank("a", Given.withLearner(Given.voters("a", "b"), "d")).elected("b");
 
     a.after(400).acknowledged("d");
@@ -341,7 +341,7 @@ class ElectionTest {
 
   @Test
   @Tag("thesis-6.2")
-  void aSingleVoterStaysInOffice() {
+  void singleVoterStaysLeader() {
     Subject a = Subject.blank("a", Given.voters("a")).elected();
 
     a.after(10_000).tell(new Input.Heartbeat());
@@ -353,7 +353,7 @@ class ElectionTest {
 
   @Test
   @Tag("thesis-3.8")
-  void whoComesBackRemembersItsTermAndItsVote() {
+  void restartedReplicaKeepsItsTermAndVote() {
     Subject a = Subject.follower(1, 1);
     a.core =
         RaftCore.recovered(
@@ -374,7 +374,7 @@ class ElectionTest {
 
   @Test
   @Tag("thesis-6.4.1")
-  void whoComesBackMayHaveAnsweredALeaderAndRefusesItsVoteForALease() {
+  void restartedReplicaRefusesItsVoteForALease() {
     Subject a = Subject.follower(4, 1);
     a.core =
         RaftCore.recovered(

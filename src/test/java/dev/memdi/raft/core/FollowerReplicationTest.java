@@ -75,7 +75,7 @@ class FollowerReplicationTest {
 
   @Test
   @Tag("thesis-6.2")
-  void aBeatIsAnsweredWhileTheDiskWritesAndNothingIsAcknowledged() {
+  void heartbeatIsAnsweredWithoutAcknowledgementWhileTheDiskWrites() {
     Subject a = writing();
     assertThat(sentAtOnce(a)).isEmpty();
 
@@ -88,7 +88,7 @@ class FollowerReplicationTest {
   }
 
   @Test
-  void aBeatIsAnsweredOnceWhenNothingIsBeingWritten() {
+  void heartbeatIsAnsweredOnceWhenNothingIsBeingWritten() {
     Subject a = writing();
     a.tell(new Input.Persisted(1, 1, 1));
     a.hear("b", beat(1, 1, 1));
@@ -98,7 +98,7 @@ class FollowerReplicationTest {
 
   @Test
   @Tag("thesis-3.8")
-  void nothingIsSaidOfATermThatIsNotDurable() {
+  void nothingIsSentInATermThatIsNotDurable() {
     Subject a = writing();
     a.hear("c", beat(2, 1, 1));
     a.tell(new Input.Persisted(1, 1, 1)); // what was written before
@@ -107,7 +107,7 @@ class FollowerReplicationTest {
   }
 
   @Test
-  void aBeatIsAnsweredWhileASnapshotIsBeingKept() {
+  void heartbeatIsAnsweredWhileASnapshotIsSaved() {
     Subject a = writing();
     Log.Base base = new Log.Base(9, 1, 9, Given.voters("a", "b", "c"));
     a.hear("b", new Message.SnapshotChunk(1, base, 0, 1, Bytes.EMPTY, SENT_AT, 1_000));
@@ -156,7 +156,7 @@ class FollowerReplicationTest {
 
   @Test
   @Tag("raft-5.3")
-  void aBeatCutsNothingOff() {
+  void heartbeatTruncatesNothing() {
     Subject a = Subject.follower(2, 1, 2, 2, 2);
 
     a.hear("b", beat(2, 2, 2));
@@ -167,7 +167,7 @@ class FollowerReplicationTest {
 
   @Test
   @Tag("raft-5.3")
-  void whatContradictsTheLeaderIsReplaced() {
+  void conflictingEntriesAreReplaced() {
     Subject a = Subject.follower(3, 1, 2, 2, 2);
 
     a.hear("b", append(3, 2, 2, 0, Given.entry(3, 3)));
@@ -253,7 +253,7 @@ class FollowerReplicationTest {
 
   @Test
   @Tag("raft-7")
-  void whatIsCompactedAwayAgreesWithEveryLeader() {
+  void compactedEntriesMatchEveryLeader() {
     Log log = Given.logOf(new Log.Base(10, 2, 10, Given.voters("a", "b", "c")), List.of());
     Subject a = Subject.follower(3).withLog(log.append(Given.entry(3, 11)));
 
@@ -319,7 +319,7 @@ class FollowerReplicationTest {
   }
 
   @Test
-  void theShardsTimeIsWhatTheNextTermsLeaderSays() {
+  void leaderOfTheNextTermSetsTheShardTime() {
     Subject a = Subject.follower(2, 1);
     a.hear("b", saying(2, 1_000));
 
@@ -330,7 +330,7 @@ class FollowerReplicationTest {
   }
 
   @Test
-  void whoAsksForVotesLearnsTheTimeFromThoseWhoHeardMore() {
+  void candidateLearnsALaterShardTimeFromVoters() {
     Subject a = Subject.follower(2, 1);
     a.hear("b", saying(2, 1_000));
 
@@ -352,7 +352,7 @@ class FollowerReplicationTest {
   }
 
   @Test
-  void whoHasHeardALeaderSaysWhatTimeItIs() {
+  void voterThatHeardALeaderReportsTheShardTime() {
     Subject a = Subject.follower(2, 1);
     VoteRequest voteRequest = new VoteRequest(Given.id("c"), 3, 2, 9, false);
 

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A replica with all that surrounds it: a disk, a state machine, a tally of votes. Does what its
- * core decides, as the actors would; whoever drives it decides when.
+ * A replica with all that surrounds it: a disk, a state machine, a tally of votes. It executes its
+ * core's effects as the actors would; the caller decides when.
  *
  * <pre>
  *   Subject          one replica, told one thing at a time           (unit tests)
@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * </pre>
  */
 final class Host {
-  /** What a host lives in. */
+  /** The environment of a host. */
   interface World {
     /** The host's own monotonic clock. */
     long now(Host host);
@@ -38,7 +38,7 @@ final class Host {
     void applied(Host host, List<Machine.State> states);
   }
 
-  /** Whom a candidate asked, and who said yes. */
+  /** The voters that a candidate asked, and those that agreed. */
   private record Tally(
       VoteRequest voteRequest,
       boolean preVote,
@@ -199,7 +199,7 @@ final class Host {
         heardAt = now();
         tally = null;
       }
-      case Effect.BecameLeader office -> tally = null;
+      case Effect.BecameLeader elected -> tally = null;
       case Effect.Answer a ->
           world.send(
               new CorePacket.Answer(

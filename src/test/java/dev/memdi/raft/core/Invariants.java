@@ -20,10 +20,10 @@ final class Invariants {
 
     @Override
     public void acting(Host host, Effect effect) {
-      if (effect instanceof Effect.BecameLeader office) {
-        NodeId leader = leaders.putIfAbsent(office.term(), host.id);
+      if (effect instanceof Effect.BecameLeader elected) {
+        NodeId leader = leaders.putIfAbsent(elected.term(), host.id);
         CoreInvariant.require(
-            leader == null, this, "%s and %s in term %d", leader, host.id, office.term());
+            leader == null, this, "%s and %s in term %d", leader, host.id, elected.term());
       }
     }
   }
@@ -91,7 +91,7 @@ final class Invariants {
     }
   }
 
-  /** What was committed in earlier terms is in the log of every leader. */
+  /** The entries committed in earlier terms are in the log of every leader. */
   static final class LeaderCompleteness implements CoreInvariant {
     private final Committed committed;
 
@@ -101,17 +101,17 @@ final class Invariants {
 
     @Override
     public void acting(Host host, Effect effect) {
-      if (effect instanceof Effect.BecameLeader office) {
+      if (effect instanceof Effect.BecameLeader elected) {
         Log log = host.core().log();
         for (Committed.Fact fact : committed.after(log.baseIndex()).values()) {
           Entry entry = fact.entry();
           CoreInvariant.require(
-              fact.inTerm() >= office.term()
+              fact.inTerm() >= elected.term()
                   || (log.holds(entry.last()) && log.termAt(entry.last()) == entry.term()),
               this,
               "%s leads term %d without %s",
               host.id,
-              office.term(),
+              elected.term(),
               entry);
         }
       }
@@ -187,7 +187,7 @@ final class Invariants {
     }
   }
 
-  /** Nobody takes a later office while another may serve reads without asking, by true time. */
+  /** No later leader is elected while another may serve reads by its lease, by true time. */
   static final class LeasesNeverOverlap implements CoreInvariant {
     private final Collection<Host> hosts;
 
@@ -197,14 +197,14 @@ final class Invariants {
 
     @Override
     public void acting(Host host, Effect effect) {
-      if (effect instanceof Effect.BecameLeader office) {
+      if (effect instanceof Effect.BecameLeader elected) {
         Optional<NodeId> other =
             hosts.stream()
-                .filter(h -> h.core().term() < office.term() && holdsLease(h.core(), h.now()))
+                .filter(h -> h.core().term() < elected.term() && holdsLease(h.core(), h.now()))
                 .map(h -> h.id)
                 .findAny();
         CoreInvariant.require(
-            other.isEmpty(), this, "%s took office under the lease of %s", host.id, other);
+            other.isEmpty(), this, "%s became leader under the lease of %s", host.id, other);
       }
     }
 

@@ -83,7 +83,7 @@ class LeaderReplicationTest {
   }
 
   @Test
-  void aFullWindowStillBeats() {
+  void heartbeatsAreSentDespiteAFullWindow() {
     Subject leader = Subject.leader("b", "c");
     for (int i = 0; i < 4; i++) {
       leader.propose(LARGE);
@@ -124,7 +124,7 @@ class LeaderReplicationTest {
   }
 
   @Test
-  void repeatsAProbeAtEachBeatWithoutItsEntries() {
+  void repeatsAProbeAtEachHeartbeatWithoutItsEntries() {
     Subject leader = newLeader(1, 2, 3);
     leader.propose("x");
 
@@ -214,7 +214,7 @@ class LeaderReplicationTest {
   }
 
   @Test
-  void aBeatThatOvertakesEntriesOnTheirWayDoesNotHaveThemSentAgain() {
+  void heartbeatThatOvertakesEntriesDoesNotResendThem() {
     Subject leader = Subject.leader("b", "c");
     leader.propose("x");
 
@@ -228,7 +228,7 @@ class LeaderReplicationTest {
   }
 
   @Test
-  void entriesThatNobodyAcknowledgesForLongAreAskedAfterByABeat() {
+  void heartbeatProbesEntriesThatStayUnacknowledged() {
     Subject leader = Subject.leader("b", "c");
     leader.propose("lost");
 
@@ -340,7 +340,7 @@ class LeaderReplicationTest {
 
     leader.acknowledged("d");
 
-    assertThat(leader.office().peers()).containsOnlyKeys(Given.id("b"), Given.id("c"));
+    assertThat(leader.leaderRole().peers()).containsOnlyKeys(Given.id("b"), Given.id("c"));
   }
 
   @Test

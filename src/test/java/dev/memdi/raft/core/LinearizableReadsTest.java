@@ -113,7 +113,7 @@ class LinearizableReadsTest {
   }
 
   @Test
-  void whoLeavesOfficeDropsTheReadsThatWait() {
+  void leaderDropsWaitingReadsWhenItStepsDown() {
     Subject leader = withoutLeases();
     leader.tell(new Input.Read(7));
 
@@ -156,7 +156,7 @@ class LinearizableReadsTest {
 
   @Test
   @Tag("thesis-6.4.1")
-  void aLeaseRunsFromWhenTheBeatWasSentNotFromItsAnswer() {
+  void leaseStartsWhenTheHeartbeatWasSent() {
     Subject leader = Subject.leader("b", "c");
     long sentAt = leader.now;
     leader.after(80);
@@ -203,7 +203,7 @@ class LinearizableReadsTest {
 
   @Test
   @Tag("thesis-6.4.1")
-  void aLeaseIsGivenUpForGoodOnceATransferHasBegun() {
+  void leaseIsForfeitedOnceATransferHasBegun() {
     Subject leader = Subject.leader("b", "c");
     leader.tell(new Input.Transfer(Given.id("b")));
     leader.after(1).tell(new Input.Read(1));
@@ -212,7 +212,7 @@ class LinearizableReadsTest {
     leader.after(160).acknowledged("b");
     leader.acknowledged("c");
     leader.tell(new Input.Heartbeat());
-    assertThat(leader.office().transfer()).as("given up").isEmpty();
+    assertThat(leader.leaderRole().transfer()).as("given up").isEmpty();
     leader.after(1).tell(new Input.Read(2));
 
     assertThat(served(leader)).isEmpty();

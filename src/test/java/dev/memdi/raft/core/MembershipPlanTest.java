@@ -13,7 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** What a leader changes next. */
+/** The leader's next membership change. */
 class MembershipPlanTest {
   private static final int REPLICAS = 3;
 
@@ -59,7 +59,7 @@ class MembershipPlanTest {
 
   private Optional<NodeId> successor() {
     return MembershipPlan.successor(
-        leader.core, leader.office(), leader.now, new ClusterView(nodes));
+        leader.core, leader.leaderRole(), leader.now, new ClusterView(nodes));
   }
 
   private static Optional<Action> change(MembershipChange change) {
@@ -111,7 +111,7 @@ class MembershipPlanTest {
 
   /** Its replica may go by the identity of an earlier process than the one that was put down. */
   @Test
-  void whoeverIsWantedOutAndOutOfTheClusterLosesItsSeat() {
+  void unwantedMemberThatLeftTheClusterIsRemoved() {
     seeing("a", "b");
     onlyHeard("b");
     assertThat(next()).as("it may come back").isEmpty();
@@ -124,7 +124,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void whoAnswersIsNotReplacedWhateverTheViewSays() {
+  void memberThatAnswersIsNotReplacedDespiteTheView() {
     seeing("a", "b", "c2");
     onlyHeard("b", "c");
 
@@ -162,7 +162,7 @@ class MembershipPlanTest {
     seeing("a", "b", "c");
     carryOut("b");
     leader.acknowledged("c");
-    leader.after(200).acknowledged("b"); // a leader gives its office up after that
+    leader.after(200).acknowledged("b"); // a leader steps down after that
     assertThat(next()).isEmpty();
 
     leader.acknowledged("c");
@@ -182,7 +182,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void aLeaderThatIsNotWantedHandsOver() {
+  void unwantedLeaderTransfersItsLeadership() {
     unwanted.add(Given.id("a"));
     leader.propose("x");
     leader.acknowledged("c");
@@ -191,7 +191,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void itIsSucceededByWhoHasTheLongestLogOfThoseWhoAnswer() {
+  void successorHasTheLongestLogOfTheVotersThatAnswer() {
     seeing("a", "b", "c");
     leader.propose("x");
     leader.acknowledged("b");
@@ -203,7 +203,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void itIsSucceededByWhoHasTheLongestLogIfNobodyAnswers() {
+  void successorHasTheLongestLogIfNoVoterAnswers() {
     seeing("a", "b", "c");
     leader.propose("x");
     leader.acknowledged("c");
@@ -224,7 +224,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void nobodyIsTakenOutWithoutWhomTheRestCannotCommit() {
+  void memberStaysIfTheRestCannotCommitWithoutIt() {
     unwanted.add(Given.id("b"));
     seeing("a", "b", "c");
     onlyHeard("b");
@@ -233,7 +233,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void whatCannotBeDoneYetDoesNotHoldUpTheRest() {
+  void blockedChangeDoesNotHoldUpTheOthers() {
     leader.tell(new Input.Change(new MembershipChange.AddLearner(Given.peer("d"))));
     leader.persisted().acknowledged("b");
     leader.acknowledged("d");
@@ -265,7 +265,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void nobodyIsTakenInWhoIsNotReachedOrIsOnItsWayOut() {
+  void unreachableOrLeavingNodeIsNotAdded() {
     leader = Subject.leader("b");
     seeing("a", "b");
     see("d", false, false);
@@ -342,7 +342,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void nobodyIsPreferredWhoIsBehindOrNotReachedOrNotWanted() {
+  void laggingUnreachableOrUnwantedVoterIsNotPreferred() {
     seeing("a", "b");
     assertThat(preferred(2)).as("c is not reached").isEmpty();
     unwanted.add(Given.id("b"));
@@ -355,7 +355,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void nobodyIsPreferredWhoIsOnItsWayOutOrHasNotAnsweredForALease() {
+  void leavingOrSilentVoterIsNotPreferred() {
     seeing("a", "c");
     see("b", true, true);
     assertThat(preferred(1)).as("b is on its way out").isEmpty();
@@ -367,7 +367,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void leaderStaysUntilTheNodeThatShouldLeadHasACopy() {
+  void leaderStaysUntilTheNodeThatShouldLeadHasAReplica() {
     seeing("a", "b", "c", "d");
 
     assertThat(preferred("b", 2)).contains(Given.id("b"));

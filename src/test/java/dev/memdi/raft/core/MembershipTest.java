@@ -48,7 +48,7 @@ class MembershipTest {
     assertThat(leader.core.configuration()).isEqualTo(Given.voters("a", "b"));
     assertThat(leader.effect(Effect.Reconfigured.class).configuration())
         .isEqualTo(Given.voters("a", "b"));
-    assertThat(leader.office().peers()).containsOnlyKeys(Given.id("b"));
+    assertThat(leader.leaderRole().peers()).containsOnlyKeys(Given.id("b"));
     leader.persisted();
     assertThat(leader.core.commit()).isEqualTo(1);
     leader.acknowledged("b");
@@ -169,7 +169,7 @@ class MembershipTest {
   }
 
   @Test
-  void nobodyIsRemovedWithoutWhomTheRestCannotCommit() {
+  void memberStaysIfTheRestCannotCommitWithoutIt() {
     leader.after(250).acknowledged("b");
 
     remove("b");
@@ -247,17 +247,19 @@ class MembershipTest {
   }
 
   @Test
-  void aShardIsWholeWithoutANodeWhenAllItsCopiesAreElsewhere() {
+  void shardIsCompleteWithoutANodeWhenAllReplicasAreElsewhere() {
     assertThat(leader.core.isCompleteWithout("d", 3, leader.now)).isTrue();
 
     assertThat(leader.core.isCompleteWithout("c", 3, leader.now)).as("a member").isFalse();
-    assertThat(leader.core.isCompleteWithout("d", 4, leader.now)).as("a seat is free").isFalse();
+    assertThat(leader.core.isCompleteWithout("d", 4, leader.now))
+        .as("a replica is missing")
+        .isFalse();
     leader.tell(new Input.TermSeen(9));
     assertThat(leader.core.isCompleteWithout("d", 3, leader.now)).as("leads no more").isFalse();
   }
 
   @Test
-  void whoMayHaveBeenDeposedDoesNotKnowThatItsShardIsWhole() {
+  void possiblyDeposedLeaderDoesNotClaimACompleteShard() {
     long asked = leader.after(1).now;
     leader.acknowledged("b");
     assertThat(leader.core.isCompleteWithout("d", 3, asked)).isFalse();
@@ -267,7 +269,7 @@ class MembershipTest {
   }
 
   @Test
-  void aShardIsWholeWithoutANodeThatItRemovedWhenEveryCopyHasWhatCameBefore() {
+  void shardIsCompleteWithoutARemovedNodeOnceEveryReplicaHasTheRemoval() {
     Subject ofFour = Subject.leader("b", "c", "d");
     ofFour.tell(new Input.Change(new MembershipChange.Remove(Given.id("d"), false)));
     ofFour.acknowledged("b");

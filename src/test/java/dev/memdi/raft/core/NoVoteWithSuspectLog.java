@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Whoever votes for another, and says that it has all that it acknowledged, has: its log holds what
- * it last told a leader of its term that it holds.
+ * A voter that reports a complete log has one: it holds all that it acknowledged to a leader of its
+ * term.
  */
 final class NoVoteWithSuspectLog implements CoreInvariant {
   private record Told(long term, long match) {}

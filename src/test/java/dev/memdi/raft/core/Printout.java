@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 final class Printout {
   private Printout() {}
 
-  /** What a host was told and what it does about it; nothing if that is nothing. */
+  /** A host's input and its effects; empty if there are none. */
   static List<String> of(Host host, RaftCore before, Input input, StepResult step) {
     List<String> done = new ArrayList<>();
     RaftCore next = step.next();
@@ -79,9 +79,9 @@ final class Printout {
       case Input.Persisted persisted ->
           "has kept %d/%d".formatted(persisted.index(), persisted.entryTerm());
       case Input.ConsiderVote consider ->
-          (consider.preVote() ? "is canvassed by " : "is asked for its vote by ")
+          (consider.preVote() ? "is asked for its pre-vote by " : "is asked for its vote by ")
               + voteRequest(consider.voteRequest());
-      case Input.BeginTerm begin -> "has the canvassed majority after term " + begin.term();
+      case Input.BeginTerm begin -> "has won the pre-vote after term " + begin.term();
       case Input.BecomeLeader take ->
           "has the votes of "
               + take.supporters().stream()
@@ -206,7 +206,7 @@ final class Printout {
           lines.add("has the members " + members(changed.configuration()));
       case Effect.Departed departed -> lines.add("has departed");
       case Effect.KeepChunk keep -> lines.add("keeps the chunk");
-      case Effect.BecameLeader office -> {}
+      case Effect.BecameLeader elected -> {}
       case Effect.SteppedDown left -> {}
       case Effect.HeardLeader heard -> {}
       case Effect.TermBegun begun -> {}

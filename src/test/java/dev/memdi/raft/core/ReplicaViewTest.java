@@ -46,7 +46,7 @@ class ReplicaViewTest {
   }
 
   @Test
-  void aNodeThatHasLostItsReplicaSaysSoAndIsANewOne() {
+  void nodeThatReportsItselfBlankGetsANewIdentity() {
     ReplicaView seen = ReplicaView.of(nodes("a2", "b", "c"), set(), MEMBERS, set("a2"), true);
 
     assertThat(ids(seen)).containsExactlyElementsOf(Subject.ids("a2", "b", "c"));
@@ -69,7 +69,7 @@ class ReplicaViewTest {
   }
 
   @Test
-  void whoWantsANodeOutWantsItsReplicaOut() {
+  void replicaOfAnUnwantedNodeIsUnwanted() {
     ReplicaView seen = ReplicaView.of(nodes("a2", "b", "c"), set("a2"), MEMBERS, set(), true);
 
     assertThat(seen.unwanted()).contains(Given.id("a"));

@@ -131,13 +131,13 @@ final class Scene implements Host.World {
   }
 
   /**
-   * Remembers what waits to go from one to the other; {@link #deliverCopies} brings it once more.
+   * Duplicates the packets from one to the other; {@link #deliverDuplicates} brings it once more.
    */
   void copy(String from, String to) {
     network.stream().filter(p -> isBetween(p, from, to)).forEach(copies::add);
   }
 
-  void deliverCopies() {
+  void deliverDuplicates() {
     copies.forEach(this::arrive);
     copies.clear();
   }
@@ -215,7 +215,7 @@ final class Scene implements Host.World {
 
   // ---- short cuts
 
-  /** Has {@code candidate} elected by whoever it reaches. */
+  /** Has {@code candidate} elected by the hosts that it reaches. */
   void elect(String candidate) {
     pass(100);
     host(candidate).preVote();

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A shard is born once. */
+/** A shard is bootstrapped once. */
 class ShardBootstrapTest {
   private final BlankReplicas blanks = new BlankReplicas();
 
@@ -29,7 +29,7 @@ class ShardBootstrapTest {
   }
 
   @Test
-  void nobodyFoundsWhoSeesFewerThanExpected() {
+  void nodeThatSeesFewerThanExpectedDoesNotPropose() {
     blanks.start("a", "b");
 
     blanks.preVote("a");
@@ -38,7 +38,7 @@ class ShardBootstrapTest {
   }
 
   @Test
-  void nobodyFoundsWhoDoesNotReachEveryone() {
+  void nodeThatDoesNotReachAllOthersDoesNotPropose() {
     blanks.start("a", "b", "c");
     blanks.see("a", "b", "c");
     blanks.view =
@@ -64,7 +64,7 @@ class ShardBootstrapTest {
   }
 
   @Test
-  void whoeverHoldsStateVetoesAnotherBirth() {
+  void nodeWithDataVetoesAnotherBootstrap() {
     blanks.start("a", "b", "c");
     blanks.preVote("a");
     blanks.deliverAll();
@@ -79,7 +79,7 @@ class ShardBootstrapTest {
   }
 
   @Test
-  void foundersWhoMissedTheirDeclarationAreToldAgain() {
+  void missedDeclarationIsRepeated() {
     blanks.start("a", "b", "c");
     blanks.preVote("a");
     blanks.deliverAllButDeclarationsTo("b", "c");
@@ -93,7 +93,7 @@ class ShardBootstrapTest {
   }
 
   @Test
-  void aBirthThatNobodyHeardOfIsFollowedByAnother() {
+  void lostBootstrapIsFollowedByAnother() {
     blanks.start("a", "b", "c");
     blanks.preVote("a");
     blanks.deliverAllButDeclarationsTo("a", "b", "c");
@@ -132,10 +132,10 @@ class ShardBootstrapTest {
 
   /**
    * {x, y, z} was declared and only z heard of it; then {w, x, y} took its place, and w and x
-   * heard. One who sees neither w nor x may not bring {x, y, z} back to life.
+   * heard. A node that sees neither w nor x must not revive {x, y, z}.
    */
   @Test
-  void aBirthThatWasSupersededIsNotBroughtBack() {
+  void supersededBootstrapIsNotRevived() {
     blanks.start("v", "w", "x", "y", "z");
     blanks.see("x", "y", "z");
     blanks.preVote("x");
@@ -199,7 +199,7 @@ class ShardBootstrapTest {
   }
 
   @Test
-  void foundersAreKnownByTheirLineage() {
+  void lineageIdentifiesTheInitialVoters() {
     assertThat(initialVoters("c", "a", "b").lineage())
         .isEqualTo(initialVoters("a", "b", "c").lineage());
     assertThat(initialVoters("a", "b", "c").lineage())

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Clients write to and read from whoever thinks that it leads. */
+/** Clients write to and read from any host that considers itself leader. */
 final class SimulatedClients {
   private final CoreSimulation world;
   private final Random random;
@@ -56,14 +56,14 @@ final class SimulatedClients {
       return false;
     }
     RaftCore core = leaders.getFirst().core();
-    Role.Leader office = (Role.Leader) core.role();
+    Role.Leader role = (Role.Leader) core.role();
     long available =
         world.hosts.values().stream()
             .filter(host -> !core.configuration().barred().contains(host.id))
             .count();
-    return core.commit() >= office.firstIndex()
+    return core.commit() >= role.firstIndex()
         && core.configuration().voterCount() >= Math.min(3, available)
-        && office.snapshot() instanceof Role.SnapshotState.None
+        && role.snapshot() instanceof Role.SnapshotState.None
         && core.configuration().members().stream()
             .allMatch(member -> member.voter() && hasCaughtUp(member, core));
   }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 
-/** What goes wrong, and what operators do, in a {@link CoreSimulation}. */
+/** The faults and the operators' commands in a {@link CoreSimulation}. */
 final class SimulatedFaults {
   private final CoreSimulation world;
   private final Random random;
@@ -117,7 +117,7 @@ final class SimulatedFaults {
                 .allMatch(c -> isEnough(c, id -> !id.equals(host.id) && logComplete(id))));
   }
 
-  /** Those who crash come back with what they have on disk: it takes fewer who remember. */
+  /** Crashed hosts return with their disks, so fewer complete logs are needed. */
   private boolean isEnough(Configuration voters, Predicate<NodeId> left) {
     return world.durability == Durability.MEMORY
         ? voters.majority(left)
@@ -136,7 +136,7 @@ final class SimulatedFaults {
   /** An operator who changes members without a plan, or changes their mind about who is wanted. */
   private void meddle(Host host) {
     if (world.acceptLoss) {
-      return; // who was removed would have to begin anew, which is no matter of the core
+      return; // a removed host would have to become blank, which is not up to the core
     }
     Host other = anyHost();
     switch (random.nextInt(4)) {

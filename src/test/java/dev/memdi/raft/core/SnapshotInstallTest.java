@@ -89,7 +89,7 @@ class SnapshotInstallTest {
   }
 
   @Test
-  void aBeatBetweenChunksDoesNotBeginTheSnapshotAnew() {
+  void heartbeatBetweenChunksDoesNotRestartTheSnapshot() {
     follower.hear("b", chunk(BASE, 0));
     follower.hear("b", new Message.Append(2, 10, 2, List.of(), 10, 78, 1_000));
 
@@ -120,7 +120,7 @@ class SnapshotInstallTest {
   }
 
   @Test
-  void beginsAnewWithTheNextLeader() {
+  void transferRestartsWithTheNextLeader() {
     follower.hear("b", chunk(BASE, 0));
 
     follower.hear("c", chunk(3, BASE, 1));

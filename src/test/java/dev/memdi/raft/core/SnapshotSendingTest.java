@@ -48,7 +48,7 @@ class SnapshotSendingTest {
   }
 
   private Role.SnapshotState snapshot() {
-    return leader.office().snapshot();
+    return leader.leaderRole().snapshot();
   }
 
   @Test
@@ -108,7 +108,7 @@ class SnapshotSendingTest {
   }
 
   @Test
-  void goesBackWithAFollowerThatBeganAnew() {
+  void leaderGoesBackIfTheFollowerRestartedTheTransfer() {
     bHasNothing();
     capture();
     progress(2, leader.now);
@@ -162,7 +162,7 @@ class SnapshotSendingTest {
   }
 
   @Test
-  void aNewerSnapshotTakesThePlaceOfOneThatWasCapturedForAnEarlierOffice() {
+  void newerSnapshotReplacesOneFromAnEarlierTerm() {
     bHasNothing();
     capture();
     leader.propose("z");
@@ -205,7 +205,7 @@ class SnapshotSendingTest {
   }
 
   @Test
-  void beginsAnewOnceASilentMemberAnswers() {
+  void transferRestartsOnceASilentMemberAnswers() {
     bHasNothing();
     capture();
     silence(250);

@@ -108,7 +108,7 @@ public final class Subject {
     return this;
   }
 
-  /** Takes office in the next term with the votes of these; its no-op is durable. */
+  /** Becomes leader of the next term with the votes of these; its no-op is durable. */
   Subject elected(String... supporters) {
     tell(new Input.BeginTerm(core.term(), false));
     becomeLeader(supporters);
@@ -169,12 +169,12 @@ public final class Subject {
 
   // ---- what it did
 
-  Role.Leader office() {
+  Role.Leader leaderRole() {
     return (Role.Leader) core.role();
   }
 
   Progress progress(String peer) {
-    return office().peers().get(Given.id(peer));
+    return leaderRole().peers().get(Given.id(peer));
   }
 
   boolean granted() {
@@ -197,7 +197,7 @@ public final class Subject {
         .toList();
   }
 
-  /** What it sent to {@code peer} in the last step. */
+  /** The messages to {@code peer} in the last step. */
   <M extends Message> List<M> sent(String peer, Class<M> kind) {
     return effects(Effect.Send.class).stream()
         .filter(send -> send.to().equals(Given.id(peer)))

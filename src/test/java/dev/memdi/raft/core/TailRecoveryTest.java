@@ -59,7 +59,7 @@ class TailRecoveryTest {
   // ---- the replica
 
   @Test
-  void itsVoteSaysThatItMayHaveForgottenSomething() {
+  void voteReportsASuspectLog() {
     VoteRequest voteRequest = new VoteRequest(B, 4, 3, 3, false);
 
     tell(new Input.ConsiderVote(voteRequest, false));
@@ -69,7 +69,7 @@ class TailRecoveryTest {
   }
 
   @Test
-  void itAsksItsLeaderHowFarItMustBeCaughtUpAndThenCounts() {
+  void suspectReplicaCountsOnceItReachesTheCatchUpIndex() {
     beat(3, 3, 3);
     assertThat(sent()).contains(new Message.AskCatchUpIndex(3, RUN_ID));
 
@@ -83,7 +83,7 @@ class TailRecoveryTest {
   }
 
   @Test
-  void aGoalThatAnEarlierLifeWasGivenIsNone() {
+  void catchUpIndexForAnEarlierRunIsIgnored() {
     beat(3, 3, 3);
     hear(new Message.CatchUpIndex(3, RUN_ID - 1, 1));
     beat(3, 3, 3);
@@ -103,7 +103,7 @@ class TailRecoveryTest {
   }
 
   @Test
-  void aGoalOfSomebodyWhoDoesNotLeadIsNone() {
+  void catchUpIndexFromANonLeaderIsIgnored() {
     beat(3, 3, 3);
     tell(new Input.Received(Given.id("c"), new Message.CatchUpIndex(3, RUN_ID, 3)));
     beat(3, 3, 3);
@@ -112,7 +112,7 @@ class TailRecoveryTest {
   }
 
   @Test
-  void itTakesNoLeadershipThatIsHandedToIt() {
+  void suspectReplicaAcceptsNoLeadershipTransfer() {
     beat(3, 3, 3);
     hear(new Message.CampaignNow(3, core.self()));
 
@@ -129,7 +129,7 @@ class TailRecoveryTest {
 
   private boolean isLossy() {
     return last.now().stream()
-        .anyMatch(effect -> effect instanceof Effect.BecameLeader office && office.lossy());
+        .anyMatch(effect -> effect instanceof Effect.BecameLeader elected && elected.lossy());
   }
 
   @Test
@@ -138,14 +138,14 @@ class TailRecoveryTest {
   }
 
   @Test
-  void itIsElectedByAMajorityOfOthers() {
+  void suspectReplicaIsElectedByAMajorityOfOthers() {
     assertThat(isElected(List.of(B, Given.id("c")), List.of())).isTrue();
     assertThat(isLossy()).isFalse();
     assertThat(core.logComplete()).isTrue();
   }
 
   @Test
-  void whereNoMajorityRemembersNobodyIsElected() {
+  void majorityWithSuspectLogsElectsNoLeader() {
     assertThat(isElected(List.of(B), List.of(Given.id("c")))).isFalse();
   }
 
@@ -160,7 +160,7 @@ class TailRecoveryTest {
   }
 
   @Test
-  void oneOfTwoVotersWhoRemembersIsInEveryMajority() {
+  void completeLogOfOneOfTwoVotersIsInEveryMajority() {
     core = suspects(Given.PARAMETERS, "a", "b");
     assertThat(isElected(List.of(B), List.of())).isTrue();
     assertThat(isLossy()).isFalse();
@@ -188,7 +188,7 @@ class TailRecoveryTest {
   // ---- its leader
 
   @Test
-  void aLeaderTellsWhereItsLogEndsAndCountsNoAnswerOfTheLifeBefore() {
+  void leaderSendsItsLastIndexAndIgnoresAnswersOfTheEarlierRun() {
     assertThat(isElected(List.of(B, Given.id("c")), List.of())).isTrue();
     hear(new Message.Appended(4, 4, NOW - 2));
     assertThat(core.commit()).as("not on its own disk").isZero();

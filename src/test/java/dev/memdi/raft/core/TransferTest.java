@@ -6,7 +6,7 @@ import dev.memdi.raft.core.log.MembershipChange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Leadership is handed over. */
+/** Leadership transfer. */
 @Tag("thesis-3.10")
 class TransferTest {
   private final Subject leader = Subject.leader("b", "c");
@@ -20,7 +20,7 @@ class TransferTest {
   }
 
   @Test
-  void aTargetThatHasEverythingIsToldAtOnce() {
+  void caughtUpTargetIsAskedToCampaignAtOnce() {
     transferTo("b");
 
     assertThat(leader.answer("b", Message.CampaignNow.class))
@@ -40,7 +40,7 @@ class TransferTest {
   }
 
   @Test
-  void aTargetIsToldOnce() {
+  void targetIsAskedToCampaignOnce() {
     transferTo("b");
 
     leader.acknowledged("b");
@@ -69,16 +69,16 @@ class TransferTest {
   }
 
   @Test
-  void aTransferThatTakesTooLongIsGivenUp() {
+  void transferThatTakesTooLongIsAborted() {
     leader.propose("x");
     transferTo("b");
 
     leader.after(150).acknowledged("c");
     leader.tell(new Input.Heartbeat());
-    assertThat(leader.office().transfer()).isPresent();
+    assertThat(leader.leaderRole().transfer()).isPresent();
     leader.after(1).tell(new Input.Heartbeat());
 
-    assertThat(leader.office().transfer()).isEmpty();
+    assertThat(leader.leaderRole().transfer()).isEmpty();
     leader.propose("y");
     assertThat(leader.core.log().lastIndex()).isEqualTo(3);
     leader.acknowledged("b");
@@ -86,7 +86,7 @@ class TransferTest {
   }
 
   @Test
-  void aTransferThatIsGivenUpLetsTheLeaderGoOnButForItsLease() {
+  void leaderGoesOnWithoutALeaseAfterAnAbortedTransfer() {
     transferTo("b");
     assertThat(isTold("b")).isTrue();
 
@@ -102,7 +102,7 @@ class TransferTest {
   }
 
   @Test
-  void whoHasLostItsOfficeHasNoTransferToGiveUp() {
+  void formerLeaderHasNoTransferToAbort() {
     transferTo("b");
     leader.tell(new Input.TermSeen(5));
     RaftCore before = leader.core;
@@ -126,9 +126,9 @@ class TransferTest {
   @Test
   void onlyToAnotherVoter() {
     transferTo("a");
-    assertThat(leader.office().transfer()).isEmpty();
+    assertThat(leader.leaderRole().transfer()).isEmpty();
     transferTo("d");
-    assertThat(leader.office().transfer()).isEmpty();
+    assertThat(leader.leaderRole().transfer()).isEmpty();
   }
 
   @Test

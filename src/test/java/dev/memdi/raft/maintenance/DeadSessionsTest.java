@@ -60,7 +60,7 @@ class DeadSessionsTest {
   }
 
   @Test
-  void closesTheSessionOfALifeThatAnotherReplaced() {
+  void closesTheSessionOfAReplacedIncarnation() {
     edges.viewChanged(view(SELF, B1, C), 0);
     edges.viewChanged(view(SELF, B2, C), 0);
 
@@ -95,7 +95,7 @@ class DeadSessionsTest {
   }
 
   @Test
-  void itsOwnNodeLivesWhateverTheViewSays() {
+  void ownNodeIsAliveEvenIfTheViewLacksIt() {
     edges.viewChanged(view(SELF, B1), 0);
     edges.viewChanged(view(B1), 0);
 

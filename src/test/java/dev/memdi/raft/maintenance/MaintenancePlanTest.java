@@ -28,9 +28,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * What a leader of two voters does about a leadership that lies elsewhere than it would by itself.
- */
+/** A leader of two voters plans transfers and membership changes. */
 class MaintenancePlanTest {
   private static final ClusterSettings SETTINGS = Settings.from(ConfigFactory.empty()).cluster();
   private static final long LONG_ENOUGH = SETTINGS.rebalanceAfter().toNanos() + 1;
@@ -84,7 +82,7 @@ class MaintenancePlanTest {
 
   /** The catalog's shard never forgets which nodes were removed. */
   @Test
-  void seatsCountAlthoughANodeWasRemovedLongAgo() {
+  void assignmentAppliesAlthoughANodeWasRemovedLongAgo() {
     NodeId gone = new NodeId("gone", 1);
     String self = Stage.SELF.id().name();
     String other = Stage.OTHER.id().name();
@@ -96,11 +94,11 @@ class MaintenancePlanTest {
   }
 
   @Test
-  void aNodeThatIsBeingRemovedGetsNoReplicaForItsSeat() {
+  void assignedNodeThatIsBeingRemovedGetsNoReplica() {
     assertThat(change(SPARE.id(), Stage.SELF.id().name(), SPARE.id().name())).isEmpty();
   }
 
-  /** An operator removes a node with a seat, so any other may get the replica. */
+  /** An operator removes an assigned node, so any other may get the replica. */
   @Test
   void drainingNodeGetsNoReplicaIfAnotherNodeCanTakeIt() {
     Peer empty = new Peer(new NodeId("a-drained", 7), "a-drained:1");
@@ -137,7 +135,7 @@ class MaintenancePlanTest {
             Stage.OTHER.id(), new Message.Appended(core.term(), core.log().lastIndex(), now)));
   }
 
-  /** What it does about its leadership now, and when that has lain there for long. */
+  /** The planned transfer now, and after a long time. */
   private Optional<Input> inTheLongRun() {
     Optional<Input> atFirst = maintenance.transfer(core, now);
     now += LONG_ENOUGH;
@@ -170,7 +168,7 @@ class MaintenancePlanTest {
   }
 
   @Test
-  void whatAnOperatorChoseStaysWhetherItIsHeardBeforeOfficeIsTakenOrAfter() {
+  void operatorsChoiceStaysWhetherItArrivesBeforeOrAfterTheElection() {
     assertThat(maintenance.choose(core, Stage.SELF.id())).isEmpty();
     lead();
     assertThat(inTheLongRun()).isEmpty();
@@ -193,7 +191,7 @@ class MaintenancePlanTest {
   }
 
   @Test
-  void theViewOfAllNodesIsBuiltAnewOnlyAfterAChange() {
+  void viewIsRebuiltOnlyAfterAChange() {
     lead();
     ReplicaView built = maintenance.replicas(core);
     otherAnswers();
@@ -214,7 +212,7 @@ class MaintenancePlanTest {
   }
 
   @Test
-  void whoLeadsHandsOverToTheChosenOne() {
+  void leaderTransfersToTheChosenNode() {
     NodeId other = Stage.OTHER.id();
     assertThat(maintenance.choose(core, other)).isEmpty();
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What becomes durable together, in which order, and what waits for it. */
+/** Batches of changes, their order, and the effects that wait for them. */
 class WriteAheadTest {
   private static final Parameters PARAMETERS =
       new Parameters(100, 0.1, true, 200, 150, 400, 800, 2, 3, false);
@@ -87,7 +87,7 @@ class WriteAheadTest {
   }
 
   @Test
-  void whatComesBeforeABatchIsOnItsWayBecomesDurableTogetherAndInOrder() {
+  void waitingChangesBecomeDurableTogetherAndInOrder() {
     DurableChange first = appends(10);
     add(List.of(term(4), first), effect(1), effect(2));
     add(List.of(), effect(3));
@@ -241,7 +241,7 @@ class WriteAheadTest {
   }
 
   @Test
-  void whatALogHeldWhenItWasRecoveredCounts() {
+  void recoveredLogCountsTowardsTheNextSnapshot() {
     WriteAhead recovered = new WriteAhead(1000, 7, 0, Optional.empty());
 
     assertThat(recovered.isSnapshotDue(1000, 7)).isFalse();
@@ -303,7 +303,7 @@ class WriteAheadTest {
   }
 
   @Test
-  void nothingIsSaidBeforeATermIsWritten() {
+  void nothingIsSentBeforeATermIsWritten() {
     assertThat(isDoneAtOnce(0, term(5))).isFalse();
     WriteAhead.Batch batch = nextOfLagging(0);
     assertThat(isDoneAtOnce(0, appends(10))).as("while the term is on its way").isFalse();

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The bytes of every message are those of {@code golden-bytes.txt}, so that nodes of different
- * versions of memdi understand each other. With {@code -Dmemdi.golden=rewrite} the file is written
- * anew: lines of manifests that are no longer written stay, because they are still to be read.
+ * versions of memdi understand each other. With {@code -Dmemdi.golden=rewrite} the file is
+ * rewritten: lines of manifests that are no longer written stay, because they are still to be read.
  */
 class GoldenBytesTest {
   private static final Path FILE =
@@ -38,7 +38,7 @@ class GoldenBytesTest {
       return new Golden(words[0], Integer.parseInt(words[1]), words[2], words[3]);
     }
 
-    /** What there is one line of. */
+    /** The file has one line for each key. */
     String key() {
       return sample + " " + serializer + " " + manifest;
     }

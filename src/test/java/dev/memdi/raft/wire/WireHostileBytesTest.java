@@ -127,7 +127,7 @@ class WireHostileBytesTest {
   }
 
   @Example
-  void whatIsNoPathOfAnActorIsRefused() {
+  void invalidActorPathIsRefused() {
     for (String path : new String[] {"", "x", "pekko://memdi/a#b", "\u0000", "%", "a b"}) {
       ByteWriter head = new ByteWriter();
       head.putVarint(0); // no reads

@@ -36,7 +36,7 @@ import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
-/** What is written for another node is what that node reads. */
+/** Every message is read back as it was written. */
 @PropertyDefaults(edgeCases = EdgeCasesMode.NONE)
 @AddLifecycleHook(FewerTries.class)
 class WireRoundtripTest {

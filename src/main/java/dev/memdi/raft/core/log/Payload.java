@@ -10,7 +10,7 @@ public sealed interface Payload {
   /** The number of indices that it takes. */
   long count();
 
-  /** Its size in a log or a message, in bytes. */
+  /** The size in a log or a message, in bytes. */
   int bytes();
 
   /**

@@ -3,7 +3,7 @@ package dev.memdi.raft.core.log;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@link Log} means, as plainly as it can be said: a base and a list. */
+/** The simplest model of {@link Log}: a base and a list. */
 record NaiveLog(Log.Base base, List<Entry> entries) {
   NaiveLog {
     entries = List.copyOf(entries);

@@ -61,7 +61,7 @@ class RemovedWritesTest {
     return new Entry(term, first, first, Payload.NO_OP);
   }
 
-  /** From whoever leads {@code term}: {@code b} in odd terms, {@code c} in even ones. */
+  /** From the leader of {@code term}: {@code b} in odd terms, {@code c} in even ones. */
   private void append(
       long term, long previousIndex, long previousTerm, long commit, Entry... more) {
     hear(
@@ -124,7 +124,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void whatIsReplacedIsNotedAndMayYetBeSentAgain() {
+  void replacedWriteIsTrackedAndMayBeSentAgain() {
     holdAlone();
     replace();
 
@@ -140,7 +140,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void itIsLostOnceItsEdgeWaitsForItNoMore() {
+  void writeIsLostOnceItsEdgeStopsWaiting() {
     holdAlone();
     replace();
     append(2, 2, 2, 3, entry(2, 3, burst(EDGE, 21, 21, set("x"))));
@@ -151,7 +151,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void itIsLostOnceItsEdgesSessionIsClosed() {
+  void writeIsLostOnceItsEdgesSessionIsClosed() {
     holdAlone();
     replace();
     append(2, 2, 2, 3, entry(2, 3, BurstEncoder.forget(EDGE)));
@@ -159,7 +159,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void itIsLostOnceTheLogHasGoneOnForLongerThanARequestLasts() {
+  void writeIsLostOnceTheLogHasGoneOnForLongerThanARequestLasts() {
     holdAlone();
     replace();
     append(
@@ -179,7 +179,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void whatIsSaidInTheLogCountsOnceItIsCommitted() {
+  void laterEntryCountsOnceItIsCommitted() {
     holdAlone();
     replace();
     append(2, 2, 2, 2, entry(2, 3, burst(EDGE, 21, 21, set("x"))));
@@ -189,7 +189,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void whatIsSentAgainAndCommittedIsForgotten() {
+  void repeatedAndCommittedWriteIsForgotten() {
     holdAlone();
     replace();
     append(2, 2, 2, 3, entry(2, 3, burst(EDGE, 20, 20, set("k"))));
@@ -207,7 +207,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void whatWasDoneEarlierIsNotLostWithItsRepetition() {
+  void appliedWriteIsNotLostWithItsRepetition() {
     append(1, 0, 0, 0, entry(1, 1, burst(EDGE, 20, 20, set("k"))));
     append(1, 1, 1, 1, entry(1, 2, burst(EDGE, 20, 20, set("k"))));
     append(2, 1, 1, 1, noOp(2, 2));
@@ -261,7 +261,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void whereNothingIsKnownToBeCommittedEverythingIsNoted() {
+  void everyWriteIsTrackedIfNothingIsKnownToBeCommitted() {
     append(1, 0, 0, 0, entry(1, 1, burst(EDGE, 20, 20, set("k"))));
     append(2, 0, 0, 0, noOp(2, 1));
     assertThat(only().lost()).isFalse();
@@ -320,7 +320,7 @@ class RemovedWritesTest {
   }
 
   @Test
-  void itIsBoundedAndCountsWhatItNoLongerHolds() {
+  void trackingIsBoundedAndCountsDroppedWrites() {
     List<Operation.Write> many = new ArrayList<>();
     for (int i = 0; i < RemovedWrites.MOST + 10; i++) {
       many.add(set("k" + i));
