@@ -88,7 +88,7 @@ record CoreTrace(Path file, List<String> lines) {
       }
       String[] rest = Arrays.copyOfRange(words, 1, words.length);
       switch (words[0]) {
-        case "found" -> scene.found(rest);
+        case "bootstrap" -> scene.bootstrap(rest);
         case "elect" -> scene.elect(rest[0]);
         case "blank" -> scene.start(rest[0], Configuration.NONE);
         case "restart" -> scene.restart(rest[0]);
@@ -125,7 +125,7 @@ record CoreTrace(Path file, List<String> lines) {
         case "pre-vote" -> host.preVote();
         case "slow-disk" -> host.disk.slowDown();
         case "sync" -> host.sync();
-        case "beat" -> host.tell(new Input.Heartbeat());
+        case "heartbeat" -> host.tell(new Input.Heartbeat());
         case "write" -> host.tell(new Input.Propose(Given.commands(rest).bursts()));
         case "read" -> host.tell(new Input.Read(++tokens));
         case "compact" -> host.tell(new Input.Compact(Long.parseLong(rest[0])));

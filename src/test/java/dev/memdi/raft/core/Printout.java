@@ -75,7 +75,7 @@ final class Printout {
       case Input.Propose propose -> "is asked to write " + bursts(propose.bursts());
       case Input.SkipTo skip -> "is asked to skip to " + skip.index();
       case Input.Read read -> "is asked to read, token " + read.token();
-      case Input.Heartbeat beat -> "beats";
+      case Input.Heartbeat _ -> "sends heartbeats";
       case Input.Persisted persisted ->
           "has kept %d/%d".formatted(persisted.index(), persisted.entryTerm());
       case Input.ConsiderVote consider ->

@@ -60,7 +60,7 @@ final class Scene implements Host.World {
             p.acceptLoss());
   }
 
-  void found(String... initialVoters) {
+  void bootstrap(String... initialVoters) {
     for (String initialVoter : initialVoters) {
       start(initialVoter, Given.voters(initialVoters));
     }
