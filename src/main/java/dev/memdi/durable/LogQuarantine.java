@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Keeps one damaged log while a new log takes its place. */
-public interface LogQuarantine {
+interface LogQuarantine {
   /** Where the quarantined log is, for an operator; empty if there is none. */
   Optional<String> place() throws IOException;
 

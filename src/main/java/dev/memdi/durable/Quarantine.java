@@ -24,7 +24,7 @@ import org.apache.pekko.actor.ActorSystem;
  * names. {@link #keep} adds nothing to an earlier directory; {@link #keepBesideEarlier} makes
  * another one, with a number: {@code damaged-<persistence id>-2}.
  */
-public final class Quarantine implements LogQuarantine {
+final class Quarantine implements LogQuarantine {
   private static final String PREFIX = "damaged-";
   private static final String NOTE = "giving-up-";
   private static final int MOST_LOGS = 9;
@@ -42,8 +42,7 @@ public final class Quarantine implements LogQuarantine {
    *
    * @throws IOException if the directory can't be used
    */
-  public static Quarantine of(
-      ActorSystem system, String journal, String snapshots, String persistenceId)
+  static Quarantine of(ActorSystem system, String journal, String snapshots, String persistenceId)
       throws IOException {
     List<Disk> disks = new ArrayList<>();
     addDisk(system, journal, EmbeddedJournal.class, disks);

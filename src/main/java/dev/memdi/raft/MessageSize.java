@@ -7,7 +7,7 @@ import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.log.Entry;
 
 /** Estimates the size of a message on the wire, in bytes. Large messages take another route. */
-public final class MessageSize {
+final class MessageSize {
   private static final int SMALL = 128;
 
   private MessageSize() {}
@@ -29,7 +29,7 @@ public final class MessageSize {
     };
   }
 
-  public static int of(Answers answers) {
+  static int of(Answers answers) {
     int bytes = SMALL;
     for (Answers.Answer answer : answers.answers()) {
       bytes += 24 + (answer.outcome() instanceof Outcome.Done done ? of(done.result()) : SMALL);

@@ -173,11 +173,7 @@ class CollectionsPropertyTest {
         }
         long before = elements.size();
         for (Element element : put) {
-          if (replace) {
-            elements.put(element.name(), element.value());
-          } else {
-            elements.putIfAbsent(element.name(), element.value());
-          }
+          elements.merge(element.name(), element.value(), (old, given) -> replace ? given : old);
         }
         model.put(name, new Held(Optional.of(type), "", elements));
         return elements.size() - before;

@@ -20,7 +20,7 @@ import org.apache.pekko.actor.Extension;
  */
 public final class JournalDirectory {
   static final String JOURNAL = "journal-";
-  public static final String SNAPSHOT = "snapshot-";
+  static final String SNAPSHOT = "snapshot-";
 
   private final Disk disk;
 

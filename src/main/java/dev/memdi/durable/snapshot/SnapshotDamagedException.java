@@ -8,7 +8,7 @@ public final class SnapshotDamagedException extends RuntimeException {
   private final long offset;
   private final String what;
 
-  public SnapshotDamagedException(String file, long offset, String what) {
+  SnapshotDamagedException(String file, long offset, String what) {
     super("the snapshot " + file + " is damaged at offset " + offset + ": " + what);
     this.file = file;
     this.offset = offset;

@@ -16,7 +16,7 @@ import java.util.List;
  * Encodes messages about the creation of a shard and invitations of replicas: a tag, then the
  * fields.
  */
-public final class BootstrapCodec {
+final class BootstrapCodec {
   private static final int PREPARE = 1;
   private static final int PROMISE = 2;
   private static final int OUTBID = 3;
@@ -56,7 +56,7 @@ public final class BootstrapCodec {
     return new ShardReplica.Dismiss(PeerCodec.readNode(in), in.takeLong(), EntryCodec.takeTerm(in));
   }
 
-  public static void write(ShardBootstrap.Message message, ByteWriter out) {
+  static void write(ShardBootstrap.Message message, ByteWriter out) {
     switch (message) {
       case ShardBootstrap.Message.Prepare(
               Ballot ballot,
@@ -101,7 +101,7 @@ public final class BootstrapCodec {
     }
   }
 
-  public static ShardBootstrap.Message read(ByteReader in) {
+  static ShardBootstrap.Message read(ByteReader in) {
     int tag = in.takeByte();
     return switch (tag) {
       case PREPARE ->
@@ -125,11 +125,11 @@ public final class BootstrapCodec {
     };
   }
 
-  public static void writeInitialVoters(InitialVoters initialVoters, ByteWriter out) {
+  static void writeInitialVoters(InitialVoters initialVoters, ByteWriter out) {
     PeerCodec.writeAll(initialVoters.peers(), out);
   }
 
-  public static InitialVoters readInitialVoters(ByteReader in) {
+  static InitialVoters readInitialVoters(ByteReader in) {
     return new InitialVoters(PeerCodec.readAll(in));
   }
 

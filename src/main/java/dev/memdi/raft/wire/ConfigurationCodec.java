@@ -12,10 +12,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Encodes the members of a shard, and the base of a compacted log. */
-public final class ConfigurationCodec {
+final class ConfigurationCodec {
   private ConfigurationCodec() {}
 
-  public static void write(Configuration configuration, ByteWriter out) {
+  static void write(Configuration configuration, ByteWriter out) {
     out.putVarint(configuration.members().size());
     for (Member member : configuration.members()) {
       PeerCodec.write(member.peer(), out);
@@ -27,7 +27,7 @@ public final class ConfigurationCodec {
     }
   }
 
-  public static Configuration read(ByteReader in) {
+  static Configuration read(ByteReader in) {
     int memberCount = in.takeCount("members");
     List<Member> members = new ArrayList<>(memberCount);
     for (int i = 0; i < memberCount; i++) {
@@ -41,14 +41,14 @@ public final class ConfigurationCodec {
     return new Configuration(members, barred);
   }
 
-  public static void writeBase(Log.Base base, ByteWriter out) {
+  static void writeBase(Log.Base base, ByteWriter out) {
     out.putVarint(base.index());
     out.putVarint(base.term());
     out.putSigned(base.stamp());
     write(base.configuration(), out);
   }
 
-  public static Log.Base readBase(ByteReader in) {
+  static Log.Base readBase(ByteReader in) {
     return new Log.Base(
         EntryCodec.takeIndex(in), EntryCodec.takeTerm(in), in.takeSigned(), read(in));
   }

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes log entries as parts of a frame. Their bursts are copied as bytes. */
-public final class EntryCodec {
+final class EntryCodec {
   private static final int NO_OP = 1;
   private static final int COMMANDS = 2;
   private static final int RECONFIGURE = 3;
@@ -21,7 +21,7 @@ public final class EntryCodec {
 
   private EntryCodec() {}
 
-  public static void write(Entry entry, FrameWriter out) {
+  static void write(Entry entry, FrameWriter out) {
     ByteWriter head = out.head();
     head.putVarint(entry.term());
     head.putVarint(entry.first());
@@ -46,7 +46,7 @@ public final class EntryCodec {
     }
   }
 
-  public static Entry read(FrameReader in) {
+  static Entry read(FrameReader in) {
     ByteReader head = in.head();
     return new Entry(takeTerm(head), takeIndex(head), head.takeSigned(), readPayload(in));
   }
@@ -69,14 +69,14 @@ public final class EntryCodec {
     };
   }
 
-  public static void writeAll(List<Entry> entries, FrameWriter out) {
+  static void writeAll(List<Entry> entries, FrameWriter out) {
     out.head().putVarint(entries.size());
     for (Entry entry : entries) {
       write(entry, out);
     }
   }
 
-  public static List<Entry> readAll(FrameReader in) {
+  static List<Entry> readAll(FrameReader in) {
     int count = in.head().takeCount("entries");
     List<Entry> entries = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

@@ -15,7 +15,7 @@ import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 
 /** Encodes the messages between replicators as frames: a tag and the term, then the fields. */
-public final class MessageCodec {
+final class MessageCodec {
   private static final int APPEND = 1;
   private static final int APPENDED = 2;
   private static final int REJECTED = 3;
@@ -41,7 +41,7 @@ public final class MessageCodec {
     return new Replicator.FromPeer(from, to, lineage, read(in));
   }
 
-  public static void write(Message message, FrameWriter out) {
+  static void write(Message message, FrameWriter out) {
     ByteWriter head = out.head();
     head.putByte(tagOf(message));
     head.putVarint(message.term());
@@ -90,7 +90,7 @@ public final class MessageCodec {
     };
   }
 
-  public static Message read(FrameReader in) {
+  static Message read(FrameReader in) {
     ByteReader head = in.head();
     int tag = head.takeByte();
     long term = EntryCodec.takeTerm(head);

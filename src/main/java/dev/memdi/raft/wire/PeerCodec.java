@@ -9,34 +9,34 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes incarnations and their addresses. */
-public final class PeerCodec {
+final class PeerCodec {
   private PeerCodec() {}
 
-  public static void writeNode(NodeId node, ByteWriter out) {
+  static void writeNode(NodeId node, ByteWriter out) {
     StatusCodec.writeNodeId(node, out);
   }
 
-  public static NodeId readNode(ByteReader in) {
+  static NodeId readNode(ByteReader in) {
     return StatusCodec.readNodeId(in);
   }
 
-  public static void write(Peer peer, ByteWriter out) {
+  static void write(Peer peer, ByteWriter out) {
     writeNode(peer.id(), out);
     out.putText(peer.address());
   }
 
-  public static Peer read(ByteReader in) {
+  static Peer read(ByteReader in) {
     return new Peer(readNode(in), in.takeText());
   }
 
-  public static void writeAll(List<Peer> peers, ByteWriter out) {
+  static void writeAll(List<Peer> peers, ByteWriter out) {
     out.putVarint(peers.size());
     for (Peer peer : peers) {
       write(peer, out);
     }
   }
 
-  public static List<Peer> readAll(ByteReader in) {
+  static List<Peer> readAll(ByteReader in) {
     int count = in.takeCount("peers");
     List<Peer> peers = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
