@@ -6,9 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Knows the users and signs them in. All edges of a node share it. Thread-safe. Only {@link
- * #reload} may block. A check of a password completes on a thread of its own: go on from there on
- * yours.
+ * Knows the users and signs them in. All edges of a node share it. Thread-safe; only {@link
+ * #reload} may block. The check of a password completes on its own thread, so continue on yours.
  */
 public interface Access {
   /** A client that has not signed in. */
@@ -25,7 +24,7 @@ public interface Access {
    */
   Caller callerOf(Origin origin, Optional<String> certifiedUser);
 
-  /** All users, by name. Empty if there are none: then nobody has to sign in. */
+  /** All users, by name. Without users, clients need not sign in. */
   List<User> users();
 
   /** Reads the users again. Returns what is wrong with them; they stay as they were then. */

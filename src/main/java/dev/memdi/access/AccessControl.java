@@ -38,7 +38,7 @@ public final class AccessControl implements Access, AutoCloseable {
   private final AuditTrail audit;
   private final AddressLimits limits;
 
-  /** For secrets that can't be right passwords: they keep nobody's password waiting. */
+  /** Limits for secrets that are no passwords, so that they delay no password check. */
   private final AddressLimits limitsOfOthers;
 
   private final PasswordChecker passwords;
@@ -78,8 +78,8 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   /**
-   * Looks whether the file has changed, and writes the audit log. Call it every second, on a thread
-   * that may wait for a disk.
+   * Reloads the file if it has changed, and flushes the audit log. Call it every second, on a
+   * thread that may wait for a disk.
    */
   public void tick() {
     users.reloadIfChanged();
@@ -133,8 +133,8 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   /**
-   * While other passwords get {@code busy} unchecked, a known one takes as long as that answer.
-   * Otherwise a client could guess at full speed, and take each late answer for a wrong guess.
+   * Answers for a cached password. Under load it takes as long as a {@code busy} answer. Otherwise
+   * a client could guess at full speed, and take each late answer for a wrong guess.
    */
   private CompletionStage<SignIn> known(
       Origin origin, String user, CompletionStage<Optional<Match>> check) {
@@ -143,9 +143,7 @@ public final class AccessControl implements Access, AutoCloseable {
         .thenApply(match -> answer(origin, user, match, limits));
   }
 
-  /**
-   * A password may be right although its address has just failed. So it waits and is not refused.
-   */
+  /** Queues a password for its check. It may be right although its address has just failed. */
   private CompletionStage<SignIn> slowly(
       Origin origin, String user, Bytes password, Bytes code, UserList list) {
     Optional<CompletionStage<Void>> turn = limits.begin(origin.address());

@@ -2,7 +2,7 @@ package dev.memdi.access;
 
 import java.util.List;
 
-/** Records who signed in, who was denied what, and what operators did. */
+/** Records failed sign-ins, denials and the commands of operators. */
 public interface AuditLog {
   /** Records nothing. */
   AuditLog NONE =
@@ -21,7 +21,7 @@ public interface AuditLog {
     DONE,
     DENIED,
     FAILED,
-    /** Nobody can tell whether it was done. */
+    /** The action may have been done. */
     UNKNOWN
   }
 

@@ -22,7 +22,7 @@ final class AuditTrail implements AuditLog {
   static final String SIGN_IN = "sign-in";
   static final int MOST_DENIALS = 128;
 
-  /** Above it, further addresses and users share a line. */
+  /** Beyond this number of lines, further addresses and users share one. */
   static final int MOST_LINES = 1_000;
 
   /** Denials stay in memory, and a key may have 64 KiB. So their targets are cut. */
@@ -44,7 +44,7 @@ final class AuditTrail implements AuditLog {
     this.denied = Counter.builder("memdi.access.denials").register(meters);
   }
 
-  /** What the entries of one line have in common. */
+  /** The key by which entries are merged into one line. */
   private record Line(String address, String user, boolean isSignIn) {
     /** The first entry of a line, and how many there are. */
     private static final class Count {

@@ -12,8 +12,8 @@ public record Caller(Origin origin, Supplier<User> current) {
   }
 
   /**
-   * The same client with its present user for good, to record the end of what it begins now. The
-   * user may be removed before that.
+   * Returns this caller with its current user fixed, for the audit record of a request that begins
+   * now. The user may be removed before the request ends.
    */
   public Caller asOfNow() {
     User now = user();

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
- * The passwords that are being checked and those that were right, so that each is checked once. It
- * holds no password, but a code that only this process can compute from it.
+ * Caches running and successful password checks, so that each password is hashed once. It holds no
+ * password, only an HMAC whose key never leaves the process.
  */
 final class KnownPasswords {
   private static final byte[] KEY = Secrets.random(32);

@@ -3,7 +3,8 @@ package dev.memdi.access;
 import java.util.Optional;
 
 /**
- * What a route or a command needs before it starts. The guards check the keys and channels later.
+ * The right that a route or a command needs before it starts. The guards check keys and channels
+ * later.
  */
 public enum Need {
   /** Nothing: also for clients that have not signed in, wherever they come from. */

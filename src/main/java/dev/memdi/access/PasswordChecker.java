@@ -27,7 +27,10 @@ final class PasswordChecker implements AutoCloseable {
           new LinkedBlockingQueue<>(),
           Thread.ofPlatform().daemon().name("memdi-passwords").factory());
 
-  /** Taken before others can wait for a check, so that none of them is told of a wrong password. */
+  /**
+   * Taken before others can wait for a check, so that none mistakes a full queue for a wrong
+   * password.
+   */
   private final Semaphore room = new Semaphore(MOST_WAITING + 1);
 
   private final Hashing hashing;

@@ -7,8 +7,8 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * The same as {@link Prefixes#contains}, for the check of every read. It compares the first eight
- * bytes at once.
+ * A fast form of {@link Prefixes#contains}, for the check of every read. It compares the first
+ * eight bytes at once.
  */
 public final class PrefixMatcher {
   private static final VarHandle EIGHT =

@@ -14,10 +14,10 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** Generates secrets, and computes the hashes that are stored of them. */
 public final class Secrets {
-  /** What OWASP recommends for PBKDF2 with HMAC-SHA256. */
+  /** OWASP's recommendation for PBKDF2 with HMAC-SHA256. */
   private static final int ROUNDS = 600_000;
 
-  /** Longer ones are wrong, and would only cost time. */
+  /** The longest secret in bytes. A longer one is rejected without hashing. */
   static final int LONGEST = 1_024;
 
   private static final Bytes PREFIX = Bytes.utf8("mdi_");

@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Shows every node that a client was given its session, and as which user. Otherwise a user could
- * write in the session of another, whose writes would then be taken for done.
+ * An HMAC that proves to every node which user a client's session was issued to. Otherwise a user
+ * could write in the session of another, whose writes would then count as duplicates.
  *
- * <p>The key is what the file of users has of a user's secret. All nodes know it, and no other user
- * does. A user who may do everything needs no protection from others like him.
+ * <p>The key is the stored hash of the user's secret. All nodes know it, and no other user does.
+ * Users with all rights share one key: they need no protection from each other.
  */
 public final class SessionSeal {
 

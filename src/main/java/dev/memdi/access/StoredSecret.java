@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the file of users holds of a secret: enough to check it, but not the secret itself. */
+/** The hash of a secret, as the file of users stores it. */
 sealed interface StoredSecret {
   Pattern GENERATED = Pattern.compile("sha256:(\\p{XDigit}{64})");
   Pattern PASSWORD =

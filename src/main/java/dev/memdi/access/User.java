@@ -11,10 +11,10 @@ import java.util.List;
  * @param seal for the sessions of its clients
  */
 public record User(String name, List<String> roles, Grants grants, SessionSeal seal) {
-  /** Who has not signed in and may do nothing without. */
+  /** An anonymous client without rights. */
   public static final User NOBODY = new User("", List.of(), Grants.NONE);
 
-  /** Who has not signed in where no one has to. */
+  /** An anonymous client of a node without users: it has all rights. */
   public static final User ANYBODY = new User("", List.of("admin"), Grants.ALL);
 
   public User {

@@ -219,8 +219,8 @@ final class UserFile {
   }
 
   /**
-   * Refuses includes. HOCON ignores an included file that is missing, so users would vanish without
-   * a word, and a change of that file would not be noticed.
+   * Refuses includes. HOCON ignores a missing included file, so users would vanish silently. A
+   * change of that file would not be noticed either.
    */
   private static final class NoIncludes
       implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderURL, ConfigIncluderClasspath {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the list of users up to date with the file. It compares the content, since the time of the
- * last change says little where a link is replaced, as in Kubernetes.
+ * last change is unreliable where a link is replaced, as in Kubernetes.
  */
 final class UserSource {
   private static final Logger LOG = LoggerFactory.getLogger(UserSource.class);
@@ -50,7 +50,10 @@ final class UserSource {
     };
   }
 
-  /** Whether a file without users lets everyone in, which nobody wants who has such a file. */
+  /**
+   * Whether a file without users would let everyone in. An operator with such a file does not want
+   * that.
+   */
   private static boolean opensEverything(AccessSettings settings) {
     return !settings.file().isEmpty() && settings.anonymous().isEmpty();
   }

@@ -3,7 +3,7 @@ package dev.memdi.access;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a grant allows. */
+/** An action that a grant allows. */
 public enum Verb {
   /** Read keys, list and count them, and watch their changes. */
   READ(Target.KEYS),
@@ -20,7 +20,7 @@ public enum Verb {
   /** See and reload the users. */
   MANAGE(Target.CLUSTER);
 
-  /** What a verb applies to. */
+  /** The kind of object that a verb applies to. */
   enum Target {
     KEYS,
     CHANNELS,

@@ -19,7 +19,7 @@ public interface Channels {
   /** Asks {@code listener} for the audience of every later message. */
   void listen(Listener listener);
 
-  /** Knows who listens to which channel. Thread-safe. */
+  /** Knows the subscribers of each channel. Thread-safe. */
   interface Listener {
     /** The current listeners of that channel. */
     Audience audience(boolean sharded, Bytes channel);

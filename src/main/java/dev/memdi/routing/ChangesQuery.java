@@ -14,17 +14,17 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Answers one request for changes by asking the replicas of a shard one after the other. A replica
- * without news may be empty, may be behind the requested revision, or may have been removed from
- * the shard without knowing it. So only the leader's answer that there are no changes is final. The
- * first replica is asked again while the others are, so that their silence delays nothing. Stops
- * when it has answered.
+ * Answers one long poll for changes by asking the replicas of a shard in turn, and then stops.
+ *
+ * <p>A replica without changes may be empty, behind the requested revision, or removed from the
+ * shard without knowing it. So only the leader's empty answer is final. The first replica is polled
+ * again while the others are asked, so that a silent one delays nothing.
  */
 final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
-  /** Longer than a store holds a question while nothing happens. */
+  /** Longer than a store holds a long poll while nothing changes. */
   static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(7);
 
-  /** An empty piece is sent no earlier than this, since its receiver asks again at once. */
+  /** An empty page is sent no earlier than this, since its receiver asks again at once. */
   static final Duration LEAST_WAIT = Duration.ofMillis(500);
 
   sealed interface Command {}

@@ -7,7 +7,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** What the cluster can't take at the moment, as far as this node knows. Thread-safe. */
+/**
+ * The cluster's feature level and the shards with full memory, as this node knows them.
+ * Thread-safe.
+ */
 public final class ClusterLimits {
   private final BooleanSupplier mayBeFull;
   private final IntPredicate full;
@@ -50,7 +53,7 @@ public final class ClusterLimits {
     return mayBeFull.getAsBoolean() && IntStream.range(first, end).anyMatch(full);
   }
 
-  /** The lowest level of all nodes. Earlier versions can't read a log with what is above theirs. */
+  /** The lowest feature level of all nodes. A node can't read log entries above its level. */
   public int level() {
     return level;
   }

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 public final class CreatedRouter extends ForwardingRouter {
   /** The refusal of the catalog's router while the node changes over to a rebuilt catalog. */
   public static final Refusal NO_CATALOG =
-      new Refusal.Unavailable("this node has no copy of the rebuilt catalog yet");
+      new Refusal.Unavailable("this node has no replica of the rebuilt catalog yet");
 
   private record Present(Keyspace keyspace, Router router) {}
 

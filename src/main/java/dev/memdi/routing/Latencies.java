@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.LongStream;
 
 /**
- * Counts answers by how long they took, to an eighth of that time. The counts only grow. Whoever
- * wants those of some seconds subtracts two readings. Thread-safe.
+ * A histogram of latencies, with buckets an eighth of their value wide. The counts only grow:
+ * subtract two readings for an interval. Thread-safe.
  */
 public final class Latencies {
   private static final int BITS = 3;
@@ -21,7 +21,7 @@ public final class Latencies {
     counts.incrementAndGet(indexOf(TimeUnit.NANOSECONDS.toMicros(nanos)));
   }
 
-  /** The answers up to now. */
+  /** A reading of all buckets. */
   public Counts counts() {
     long[] copy = new long[counts.length()];
     for (int i = 0; i < copy.length; i++) {
@@ -30,7 +30,7 @@ public final class Latencies {
     return new Counts(copy);
   }
 
-  /** How many answers there were of each length. */
+  /** The number of answers in each bucket. */
   public static final class Counts {
     private final long[] counts;
 
@@ -47,7 +47,7 @@ public final class Latencies {
       return new Counts(later);
     }
 
-    /** The time within which that part of the answers came; zero if there are none. */
+    /** The latency at a quantile, such as 0.99; zero if there are no answers. */
     public Duration within(double part) {
       long left = (long) Math.ceil(LongStream.of(counts).sum() * part);
       int index = 0;
@@ -67,7 +67,7 @@ public final class Latencies {
     return Math.min(STEPS * DOUBLINGS - 1, (doublings + 1) * STEPS + step);
   }
 
-  /** The shortest time, in microseconds, that is counted there. */
+  /** The lower bound of a bucket, in microseconds. */
   private static long startOf(int index) {
     int doublings = index / STEPS - 1;
     return doublings < 0 ? index : (long) (STEPS + index % STEPS) << doublings;

@@ -16,12 +16,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 public final class LeaderDirectory {
   private final AtomicReferenceArray<Optional<NodeId>> leaders;
 
-  /** Those of shards that were created at run time. */
+  /** The leaders of shards that were created at run time. */
   private final Map<Integer, NodeId> others = new ConcurrentHashMap<>();
 
   private volatile ClusterView view = ClusterView.EMPTY;
 
-  /** Starts without a leader for any shard. Those up to {@code shards} are there for good. */
+  /** Starts without leaders. The first {@code shards} shards are configured and never dropped. */
   public LeaderDirectory(int shards) {
     this.leaders = new AtomicReferenceArray<>(shards);
     for (int shard = 0; shard < shards; shard++) {

@@ -28,8 +28,7 @@ final class LeaderSearch {
   private final Peer self;
   private ClusterView view = ClusterView.EMPTY;
   private Optional<Peer> leader = Optional.empty();
-  private Optional<Peer> leaderOfReplica =
-      Optional.empty(); // the leader that the local replica follows
+  private Optional<Peer> leaderOfReplica = Optional.empty();
   private long leaderlessSince; // of the local replica, or since another node was tried instead
   private long term;
   private boolean hasReplica; // on this node
@@ -78,10 +77,7 @@ final class LeaderSearch {
     return true;
   }
 
-  /**
-   * The replica that was asked does not lead, and may name the leader. Returns whether that is
-   * news.
-   */
+  /** Handles a rejection by a non-leader. Returns whether it names a new leader. */
   boolean rejected(Optional<Peer> named) {
     if (named.isEmpty()) {
       leader = leaderOfReplica;
@@ -105,8 +101,8 @@ final class LeaderSearch {
       leader = leaderOfReplica; // the current one was named by a rejection, perhaps long ago
     } else if (!hasReplica || now - leaderlessSince > TRUSTS_ITS_REPLICA_NANOS) {
       leader = Optional.of(someNode());
-      leaderlessSince =
-          now; // waits before it tries the next node, since each receives all that is pending
+      // wait before trying the next node, since each receives all pending requests
+      leaderlessSince = now;
     }
   }
 
@@ -141,9 +137,9 @@ final class LeaderSearch {
   }
 
   /**
-   * The local replica if there is one, then the leader, which knows of every revision, then all
-   * other nodes. Unreachable ones are left out. Nodes are compared by address, since a replica with
-   * a log has the incarnation in which it was founded, not that of its node.
+   * The order in which replicas are asked for changes: the local one, the leader, then all other
+   * reachable nodes. Nodes are compared by address, since a replica with a log keeps the
+   * incarnation of its first start.
    */
   static List<Peer> watchOrder(
       Peer self, boolean hasReplica, Optional<Peer> leader, ClusterView view) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** An operation that is not answered, and what was done about it. */
+/** An unanswered operation, and the state of its retries. */
 final class PendingOperation {
   /** The session of writes that the node itself has numbered. */
   static final long OWN = 0;
@@ -17,9 +17,9 @@ final class PendingOperation {
   private final Consumer<Outcome> whenDone;
   private List<Consumer<Outcome>> others = List.of();
   int bytes;
-  boolean waiting = true; // is to be sent
+  boolean waiting = true; // for the next burst
   int attempts;
-  int unresolved; // sendings that a leader may have accepted
+  int unresolved; // attempts that a leader may have accepted
   long burst;
   long sentAt;
 
@@ -44,7 +44,7 @@ final class PendingOperation {
     return session;
   }
 
-  /** The client has sent it again, over another connection. */
+  /** Adds a retry that the client has sent over another connection. Both get the outcome. */
   void join(PendingOperation again) {
     if (others.isEmpty()) {
       others = new ArrayList<>();

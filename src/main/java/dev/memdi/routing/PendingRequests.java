@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The unanswered operations of a session. Numbers them, unless a client has, and tracks of each
- * whether a leader may have accepted it.
+ * The unanswered operations of a {@link ShardSession}. It numbers them, unless a client has, and
+ * tracks whether a leader may have accepted each.
  */
 final class PendingRequests {
   /**

@@ -12,12 +12,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Asks the copies of a key's shard what they have of the key.
+ * Reads a key from each voter of its shard, and compares nothing: the caller gets all answers.
  *
- * @param all whether to wait for all of them, and not just for a majority
+ * @param all whether to wait for all voters, and not just for a majority
  */
 public record QuorumRead(Key key, boolean all, Duration timeout) {
-  /** Then it asks anew: copies may be elsewhere by then, and a message may have been lost. */
+  /** After a round, the read starts again: replicas may have moved, or a message may be lost. */
   private static final Duration FIRST_ROUND = Duration.ofSeconds(1);
 
   private static final Duration SHORTEST = Duration.ofMillis(1);
@@ -31,7 +31,7 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
     return enough.compareTo(most) > 0 ? most : enough;
   }
 
-  /** Answers with less than was asked for if time is up. */
+  /** Starts the read. At the timeout, {@code whenDone} gets the answers that have arrived. */
   public void start(Administration administration, Router router, Consumer<Copies> whenDone) {
     ask(administration, router, timeout, FIRST_ROUND, whenDone);
   }
@@ -49,7 +49,7 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
         voters(administration, router.keyspace().first() + shard)
             .exceptionally(_ -> List.of())
             .thenAccept(voters -> {
-              // Without known voters nobody is asked, and the round passes.
+              // Without known voters, the round ends at its timeout.
               int needed = all ? Math.max(1, voters.size()) : voters.size() / 2 + 1;
               router.copies(
                   key,
@@ -66,7 +66,7 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
             });
   }
 
-  /** As the replica on this node knows them; if there is none, as the leader does. */
+  /** The voters as the local replica knows them, or else as the leader does. */
   private static CompletionStage<List<String>> voters(Administration administration, int shard) {
     return administration
         .node()

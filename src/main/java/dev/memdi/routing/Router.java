@@ -41,15 +41,15 @@ public interface Router {
     submit(request, whenDone);
   }
 
-  /** Answers reads of single keys from one state of a shard on this node. */
+  /** Direct reads of single keys from one state of a shard on this node. */
   interface Glance {
     /** Returns null if this node can't answer; use {@link #submit} then. */
     @Nullable Outcome read(Operation.Read read);
   }
 
   /**
-   * The state of a shard on this node, for reads that clients have already sent; null if other
-   * nodes have to be asked.
+   * Returns direct access to a shard's state on this node; null if other nodes must be asked. It is
+   * valid only for reads that clients sent before this call.
    */
   default @Nullable Glance glance(int shard, Consistency consistency) {
     return null;
@@ -86,8 +86,8 @@ public interface Router {
   }
 
   /**
-   * What this node's replicas of the keyspace hold, if each node has all of its data; empty if the
-   * data are divided among the nodes.
+   * The size of the keyspace if this node has all of its data; empty if the data are divided among
+   * the nodes.
    */
   default Optional<KeyspaceSize> size() {
     return Optional.empty();
@@ -104,20 +104,20 @@ public interface Router {
   /**
    * Asks a replica of {@code shard} once for the changes after revision {@code from} to keys that
    * start with {@code prefix}. Answers at once if there are later revisions, else when there are
-   * or, after some seconds, with an empty piece. In either case continue from {@link Changes#next},
+   * or, after some seconds, with an empty page. In either case continue from {@link Changes#next},
    * which never splits the changes of one revision.
    *
-   * <p>The piece has a gap if the history does not hold {@code from}. With {@code from} = 0, the
-   * answer is an empty piece whose {@code next} is the present revision. If no replica can be
-   * reached, it is an empty piece with {@code next} = {@code from}, after some time.
+   * <p>The page has a gap if the history does not hold {@code from}. With {@code from} = 0, the
+   * answer is an empty page whose {@code next} is the present revision. If no replica can be
+   * reached, it is an empty page with {@code next} = {@code from}, after some time.
    */
   void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone);
 
   /**
-   * Asks the copies of a key's shard, each for itself, what they have of the key. Answers when
-   * {@code needed} of them have, or at the timeout with those that have.
+   * Reads a key from each replica of its shard separately. Answers when {@code needed} replicas
+   * have answered, or at the timeout with fewer.
    *
-   * @param voters the names of the nodes that hold the copies
+   * @param voters the names of the nodes that hold the replicas
    */
   default void copies(
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
@@ -135,8 +135,8 @@ public interface Router {
   }
 
   /**
-   * Opens a copy of the keys of {@code shard} that includes everything done before this call,
-   * except keys whose TTL has passed. The caller has to close it.
+   * Opens a snapshot of {@code shard} that includes every write done before this call, without
+   * expired keys. The caller must close it.
    */
   void copy(int shard, Consumer<ShardCopy.Opening> whenDone);
 }

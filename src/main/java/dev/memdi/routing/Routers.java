@@ -47,7 +47,7 @@ public record Routers(
     leaderless = leaderless instanceof Present ? leaderless : List.copyOf(leaderless);
   }
 
-  /** Without leaderless keyspaces. */
+  /** Creates the routers of a cluster without leaderless keyspaces. */
   public Routers(List<Router> inOrder) {
     this(inOrder, List.of(), _ -> Optional.empty());
   }
@@ -110,12 +110,12 @@ public record Routers(
     return new DerivedList<>(this::inOrder, routers -> routers.stream().map(wrapper).toList());
   }
 
-  /** The same for those of keyspaces without leaders. */
+  /** Wraps each router of a leaderless keyspace, also those that come later. */
   public <T extends Router> Supplier<List<T>> leaderlessWrapped(Function<Router, T> wrapper) {
     return new DerivedList<>(this::leaderless, routers -> routers.stream().map(wrapper).toList());
   }
 
-  /** The same routers, with a wrapper around each. */
+  /** Returns these routers, each in a wrapper. */
   public Routers with(Function<Router, Router> wrapper) {
     return new Routers(
         new Present(wrapped(wrapper)), new Present(leaderlessWrapped(wrapper)), internal);
@@ -131,7 +131,7 @@ public record Routers(
     return leaderless instanceof Present present ? present.now.get() : leaderless;
   }
 
-  /** Those of all keyspaces, first those with leaders. */
+  /** The routers of all keyspaces, first those with leaders. */
   public List<Router> all() {
     return Stream.concat(inOrder().stream(), leaderless().stream()).toList();
   }

@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The keys of a shard at one revision, read page by page while writes continue. The replica that it
- * is read from keeps it in memory until it is closed, or until nothing has been asked of it for a
- * while. Callbacks run on a thread of the store.
+ * A snapshot of a shard's keys at one revision, read page by page while writes continue. Its
+ * replica keeps it in memory until it is closed or has been idle for 30 seconds. Callbacks run on a
+ * thread of the store.
  */
 public interface ShardCopy {
-  /** The last revision that the copy includes. */
+  /** The last revision that the snapshot includes. */
   long revision();
 
   /** Asks for the next keys. {@code whenDone} is called once; don't ask again before. */
   void next(Consumer<Next> whenDone);
 
-  /** Releases the copy. May be called at any time, and repeatedly. */
+  /** Releases the snapshot. May be called at any time, and repeatedly. */
   void close();
 
-  /** The answer to a request for a copy. */
+  /** The answer to a request for a snapshot. */
   sealed interface Opening {
     record Opened(ShardCopy copy) implements Opening {}
 
@@ -46,7 +46,7 @@ public interface ShardCopy {
       }
     }
 
-    /** The copy is lost; read the shard again from the start. */
+    /** The snapshot is lost; read the shard again from the start. */
     record Lost(String why) implements Next {}
   }
 }

@@ -26,7 +26,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each request of a keyspace to the session of its shard, or its parts to several sessions.
+ * Sends each request of a keyspace to the {@link ShardSession} of its shard. A request for several
+ * shards is split. A read that this node may answer from its own table skips the session.
  */
 public final class ShardRouter implements Router {
   private final List<ActorRef<ShardSession.Command>> sessions;
@@ -128,7 +129,7 @@ public final class ShardRouter implements Router {
     return request.ack() == Ack.DISK ? outcome -> whenDone.accept(onDisk(outcome)) : whenDone;
   }
 
-  /** Where a commit needs the disks of a majority, a committed write is on them. */
+  /** Reports {@code ack=disk}, which only keyspaces accept whose commits wait for an fsync. */
   private static Outcome onDisk(Outcome outcome) {
     return outcome instanceof Outcome.Done(Result result, Assurance.Acknowledged quorum)
         ? new Outcome.Done(result, new Assurance.Acknowledged(Ack.DISK))

@@ -37,6 +37,10 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * Sends this node's operations on one shard to the shard's leader, in bursts, and repeats them
  * until they are answered or time out. The shard remembers the number of every write, so a repeated
  * write is executed once (thesis §6.3). Clients notice a change of leader only as latency.
+ *
+ * <p>A write takes three steps here. {@link #submit} adds it to the {@link PendingRequests}. {@link
+ * #sendWaiting} sends all waiting writes to the leader as one {@link Replicator.Write}. The
+ * leader's {@link Answers} complete it.
  */
 public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   public sealed interface Command {}
@@ -269,7 +273,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     return refusing(shard, refusal);
   }
 
-  /** What is left of a session for a while when its keyspace was dropped. */
+  /** The behavior of a session whose keyspace was dropped: it refuses late requests, then stops. */
   public static Behavior<Command> refusing(int shard, Refusal refusal) {
     return Behaviors.withTimers(timers -> {
       timers.startSingleTimer(Ended.class, new Ended(), LINGERS);

@@ -21,12 +21,11 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The edge's end of one copy of a shard: finds the leader, has it open the copy, and then asks for
- * one page after the other on demand. Stops when the copy is closed, or when the edge has asked for
- * nothing for {@link #IDLE}.
+ * Downloads one snapshot of a shard. It finds the leader, opens the snapshot there, and fetches
+ * pages on demand. It stops when the snapshot is closed, or after {@link #IDLE} without demand.
  */
 final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> {
-  /** Interval between repeated questions that have no answer. */
+  /** Interval between retries of an unanswered request. */
   static final Duration RETRY = Duration.ofMillis(500);
 
   /** Delay before asking a leader that a rejection has just named. */
@@ -35,7 +34,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
   /** Gives up after this number of attempts. */
   static final int MOST_ATTEMPTS = 20;
 
-  /** An edge that has asked for nothing for this long is gone. */
+  /** An edge without demand for this long counts as gone. */
   static final Duration IDLE = Duration.ofSeconds(30);
 
   sealed interface Command {}
@@ -86,8 +85,8 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
   }
 
   /**
-   * Opens a copy at the first of {@code candidates} that leads, or at the leader that one of them
-   * names. There is at least one candidate.
+   * Opens a snapshot at the first of {@code candidates} that leads, or at the leader that one of
+   * them names. There is at least one candidate.
    */
   static Behavior<Command> create(
       int shard, ReplicaRefs refs, List<Peer> candidates, Consumer<ShardCopy.Opening> whenDone) {
@@ -130,7 +129,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       case Close(), Idle() -> {
         reader.ifPresent(open -> open.tell(new SnapshotExporter.Close()));
         wanted.ifPresent(
-            whenDone -> whenDone.accept(new ShardCopy.Next.Lost("the copy was closed")));
+            whenDone -> whenDone.accept(new ShardCopy.Next.Lost("the snapshot was closed")));
         yield Behaviors.stopped();
       }
     };
@@ -148,9 +147,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
   private Behavior<Command> opened(SnapshotExporter.Opened opened) {
     if (reader.isPresent() || opening.isEmpty()) {
-      opened
-          .reader()
-          .tell(new SnapshotExporter.Close()); // the second answer to a repeated question
+      opened.reader().tell(new SnapshotExporter.Close()); // the second answer to a retry
       return this;
     }
     reader = Optional.of(opened.reader());
@@ -190,7 +187,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
             .get()
             .accept(
                 new ShardCopy.Opening.Refused(
-                    new Refusal.Busy("the list of open copies of shard " + shard)));
+                    new Refusal.Busy("the list of open snapshots of shard " + shard)));
         return Behaviors.stopped();
       }
       case RejectedBurst.Reason.NotLeader(Optional<Peer> leader) ->
@@ -205,7 +202,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
   private Behavior<Command> arrived(SnapshotExporter.Page piece) {
     if (piece.from() != from || wanted.isEmpty()) {
-      return this; // the answer to a repeated question
+      return this; // the answer to a retry
     }
     Consumer<ShardCopy.Next> whenDone = wanted.get();
     wanted = Optional.empty();
@@ -231,7 +228,8 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
     wanted.ifPresent(whenDone ->
         whenDone.accept(
             new ShardCopy.Next.Lost(
-                "the replica of shard %d that held the copy does not answer".formatted(shard))));
+                "the replica of shard %d that held the snapshot does not answer"
+                    .formatted(shard))));
     return Behaviors.stopped();
   }
 }

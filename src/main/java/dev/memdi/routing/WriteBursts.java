@@ -98,7 +98,7 @@ final class WriteBursts {
   /**
    * The leader can answer a write before it is committed only if the result is known without
    * applying it. And only if it is sent the first time, since a repeated write may be in the log
-   * twice. Whether a client has sent it before, only the shard knows for certain.
+   * twice. Only the shard knows whether a client has sent it before.
    */
   private static boolean mayAckByLeader(PendingOperation pending) {
     return pending.request.ack() == Ack.LEADER

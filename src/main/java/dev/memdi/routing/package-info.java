@@ -1,7 +1,13 @@
 /**
- * Finds the shard of a key and the replica that serves it. Edges and embedding applications pass
- * their requests to the {@link dev.memdi.routing.Router}. It numbers, batches, sends and repeats
- * them until each is answered exactly once, or times out.
+ * Takes each request to the leader of its shard, and repeats it until it is answered or times out.
+ *
+ * <pre>
+ *   edge ─► GuardedRouter ─► ShardRouter ─► ShardSession ─► Replicator of the leader
+ *           sizes, rights    key → shard    numbers, batches, retries
+ * </pre>
+ *
+ * <p>A {@link dev.memdi.routing.CreatedRouter} stands before the {@code ShardRouter} of a keyspace
+ * that can be dropped. Watches, snapshots and reads of each replica run in children of the session.
  */
 @NullMarked
 package dev.memdi.routing;

@@ -81,7 +81,7 @@ public final class CertificateAuthority {
     return !HostNames.dnsNames(certificate(name)).isEmpty(); // a client's has no names of hosts
   }
 
-  /** Whether the certificate of that name is valid for so long from now. It must exist. */
+  /** Whether the certificate of that name stays valid for {@code time} from now. It must exist. */
   public boolean lasts(String name, Duration time) throws IOException {
     return certificate(name).getNotAfter().toInstant().isAfter(Instant.now().plus(time));
   }

@@ -38,11 +38,11 @@ record CertificateSet(
     authorities = List.copyOf(authorities);
   }
 
-  /** What a node's certificate must say. */
+  /** The names that a node's certificate must have. */
   record Need(Optional<String> host, String nodeName) {
     /**
-     * A node that is found by DNS or a registry takes the IP address of its machine, which nobody
-     * knew when the certificate was made. Other nodes check only {@code nodeName}.
+     * A node that is found by DNS or a registry takes the IP address of its machine, which was
+     * unknown when the certificate was made. Other nodes check only {@code nodeName}.
      */
     static Need of(Settings settings) {
       String host = settings.cluster().host();
@@ -55,7 +55,7 @@ record CertificateSet(
   /** The files of a certificate, as they were read. */
   record Files(PemFile certificates, PemFile key, PemFile authorities) {}
 
-  /** A set that was valid when it was read, and the paths that say for how long. */
+  /** A set that was valid when it was read, and the paths that determine its expiry. */
   record Checked(CertificateSet set, CertificatePaths paths) {}
 
   /** Reads a node's own certificate, and checks that other nodes will accept it. */
@@ -158,7 +158,9 @@ record CertificateSet(
     }
   }
 
-  /** As other nodes with the same CAs will do, whether this one connects to them or they to it. */
+  /**
+   * Checks the chain as other nodes with the same CAs will, both as a server's and as a client's.
+   */
   private void checkIssuer(String path, String authoritiesPath) throws TlsFileException {
     X509Certificate[] shown = chain.toArray(X509Certificate[]::new);
     try {

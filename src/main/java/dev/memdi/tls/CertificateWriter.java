@@ -34,7 +34,7 @@ final class CertificateWriter {
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** What a certificate is for. */
+  /** The purpose of a certificate. */
   enum Use {
     CA,
     NODE,
@@ -143,7 +143,7 @@ final class CertificateWriter {
     return Arrays.copyOf(hash, KEY_ID_BYTES);
   }
 
-  /** The ID that the CA's certificate gives its key, whoever has made it. */
+  /** The key ID in the CA's certificate, which another tool may have computed differently. */
   private static byte[] keyIdOf(Issued ca) throws GeneralSecurityException {
     byte[] extension = ca.certificate().getExtensionValue(SUBJECT_KEY);
     return extension == null

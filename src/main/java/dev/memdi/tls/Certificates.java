@@ -81,7 +81,7 @@ final class Certificates {
     return server;
   }
 
-  /** Uses the files that have changed. Returns whether the next look should be soon. */
+  /** Loads the files that have changed. Returns whether the next check should be soon. */
   synchronized boolean reloadIfChanged() {
     boolean soon = false;
     for (WatchedCertificate certificate : all()) {

@@ -8,8 +8,8 @@ public final class ConnectionEnd {
   private ConnectionEnd() {}
 
   /**
-   * Closes the output after what was written; the client may still send. With TLS, it is told so
-   * first ({@code close_notify}), because it would take the bare end for a cut connection.
+   * Closes the output after pending writes; the client may still send. With TLS, {@code
+   * close_notify} goes first, or the client would see a truncated connection.
    */
   public static void ofOutput(DuplexChannel channel) {
     SslHandler tls = channel.pipeline().get(SslHandler.class);

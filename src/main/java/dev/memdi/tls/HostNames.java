@@ -68,7 +68,7 @@ final class HostNames {
     return names.contains(name) || (dot > 0 && names.contains("*" + name.substring(dot)));
   }
 
-  /** What the certificate is for, for messages. */
+  /** The hosts of a certificate, for messages. */
   static String describe(X509Certificate certificate) {
     List<String> all = new ArrayList<>(dnsNames(certificate));
     all.addAll(names(certificate, IP_ADDRESS));

@@ -23,7 +23,7 @@ public final class RemotingTls implements SSLEngineProvider {
     this.tls = Tls.of(system);
   }
 
-  /** Without the address of the other node, so that no session is resumed: each is checked. */
+  /** Creates an engine without the peer's address, so that no session is resumed unchecked. */
   private SSLEngine engine() {
     if (used.compareAndSet(false, true)) { // not earlier: the system must have started
       RemotingEnd.watch((ExtendedActorSystem) system);

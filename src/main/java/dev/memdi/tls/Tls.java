@@ -36,7 +36,7 @@ public final class Tls implements Extension {
         }
       };
 
-  /** A changed file is looked at again after this time, since it may still be written. */
+  /** A changed file is read again after this time, since its writer may not have finished. */
   private static final Duration SETTLES_WITHIN = Duration.ofSeconds(1);
 
   private final TlsSettings settings;
@@ -109,7 +109,7 @@ public final class Tls implements Extension {
                   try {
                     boolean soon = files.reloadIfChanged();
                     next = soon && usual.compareTo(SETTLES_WITHIN) > 0 ? SETTLES_WITHIN : usual;
-                  } finally { // even if a file has broken this look
+                  } finally { // even if a file has broken this check
                     scheduleReload(system, files, next);
                   }
                 },

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 
 /**
- * What new connections are made with. Nodes and clients have contexts of their own, so that a
+ * The TLS contexts for new connections. Nodes and clients have contexts of their own, so that a
  * client can't resume its session as a node.
  *
  * @param remoting for both sides of Pekko's remoting

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out by a client's first byte whether it uses TLS. No request of HTTP or of the Redis
- * protocol begins with the byte of a TLS handshake. Whoever says nothing is disconnected, or served
- * without TLS where that is allowed.
+ * Detects TLS by a client's first byte. No request of HTTP or of the Redis protocol begins with the
+ * byte of a TLS handshake. A silent client is disconnected, or served without TLS where that is
+ * allowed.
  */
 final class TlsDetector extends ByteToMessageDecoder {
   private static final int HANDSHAKE = 22;
@@ -89,7 +89,7 @@ final class TlsDetector extends ByteToMessageDecoder {
     timer = here.executor().schedule(work, millis, TimeUnit.MILLISECONDS);
   }
 
-  /** Otherwise it would keep the memory of a connection that has long ended. */
+  /** A pending timer would keep the memory of a closed connection. */
   private void cancelTimer() {
     if (timer != null) {
       timer.cancel(false);
@@ -101,7 +101,7 @@ final class TlsDetector extends ByteToMessageDecoder {
     cancelTimer();
   }
 
-  /** A client that leaves without a word is not waited for, as it may only try the port. */
+  /** Closes at once if the client ends its output without a byte: it may only probe the port. */
   @Override
   public void userEventTriggered(ChannelHandlerContext here, Object event) throws Exception {
     if (event instanceof ChannelInputShutdownEvent && !refused) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One certificate of a node, as its files have it now. Follows the contents of the files; their
- * times and names say too little, for example where Kubernetes replaces a link. Thread-safe.
+ * times and names are unreliable, for example where Kubernetes replaces a link. Thread-safe.
  */
 final class WatchedCertificate {
   private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
@@ -45,7 +45,7 @@ final class WatchedCertificate {
     }
   }
 
-  /** Accepts files for the certificate's purpose, or says why they don't fit. */
+  /** Accepts files for the certificate's purpose, or throws the reason why they don't fit. */
   interface Check {
     CertificateSet.Checked apply(CertificateSet.Files files, Instant now) throws TlsFileException;
   }
@@ -74,8 +74,8 @@ final class WatchedCertificate {
   }
 
   /**
-   * Uses the files if they have changed and can be used. They must be the same at two looks in a
-   * row, since a file may still be written. Returns whether the next look should be soon.
+   * Loads the files if they have changed and are valid. They must be the same at two checks in a
+   * row, since a writer may not have finished. Returns whether the next check should be soon.
    */
   synchronized boolean reloadIfChanged() {
     boolean settled;

@@ -383,7 +383,7 @@ class AccessControlTest {
   }
 
   @Test
-  void aChangeOfTheFileCountsAtOnceForWhoHasSignedIn() throws IOException {
+  void aChangeOfTheFileAppliesAtOnceToSignedInClients() throws IOException {
     write(shop("writer"));
     AccessControl access = open();
     Caller caller = accepted(signIn(access, HOME, "shop", secret));
@@ -485,7 +485,7 @@ class AccessControlTest {
   }
 
   @Test
-  void whoHasNotSignedInHasTheRoleForThat() throws IOException {
+  void anAnonymousClientHasTheAnonymousRole() throws IOException {
     write("roles.guest = [\"read default/public:\"]\n" + shop("writer"));
     User guest = open("guest", Secrets::pbkdf2).anonymous(HOME).user();
     assertThat(guest.grants().list()).containsExactly(Grant.parse("read default/public:"));

@@ -91,7 +91,7 @@ public final class FixedAccess implements Access {
     accounts.remove(name);
   }
 
-  /** Forgets all users, and whom it signed in. */
+  /** Forgets all users and sign-ins. */
   public void reset() {
     accounts.clear();
     records.clear();

@@ -32,7 +32,7 @@ class SessionSealTest {
   }
 
   @Test
-  void whoMayNotDoEverythingNeedsASecret() {
+  void aUserWithLimitedRightsNeedsASecret() {
     assertThat(new User("", List.of(), SOME).seal().isUsable()).isFalse();
     assertThat(new User("", List.of(), SOME).seal().fits(-5, 0)).isFalse();
     assertThat(User.ANYBODY.seal().isUsable()).isTrue();

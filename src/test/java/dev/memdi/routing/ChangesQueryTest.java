@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** One question, to replicas that say what the test wants. */
+/** One long poll, with replicas whose answers the test chooses. */
 class ChangesQueryTest {
   private static final int SHARD = 3;
   private static final Changes HOLDS_NOTHING = empty(5, 0);
@@ -80,7 +80,7 @@ class ChangesQueryTest {
   }
 
   @Test
-  void whatTheFirstTellsIsTheAnswer() {
+  void changesOfTheFirstReplicaAreTheAnswer() {
     poll(5, Optional.of(second), List.of(first, second));
     asked(first, 5).tell(change(5, 9));
 
@@ -98,7 +98,7 @@ class ChangesQueryTest {
   }
 
   @Test
-  void whoeverHoldsNothingIsNotAskedAgain() {
+  void anEmptyReplicaIsNotAskedAgain() {
     poll(5, Optional.empty(), List.of(first, second, third));
     asked(first, 5).tell(HOLDS_NOTHING);
     asked(second, 5).tell(HOLDS_NOTHING);
@@ -109,7 +109,7 @@ class ChangesQueryTest {
   }
 
   @Test
-  void thatNobodyHoldsAnythingIsNotToldAtOnce() {
+  void anEmptyAnswerIsDelayedIfAllReplicasAreEmpty() {
     poll(5, Optional.empty(), List.of(first));
     asked(first, 5).tell(HOLDS_NOTHING);
     time.expectNoMessageFor(ChangesQuery.LEAST_WAIT.minusMillis(1), pieces);
@@ -120,7 +120,7 @@ class ChangesQueryTest {
   }
 
   @Test
-  void anEmptyPieceOfALaterMomentIsToldAtOnceIfTheLeaderSaysSo() {
+  void theLeadersEmptyPageOfALaterRevisionIsFinal() {
     poll(5, Optional.of(first), List.of(first, second));
     ActorRef<Changes> answer = asked(first, 5);
     time.timePasses(Duration.ofSeconds(5));
@@ -148,7 +148,7 @@ class ChangesQueryTest {
   }
 
   @Test
-  void theFirstTellsItsNewsAlsoWhileTheLeaderIsSilent() {
+  void theFirstReplicaAnswersWhileTheLeaderIsSilent() {
     poll(5, Optional.of(second), List.of(first, second));
     asked(first, 5).tell(empty(5, 5));
     asked(second, 5);
@@ -171,7 +171,7 @@ class ChangesQueryTest {
   }
 
   @Test
-  void allAreAskedWhereNobodyIsKnownToLead() {
+  void allReplicasAreAskedIfNoLeaderIsKnown() {
     poll(5, Optional.empty(), List.of(first, second, third));
     asked(first, 5).tell(empty(5, 5));
     asked(second, 5).tell(empty(5, 5));

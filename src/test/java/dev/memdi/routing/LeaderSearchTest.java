@@ -63,7 +63,7 @@ class LeaderSearchTest {
   }
 
   @Test
-  void thoseThatDoNotAnswerOrAreOnTheirWayOutAreAskedOnlyIfThereIsNobodyElse() {
+  void unreachableAndLeavingNodesAreAskedOnlyIfThereAreNoOthers() {
     sees(up(A), silent(B), leaving(C), up(peer("d")));
     search.retarget(false, 0);
     assertThat(search.leader()).contains(peer("d"));
@@ -80,7 +80,7 @@ class LeaderSearchTest {
   }
 
   @Test
-  void aReplicaThatFollowsNobodyIsTrustedForAsLongAsAnElectionTakes() {
+  void aReplicaWithoutALeaderIsTrustedForOneElection() {
     sees(up(A), up(B), up(C));
     follows(1, B);
     followsNobody(2, 0);
@@ -93,7 +93,7 @@ class LeaderSearchTest {
   }
 
   @Test
-  void whileNobodyLeadsOneNodeIsAskedInAWhile() {
+  void withoutALeaderOneNodeIsAskedAtATime() {
     sees(up(A), up(B), up(C));
     follows(1, B);
     followsNobody(2, 0);
@@ -121,7 +121,7 @@ class LeaderSearchTest {
   }
 
   @Test
-  void aRejectionThatSaysNothingNewChangesNothing() {
+  void aRejectionWithoutANewLeaderChangesNothing() {
     follows(1, SELF);
     search.rejected(Optional.of(C));
 
@@ -143,7 +143,7 @@ class LeaderSearchTest {
   }
 
   @Test
-  void whoeverLeadsIsTheFirstOfThoseThatMay() {
+  void theKnownLeaderIsTheFirstPossibleLeader() {
     sees(up(A), up(B), up(C));
     assertThat(search.possibleLeaders()).containsExactly(SELF, B, C);
     follows(1, C);

@@ -28,13 +28,13 @@ final class OneNode {
 
   final ActorTestKit kit = ActorTestKit.create("memdi", REMOTE);
 
-  /** What the replicator is told. */
+  /** The messages to the replicator. */
   final TestProbe<Replicator.Command> asked = kit.createTestProbe();
 
   /** What the replica itself is asked. */
   final TestProbe<ShardReplica.ReadChanges> watched = kit.createTestProbe();
 
-  /** How often the replica was told that a request waits for its leader. */
+  /** How often the replica was notified that a request waits for its leader. */
   final AtomicInteger awaited = new AtomicInteger();
 
   final Peer peer;

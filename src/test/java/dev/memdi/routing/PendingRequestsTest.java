@@ -46,7 +46,7 @@ class PendingRequestsTest {
   }
 
   @Test
-  void eachRepeatOfWhatNobodyAnswersComesAfterTwiceAsLong() {
+  void retriesBackOffExponentially() {
     write();
     sent(0);
     assertThat(pending.sendOverdueAgain(400 * MILLI)).isFalse();

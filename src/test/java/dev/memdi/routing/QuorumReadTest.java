@@ -25,7 +25,7 @@ class QuorumReadTest {
   private final Queue<CompletionStage<Status.Cluster>> reports = new ArrayDeque<>();
   private final List<List<String>> asked = new ArrayList<>();
 
-  /** A node may ask for a copy before it has heard who leads the shard. */
+  /** A node may start the read before it knows the leader of the shard. */
   @Test
   void votersThatAreStillUnknownAreLookedUpAnew() {
     reports.add(CompletableFuture.failedFuture(new TimeoutException()));

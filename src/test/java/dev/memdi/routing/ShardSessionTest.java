@@ -168,7 +168,7 @@ class ShardSessionTest {
 
   /** So a leader at rest is suspected as soon as a busy one. */
   @Test
-  void theReplicaHereIsToldWhenARequestWaitsForItsLeader() {
+  void theLocalReplicaLearnsThatARequestWaitsForItsLeader() {
     leads(1, OTHER);
     submit(new Operation.Get(KEY), Consistency.LINEARIZABLE);
     THERE.asked.expectMessageClass(Replicator.Read.class);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** An edge's end of a copy, between two nodes on each of which the replicator is a probe. */
+/** Downloads a snapshot from two nodes whose replicators are probes. */
 @Timeout(120)
 class SnapshotDownloadTest {
   private static final OneNode HERE = new OneNode(new NodeId("a", 1));
@@ -59,7 +59,7 @@ class SnapshotDownloadTest {
     return asked;
   }
 
-  /** The first time that a piece is asked for; who gets no answer at once asks again. */
+  /** The first request for a page; an unanswered one is repeated. */
   private SnapshotExporter.Pull pulled(long from) {
     SnapshotExporter.Pull pulled = reader.expectMessageClass(SnapshotExporter.Pull.class);
     while (pulled.from() < from) {
@@ -86,7 +86,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void whoDoesNotLeadNamesWhoDoes() {
+  void aFollowerRedirectsToTheLeader() {
     pull(HERE.peer);
     Replicator.OpenSnapshot here = asked(HERE);
     here.rejectTo().tell(no(here, new RejectedBurst.Reason.NotLeader(Optional.of(THERE.peer))));
@@ -96,7 +96,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void whereNobodyAnswersTheNextOneIsAsked() {
+  void theNextNodeIsAskedIfOneIsSilent() {
     pull(HERE.peer, THERE.peer);
     asked(HERE);
     asked(THERE);
@@ -104,7 +104,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void aLeaderWithTooManyCopiesSaysSo() {
+  void aLeaderWithTooManySnapshotsRefuses() {
     pull(THERE.peer);
     Replicator.OpenSnapshot there = asked(THERE);
     there.rejectTo().tell(no(there, new RejectedBurst.Reason.Busy()));
@@ -113,7 +113,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void pagesComeOneByOneAndTheReaderIsToldWhenItIsOver() {
+  void pagesComeOneByOneAndTheReaderIsClosedAtTheEnd() {
     ShardCopy copy = opened();
     copy.next(pages.getRef()::tell);
     pulled(0).replyTo().tell(new SnapshotExporter.Page(0, 2, false, keys("a", "b")));
@@ -146,7 +146,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void aCopyThatWasOpenedTwiceIsClosedOnce() {
+  void aSnapshotThatWasOpenedTwiceIsClosedOnce() {
     pull(HERE.peer, THERE.peer);
     Replicator.OpenSnapshot late = asked(HERE);
     asked(THERE).replyTo().tell(new SnapshotExporter.Opened(41, reader.getRef()));
@@ -157,7 +157,7 @@ class SnapshotDownloadTest {
   }
 
   @Test
-  void aCopyThatIsClosedWhileAPageIsWantedIsLost() {
+  void aSnapshotThatIsClosedWhileAPageIsWantedIsLost() {
     ShardCopy copy = opened();
     copy.next(pages.getRef()::tell);
     copy.close();

@@ -45,7 +45,7 @@ class WatchOrderTest {
   }
 
   @Test
-  void whoeverCannotBeReachedIsNotAskedAlsoIfItLed() {
+  void anUnreachableNodeIsNotAskedEvenIfItLed() {
     ClusterView some =
         new ClusterView(List.of(node(OTHER, false, false), there(SELF), node(THIRD, true, true)));
 

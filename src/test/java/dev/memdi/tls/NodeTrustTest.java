@@ -43,7 +43,7 @@ class NodeTrustTest {
   @TempDir static Path ours;
   @TempDir static Path theirs;
 
-  /** Who is at one end. */
+  /** The party at one end. */
   enum End {
     NODE,
     CLIENT_WITH_A_CERTIFICATE,

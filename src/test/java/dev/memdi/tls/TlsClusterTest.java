@@ -72,7 +72,7 @@ class TlsClusterTest {
 
   /** Nodes open such connections to find out whether others run. */
   @Test
-  void connectionWithoutAWordIsClosedWithItsClient() throws Exception {
+  void silentConnectionIsClosedWithItsClient() throws Exception {
     TestCertificates certificates = TestCertificates.in(directory);
     try (MemdiTestKit cluster = MemdiTestKit.start(1, certificates.config())) {
       Address node = Address.parse(cluster.node(0).address()).orElseThrow();

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Stands for the node behind a registry that runs by itself: there is none. The registry is always
- * ready, and none of its routes leads to keys or shards.
+ * A stand-in for the node of a standalone registry. It is always ready, and no route of a registry
+ * reaches keys or shards.
  */
 final class AbsentNode implements Administration, Router {
   private static final Keyspace EMPTY = Keyspaces.single(1, Durability.MEMORY).byDefault();

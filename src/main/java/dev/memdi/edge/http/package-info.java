@@ -5,26 +5,18 @@
  * segment and may hold any bytes.
  *
  * <pre>
- *   HttpServer ─ ConnectionLimit ─► ConnectionStreams, for each connection:
- *                                   channel ═ ChannelFlow ═ Pekko HTTP ═ RequestPipeline
- *
- *                      ConnectionSignIn ─► GuardedServices
- *                             │
- *  request ─ ServerDrain ─► HttpDispatcher ─ Route ─► KeyRoutes, UpdateRoutes, ScanRoutes,
- *                             │                       BatchRoutes, MemberRoutes, FieldRoutes,
- *                             │                       PlainTextRoutes ─────────────► Router
- *                             │                       WatchRoute ─ WatchStream ─────► Router
- *                             │                       CopyRoute ─ SnapshotSource ───────► Router
- *                             │                       ClusterRoutes, ProbeRoutes ─► Administration
- *                             │                       ConsoleRoutes: the files of the web console
- *                             ◄─ HttpResponse: a value, JSON, an event stream, or a Problem
+ *   server   HttpServer ─► ConnectionStreams ─► RequestPipeline ─► HttpDispatcher
+ *   route    the parts that all routes use: RequestContext, Responses, Problem
+ *   data     routes for keys ──────────────► GuardedRouter
+ *   watch    the stream of changes ────────► GuardedRouter
+ *   admin    routes for operators, console ► Administration
  * </pre>
  *
  * <p>The stream of a connection runs on the threads of the data path ({@code memdi-dispatcher}),
  * which may also serve its channel. So a handler must not block; longer work runs on {@code
  * HttpBackend.executor}.
  *
- * <p>{@code ConnectionSignIn} finds out who sends a request. The route then gets a {@code
+ * <p>{@code ConnectionSignIn} identifies the caller of a request. The route then gets a {@code
  * GuardedServices}, which does only what this caller may do.
  *
  * <p>On shutdown, the server drains ({@code ServerDrain}) and then terminates ({@code

@@ -11,7 +11,9 @@ import dev.memdi.api.Step;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Records each key that a write changes, and how that ended, before the client gets its answer. */
+/**
+ * Writes the keys and the outcome of a write to the audit log, before the client gets its answer.
+ */
 record AuditedWrite(
     Operation.Write write,
     String keyspace,

@@ -57,7 +57,7 @@ public final class GuardedRouter implements Router {
     this.last = KeyRights.of(caller.user(), router.keyspace().name());
   }
 
-  /** The same keyspace for another caller. */
+  /** Returns a guard of the same keyspace for another caller. */
   public GuardedRouter of(Caller other) {
     return new GuardedRouter(router, other, audit, limits);
   }
@@ -260,7 +260,7 @@ public final class GuardedRouter implements Router {
         changes.events().stream().filter(event -> readable.contains(event.key().bytes())).toList());
   }
 
-  /** There are none for a key that the caller may not read; {@link #refuseRead} says why. */
+  /** Returns no replicas for a key that the caller may not read; ask {@link #refuseRead} first. */
   @Override
   public void copies(
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
@@ -271,7 +271,7 @@ public final class GuardedRouter implements Router {
     }
   }
 
-  /** It concerns every key of the shard, so the caller must be allowed to write them all. */
+  /** A raise concerns every key of the shard, so the caller must be allowed to write them all. */
   @Override
   public void raise(
       int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
@@ -285,7 +285,7 @@ public final class GuardedRouter implements Router {
     }
   }
 
-  /** A copy holds all keys of the shard, so it needs {@link Verb#OPERATE}. */
+  /** A snapshot holds all keys of the shard, so it needs {@link Verb#OPERATE}. */
   @Override
   public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
     User user = caller.user();
@@ -309,7 +309,7 @@ public final class GuardedRouter implements Router {
         : opening;
   }
 
-  /** A copy that ends when its reader loses the right to it. */
+  /** A snapshot that ends when its reader loses the right to it. */
   private record GuardedSnapshot(ShardCopy copy, Caller caller) implements ShardCopy {
     @Override
     public long revision() {

@@ -31,7 +31,7 @@ record KeyRights(
         user, keyspace, read, write, new PrefixMatcher(read), new PrefixMatcher(write));
   }
 
-  /** What the user may not do. The key may also be a prefix. */
+  /** An action that the user may not do. The key may also be a prefix. */
   record Denial(Verb verb, String keyspace, Key key) {
     /** For messages: a long key is cut. */
     String target() {
@@ -49,9 +49,9 @@ record KeyRights(
   }
 
   /**
-   * Why the user may not execute an operation; empty if it may. Whoever learns a value needs to
-   * read it: an increment, for example, answers with the new one. Scans and counts are narrowed
-   * instead, and are refused only if nothing is left of them.
+   * Returns the denial of an operation; empty if the user may execute it. A write that returns a
+   * value, such as an increment, needs the right to read too. Scans and counts are narrowed
+   * instead, and denied only if no key remains.
    */
   Optional<Denial> refuse(Operation operation) {
     return switch (operation) {
@@ -124,7 +124,7 @@ record KeyRights(
     };
   }
 
-  /** Whoever learns a value needs to read it. */
+  /** An edit that returns a value needs the right to read too. */
   private Optional<Denial> altering(Step.Alter alter) {
     return switch (alter.edit()) {
       case ElementEdit.Put _, ElementEdit.Remove _, ElementEdit.Retime _ -> writing(alter.key());
@@ -147,7 +147,7 @@ record KeyRights(
     return condition instanceof Condition.Holds ? reading(key) : Optional.empty();
   }
 
-  /** Where a key is written as well, its check tells no more than that write's own condition. */
+  /** A check of a writable key reveals no more than the condition of a write would. */
   private Optional<Denial> checking(Operation.Check check) {
     return check.condition() instanceof Condition.Holds || !writable.matches(check.key().bytes())
         ? reading(check.key())

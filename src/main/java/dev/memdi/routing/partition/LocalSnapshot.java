@@ -9,8 +9,8 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * A copy of a partition on this node. It is released when it is closed, when nothing was asked of
- * it for {@link #IDLE}, and after {@link #LONGEST}. Thread-safe.
+ * A snapshot of a partition on this node. It is released when it is closed, after {@link #IDLE}
+ * without a request, and after {@link #LONGEST}. Thread-safe.
  */
 final class LocalSnapshot implements ShardCopy {
   /** The most that may be open at once: each may grow to the size of the partition. */
@@ -53,7 +53,7 @@ final class LocalSnapshot implements ShardCopy {
 
   private synchronized Next next() {
     if (copy.isEmpty()) {
-      return new Next.Lost("the copy was closed");
+      return new Next.Lost("the snapshot was closed");
     }
     idle.cancel();
     idle = closeAfter(IDLE);

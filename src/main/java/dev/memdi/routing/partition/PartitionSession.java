@@ -19,11 +19,11 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Passes requests on to a partition of a keyspace without leaders, so that routers can treat it
- * like a shard. It refuses what needs a leader.
+ * Passes requests to a partition of a leaderless keyspace, so that routers can treat it like a
+ * shard.
  */
 public final class PartitionSession {
-  /** How long whoever waits for changes waits before it asks again. */
+  /** A long poll for changes gets an empty answer after this time. */
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
 
   private final ActorContext<ShardSession.Command> context;
@@ -86,7 +86,7 @@ public final class PartitionSession {
     }
     if (openSnapshots.incrementAndGet() > LocalSnapshot.MOST) {
       openSnapshots.decrementAndGet();
-      return new ShardCopy.Opening.Refused(new Refusal.Busy("the list of open copies"));
+      return new ShardCopy.Opening.Refused(new Refusal.Busy("the list of open snapshots"));
     }
     return new ShardCopy.Opening.Opened(
         new LocalSnapshot(copy.get(), context.getSystem(), openSnapshots::decrementAndGet));

@@ -86,7 +86,7 @@ class CollectionRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void answersSayWhatTheyAreWorth() {
+  void answersHaveTheirAssurance() {
     Answer written = post("/kv/k/members?ack=disk", "{\"add\":[\"a\"]}").is(200);
     assertThat(written.header("Memdi-Ack")).isEqualTo("disk");
     for (String read : List.of("/kv/k/members", "/kv/k/members/a", "/kv/k/members/b")) {

@@ -43,7 +43,7 @@ class ConnectionsOverTlsTest extends ConnectionsTest {
   }
 
   @Test
-  void clientWithoutTlsIsToldToUseIt() throws Exception {
+  void clientWithoutTlsIsAskedToUseIt() throws Exception {
     assertThat(raw(RawHttpClient.GET))
         .startsWith("HTTP/1.1 400 Bad Request\r\n")
         .endsWith("\r\n\r\nthis port needs TLS: use an https URL\n");

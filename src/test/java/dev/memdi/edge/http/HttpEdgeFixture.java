@@ -98,12 +98,12 @@ public abstract class HttpEdgeFixture {
     return new Routers(List.of(router));
   }
 
-  /** Who may use the server: everyone. */
+  /** By default, everyone may use the server. */
   public Access access() {
     return FixedAccess.OPEN;
   }
 
-  /** Between the signs of life of a watch. */
+  /** The heartbeat interval of a watch. */
   public Duration heartbeat() {
     return Duration.ofMillis(50);
   }

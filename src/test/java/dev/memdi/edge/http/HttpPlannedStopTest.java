@@ -30,7 +30,7 @@ class HttpPlannedStopTest {
   private final HeldRouter router = new HeldRouter();
 
   @Test
-  void aServerThatStopsAnswersWhatItIsAskedAndTellsThatTheConnectionEnds() throws Exception {
+  void aStoppingServerAnswersWithConnectionClose() throws Exception {
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
@@ -73,7 +73,9 @@ class HttpPlannedStopTest {
     }
   }
 
-  /** Who is told finds the door closed: nobody waits in front of it in vain. */
+  /**
+   * A client that was sent away is refused when it reconnects, and does not wait in the backlog.
+   */
   private static void isRefused(InetSocketAddress address) {
     assertThatThrownBy(() -> new RawHttpClient(address).close())
         .isInstanceOf(ConnectException.class);

@@ -53,7 +53,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
   }
 
   @Test
-  void whoHasNotSignedInIsToldHow() {
+  void anAnonymousClientLearnsHowToSignIn() {
     Answer answer =
         put("/kv/orders:1", "x")
             .isProblem(401, "unauthenticated", "refused", "sign in with a user and its secret");
@@ -71,7 +71,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aUserIsToldWhatItMayNotDoAndWhatItMay() {
+  void aDenialNamesTheMissingRightAndTheUsersRights() {
     Answer answer =
         put("/kv/carts%3A7", "x", "Authorization", SHOP)
             .isProblem(
@@ -111,7 +111,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
   }
 
   @Test
-  void anEscapeInAKeyHelpsNobodyPastACheck() {
+  void anEscapeInAKeyDoesNotBypassACheck() {
     router.set("orders:1", "x");
     router.set("carts:7", "x");
     get("/kv/%6Frders%3a1", "Authorization", SHOP).is(200);
@@ -188,7 +188,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
   }
 
   @Test
-  void whoMayDoALittleWithoutSigningInIsAskedToForMore() {
+  void anAnonymousClientWithSomeRightsIsAskedToSignInForMore() {
     access.withAnonymous("read default/public:");
     router.set("public:a", "1");
     get("/kv/public%3Aa").is(200);
@@ -248,7 +248,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
 
   /** The body of a write arrives after its user was removed. */
   @Test
-  void whoseUserVanishesMeanwhileIsRefused() throws Exception {
+  void aClientWhoseUserIsRemovedMeanwhileIsRefused() throws Exception {
     try (RawHttpClient client = connection()) {
       client.send(
           "PUT /kv/orders%3A1 HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n"
@@ -266,7 +266,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aSlowCheckHoldsNobodyElseUp() throws Exception {
+  void aSlowCheckDelaysNoOtherClient() throws Exception {
     CompletableFuture<Void> checked = access.hold();
     try (RawHttpClient slow = connection()) {
       slow.send(request("GET /kv/orders%3A1", SHOP));
@@ -302,7 +302,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
 
   /** The client then does not send its body at all. */
   @Test
-  void whoAsksFirstIsRefusedBeforeItSendsItsBody() throws IOException {
+  void aClientThatExpectsContinueIsRefusedBeforeItSendsItsBody() throws IOException {
     try (RawHttpClient client = connection()) {
       client.send(
           "PUT /kv/orders%3A1 HTTP/1.1\r\nHost: a\r\nContent-Length: 1000000\r\n"

@@ -165,7 +165,7 @@ public final class InMemoryRouter implements Router {
                     new Copy(shards[shard].revision(), shards[shard].entries(Bytes.EMPTY)))));
   }
 
-  /** Nobody gets a copy, for that reason. */
+  /** Refuses all snapshots for this reason. */
   public synchronized void refuseCopies(Refusal refusal) {
     noCopies = Optional.of(refusal);
   }

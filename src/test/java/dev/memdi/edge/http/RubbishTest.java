@@ -99,7 +99,7 @@ class RubbishTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aMethodThatARouteHasNotIsToldWhichItHas() {
+  void anUnsupportedMethodGetsTheAllowedOnes() {
     Answer answer = send("PATCH", "/kv/a", "x");
     answer.isProblem(405, "method-not-allowed", "refused", "DELETE, GET, HEAD, OPTIONS, PUT");
     assertThat(answer.header("Allow")).isEqualTo("DELETE, GET, HEAD, OPTIONS, PUT");
@@ -175,7 +175,7 @@ class RubbishTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aValueOfUntoldLengthIsRefusedOnceItIsTooLong() {
+  void aValueOfUnknownLengthIsRefusedOnceItIsTooLong() {
     Answer answer =
         send(
             request("PUT", "/kv/a", new byte[1])
@@ -185,7 +185,7 @@ class RubbishTest extends HttpEdgeFixture {
   }
 
   @Test
-  void whoAwaitsASignToSendItsBodyGetsTheAnswerInstead() throws IOException {
+  void aClientThatExpectsContinueGetsTheRefusalInstead() throws IOException {
     String answer =
         raw(
             "PUT /kv/a HTTP/1.1\r\n"

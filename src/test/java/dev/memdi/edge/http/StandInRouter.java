@@ -12,7 +12,7 @@ import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import java.util.function.Consumer;
 
-/** One shard without anything in it: what becomes of a request is the test's to say. */
+/** One empty shard. The test decides the outcome of each request. */
 public abstract class StandInRouter implements Router {
   public static final Outcome REFUSED = new Outcome.Refused(new Refusal.Unavailable("a stand-in"));
 

@@ -70,7 +70,7 @@ class ValidRequestsTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aRouteTellsItsMethods() {
+  void aRouteListsItsMethods() {
     assertThat(send("OPTIONS", "/kv/a", "").is(204).header("Allow"))
         .isEqualTo("DELETE, GET, HEAD, OPTIONS, PUT");
     assertThat(send("OPTIONS", "/mget", "").is(204).header("Allow")).isEqualTo("OPTIONS, POST");

@@ -52,7 +52,7 @@ class WatchAccessTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aWatchTellsOnlyWhatItsUserMayRead() throws Exception {
+  void aWatchSendsOnlyWhatItsUserMayRead() throws Exception {
     try (EventStreamReader watch = new EventStreamReader(watch("?from=start"))) {
       router.set("carts:1", "hidden");
       router.set("orders:1", "told");

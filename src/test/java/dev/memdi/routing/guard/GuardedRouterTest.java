@@ -153,7 +153,7 @@ class GuardedRouterTest {
   }
 
   @Test
-  void aCopyNeedsTheRightToOperateUntilItsEnd() {
+  void aSnapshotNeedsTheRightToOperateUntilItsEnd() {
     List<Object> answers = new ArrayList<>();
     router.copy(0, answers::add);
     assertThat(answers.getLast()).isInstanceOf(ShardCopy.Opening.Refused.class);

@@ -58,7 +58,7 @@ class ScannedSnapshotTest {
   }
 
   @Test
-  void copyHasAllValuesAndThenAllCollections() {
+  void snapshotHasAllValuesAndThenAllCollections() {
     ScannedSnapshot copy = new ScannedSnapshot(ScannedSnapshotTest::execute);
     List<String> found = new ArrayList<>();
     boolean[] last = {false};
@@ -80,7 +80,7 @@ class ScannedSnapshotTest {
   }
 
   @Test
-  void copyIsLostIfNobodyAnswers() {
+  void snapshotIsLostIfNoNodeAnswers() {
     ScannedSnapshot copy =
         new ScannedSnapshot((request, whenDone) -> whenDone.accept(new Outcome.Unknown("")));
     copy.next(next -> assertThat(next).isInstanceOf(ShardCopy.Next.Lost.class));

@@ -93,7 +93,7 @@ public final class BackupRoutes {
         .thenApply(opened -> answer(context.node(), opened, shard, shards));
   }
 
-  /** Closes a copy that was opened after the request had timed out. */
+  /** Closes a snapshot that was opened after the request had timed out. */
   private static void closeLate(ShardCopy.Opening opening) {
     if (opening instanceof ShardCopy.Opening.Opened(ShardCopy copy)) {
       copy.close();

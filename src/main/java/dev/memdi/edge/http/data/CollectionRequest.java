@@ -37,7 +37,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /**
  * A request for the elements of a key: the members of a set or the fields of a hash.
  *
- * @param element what an element of this type is called
+ * @param element {@code field} or {@code member}, for messages
  */
 record CollectionRequest(
     RequestContext context, Sending sending, Key key, CollectionType type, String element) {

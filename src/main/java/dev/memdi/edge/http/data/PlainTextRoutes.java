@@ -22,7 +22,7 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
-/** The routes of mmapd: a form to set a key, and plain text to get it. */
+/** Plain-text routes, compatible with the mmapd server: a form sets a key, and text returns it. */
 public final class PlainTextRoutes {
   /** How many bytes of a form an escaped byte takes. */
   private static final int ESCAPED = 3;

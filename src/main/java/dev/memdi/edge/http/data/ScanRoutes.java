@@ -25,7 +25,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public final class ScanRoutes {
   private static final int STANDARD_LIMIT = 100;
 
-  /** What a list has. */
+  /** The values of the parameter {@code show}. */
   private enum Show {
     /** Keys with their values; no hashes and sets. */
     VALUES,

@@ -13,8 +13,8 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Source of the bytes of one shard copy. It requests a page only when the client takes bytes, so it
- * holds at most one. If the copy is lost, the stream fails and the response stays incomplete.
+ * Streams the bytes of a shard's snapshot. It requests a page only when the client reads, so it
+ * holds at most one. If the snapshot is lost, the stream fails and the response stays incomplete.
  */
 final class SnapshotSource extends GraphStage<SourceShape<ByteString>> {
   private final Outlet<ByteString> out = Outlet.create("SnapshotSource.out");
@@ -70,7 +70,8 @@ final class SnapshotSource extends GraphStage<SourceShape<ByteString>> {
     private void arrived(ShardCopy.Next next) {
       switch (next) {
         case ShardCopy.Next.Lost(String why) ->
-            failStage(new IOException("the copy of shard " + head.shard() + " ends early: " + why));
+            failStage(
+                new IOException("the snapshot of shard " + head.shard() + " ends early: " + why));
         case ShardCopy.Next.Page page -> {
           ByteString bytes = ByteString.emptyByteString();
           if (!page.entries().isEmpty()) {

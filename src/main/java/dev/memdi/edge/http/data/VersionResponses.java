@@ -21,8 +21,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * What a keyspace without leaders has of a key. It may be several values, and it comes with the
- * context for a write that replaces them.
+ * Handles the siblings of a key in a leaderless keyspace, and the causal context for a write that
+ * replaces them.
  */
 final class VersionResponses {
   static final String CONTEXT = "Memdi-Context";

@@ -17,7 +17,7 @@ public record GuardedServices(
     admitTo(route, route.needs());
   }
 
-  /** For a request that needs more than others of its route. */
+  /** Rejects the caller unless it has a right that this request needs beyond its route's. */
   public void admitTo(Route route, Need needs) {
     User user = caller.user();
     if (user.grants().isUnlimited() || needs.isMetBy(user)) {
@@ -38,7 +38,7 @@ public record GuardedServices(
     throw new Rejection(problem(refusal));
   }
 
-  /** The problem for a refusal. Who has not signed in is asked to, since that may help. */
+  /** The problem for a refusal. A denied anonymous caller is asked to sign in. */
   public Problem problem(Refusal refusal) {
     Problem problem = Problem.of(refusal);
     return problem.type() == ProblemType.DENIED && caller.user().isAnonymous()

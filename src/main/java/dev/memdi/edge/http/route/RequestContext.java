@@ -249,8 +249,8 @@ public final class RequestContext {
   }
 
   /**
-   * The administration for orders that need the catalog. They end a little before the request's
-   * timeout, so that the client learns what they have waited for.
+   * The administration for commands that need the catalog. They end a little before the request's
+   * timeout, so that the client learns what they waited for.
    */
   public Administration commands() {
     Duration patience = sending().patience;
@@ -311,9 +311,9 @@ public final class RequestContext {
     }
 
     /**
-     * Waits for an administrative answer until the timeout. A short default for requests does not
-     * count, or nobody could take it back. {@code late} is the type of the problem if the answer
-     * fails or is late.
+     * Waits for an administrative answer until the timeout. A short default timeout is ignored
+     * here, or an operator could not raise it again. {@code late} is the type of the problem if the
+     * answer fails or is late.
      */
     public <T> CompletionStage<T> await(CompletionStage<T> answer, ProblemType late) {
       return answer

@@ -181,6 +181,6 @@ final class ChannelEvents extends ChannelDuplexHandler {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    close(); // the connection is broken: there is nobody to report it to
+    close(); // the connection is broken: no error can be sent
   }
 }

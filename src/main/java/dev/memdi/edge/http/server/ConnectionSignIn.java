@@ -24,9 +24,9 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who sends each request of a connection. A request without an {@code Authorization}
- * header is that of the user in the client's certificate. Without one it is anonymous, whatever the
- * requests before it had: a proxy may send those of many clients on one connection.
+ * Identifies the caller of each request of a connection. Without an {@code Authorization} header,
+ * the caller is the user in the client's certificate, or else anonymous. Earlier requests do not
+ * count: a proxy may send those of many clients on one connection.
  */
 public final class ConnectionSignIn {
   private static final String HEADER = "Authorization";
@@ -81,7 +81,9 @@ public final class ConnectionSignIn {
     return nobodySignsIn() ? anonymous() : signIn(header.get());
   }
 
-  /** Then the header is for others, such as a proxy in front of this node. */
+  /**
+   * Without users, the header is meant for another party, such as a proxy in front of this node.
+   */
   private boolean nobodySignsIn() {
     return node.access().users().isEmpty()
         && node.access().anonymous(origin).user().grants().isUnlimited();

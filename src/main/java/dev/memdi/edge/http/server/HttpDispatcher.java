@@ -38,7 +38,7 @@ public final class HttpDispatcher {
 
   /**
    * Browsers also send stored secrets for images and scripts of other sites' pages, and without TLS
-   * they don't say so. These headers keep the answer from such a page.
+   * they don't mark such requests. These headers keep the answer from such a page.
    */
   private static final List<HttpHeader> FOR_OWN_PAGES =
       List.of(
@@ -58,7 +58,7 @@ public final class HttpDispatcher {
     this.timers = timers;
   }
 
-  /** {@code callers} knows who sends the requests of this connection. */
+  /** Answers a request; {@code callers} identifies the callers of its connection. */
   public CompletionStage<HttpResponse> answer(HttpRequest request, ConnectionSignIn callers) {
     Timer.Sample sample = timers.start();
     RequestBody body = new RequestBody(request, backend);

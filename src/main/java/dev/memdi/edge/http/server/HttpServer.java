@@ -119,8 +119,8 @@ public final class HttpServer {
 
   /**
    * Stops listening, and runs {@code then} in the same turn of the event loop. Clients that {@code
-   * then} sends away are refused when they reconnect. Otherwise they could wait in a backlog that
-   * nobody accepts from.
+   * then} sends away are refused when they reconnect. Otherwise they could wait in the backlog of a
+   * closing socket.
    */
   public CompletionStage<Done> unbind(Runnable then) {
     CompletableFuture<Done> unbound = new CompletableFuture<>();

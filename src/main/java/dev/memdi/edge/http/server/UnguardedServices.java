@@ -10,10 +10,7 @@ import dev.memdi.routing.Routers;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.function.Supplier;
 
-/**
- * All that the node can do. Routes don't get it: they reach the node through a {@link
- * GuardedServices}.
- */
+/** The node's services without checks of rights. Routes get only {@link GuardedServices}. */
 public record UnguardedServices(
     Routers routers, Administration administration, Access access, Supplier<Limits> limits) {
 

@@ -78,7 +78,7 @@ class ConditionsTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aRefusalTellsTheRevision() {
+  void aRefusalHasTheRevision() {
     for (String tags : new String[] {"\"1\"", "\"1\", \"3\"", "W/\"2\"", "\"abc\""}) {
       Answer refused = put("/kv/a", "3", "If-Match", tags);
       refused.isProblem(412, "condition-failed", "refused", "it is at revision 2");

@@ -35,7 +35,7 @@ class CopyRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aShardIsToldWholeWithItsRevision() throws IOException {
+  void aShardIsSentWholeWithItsRevision() throws IOException {
     for (int i = 0; i < 7; i++) {
       router.set(key(1, i), "v" + i);
     }
@@ -86,7 +86,7 @@ class CopyRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void whyThereIsNoCopyIsSaid() {
+  void aRefusedSnapshotHasItsReason() {
     router.refuseCopies(new Refusal.Busy("the number of copies"));
     get("/cluster/shards/0/copy").isProblem(429, "busy", "refused", "the number of copies is full");
     router.refuseCopies(new Refusal.Unavailable("nobody leads"));
@@ -94,7 +94,7 @@ class CopyRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aCopyThatIsLostEndsWithoutItsEnd() {
+  void aLostSnapshotHasNoEndRecord() {
     router.set(key(0, 1), "v");
     router.set(key(0, 2), "v");
     router.set(key(0, 3), "v");
@@ -107,7 +107,7 @@ class CopyRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aClientThatGoesAwayLetsTheCopyGo() throws Exception {
+  void aDisconnectReleasesTheSnapshot() throws Exception {
     for (int i = 0; i < 99; i++) {
       router.set(key(0, i), "v".repeat(500_000)); // more than any buffer on the way takes
     }

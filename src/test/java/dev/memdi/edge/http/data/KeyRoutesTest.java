@@ -73,7 +73,7 @@ class KeyRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aHeadTellsAllButTheValue() {
+  void aHeadReturnsAllButTheValue() {
     put("/kv/a?ttl=30s", "value").is(201);
     router.clock.advance(Duration.ofSeconds(10));
 
@@ -120,7 +120,7 @@ class KeyRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aDeleteSaysWhetherThereWasAnything() {
+  void aDeleteReportsWhetherTheKeyExisted() {
     String seen = put("/kv/a", "1").header("ETag");
     delete("/kv/a", "If-Match", "\"99\"").is(412);
     Answer deleted = delete("/kv/a", "If-Match", seen).is(204);
@@ -156,7 +156,7 @@ class KeyRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aLocalReadSaysHowStaleItMayBe() {
+  void aLocalReadReportsItsStaleness() {
     put("/kv/a", "1").is(201);
     assertThat(get("/kv/a?read=local").is(200).header("Memdi-Staleness-Millis")).isEqualTo("7");
     assertThat(get("/kv/b?read=local").is(404).header("Memdi-Staleness-Millis")).isEqualTo("7");

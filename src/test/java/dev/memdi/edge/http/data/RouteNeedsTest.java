@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every route, asked by nobody, with a wrong secret, by a user who may not, and by one who may. */
+/**
+ * Requests each route anonymously, with a wrong secret, and as users without and with the right.
+ */
 class RouteNeedsTest extends HttpEdgeFixture {
   private final FixedAccess access = new FixedAccess();
 

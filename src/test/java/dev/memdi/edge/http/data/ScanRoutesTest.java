@@ -78,7 +78,7 @@ class ScanRoutesTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aCountTellsNoKeys() {
+  void aCountReturnsNoKeys() {
     put("/kv/u1", "1").is(201);
     put("/kv/u2", "1").is(201);
     put("/kv/v", "1").is(201);

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the document says is served, and what is served it says. */
+/** The OpenAPI document and the server have the same routes. */
 class OpenApiTest extends HttpEdgeFixture {
   private static final List<String> METHODS =
       List.of("get", "head", "put", "post", "delete", "patch");

@@ -56,7 +56,7 @@ class ChannelEventsTest {
   }
 
   @Test
-  void whoSpeaksOrIsSpokenToIsNotSilent() {
+  void aConnectionThatReadsOrWritesIsNotIdle() {
     for (int i = 0; i < 5; i++) {
       passInSteps(IDLE_SECONDS - 1);
       channel.writeInbound(Unpooled.copiedBuffer(new byte[1]));

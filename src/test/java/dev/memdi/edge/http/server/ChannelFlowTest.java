@@ -213,7 +213,7 @@ class ChannelFlowTest {
   }
 
   @Test
-  void whenAllIsSaidTheClientIsToldAndReadToTheEnd() throws Exception {
+  void aCompletedStreamClosesTheOutputAndDrainsTheInput() throws Exception {
     connect(PATIENT, " and farewell", channel -> {}, speaker(Source.single(bytes("hello"))));
     client.getOutputStream().write(new byte[8 * MEGA]); // more than the system would keep
     assertThat(rest()).isEqualTo("hello and farewell");

@@ -172,7 +172,7 @@ public class ConnectionsTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aClientThatSaysThatItIsTheLastRequest() throws Exception {
+  void aClientThatSendsConnectionClose() throws Exception {
     try (RawHttpClient client = client()) {
       client.send("GET /kv/a HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
       assertThat(client.answer().isLast()).isTrue();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients are told when a server ends. */
+/** The final responses of a server that stops. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
@@ -88,7 +88,7 @@ class EndTest {
   }
 
   @Test
-  void anIdleConnectionIsToldAndEnds() throws Exception {
+  void anIdleConnectionGets408AndEnds() throws Exception {
     use();
     CompletionStage<Done> ended = server.terminate(LONG);
     isRefused();
@@ -97,7 +97,7 @@ class EndTest {
   }
 
   @Test
-  void aConnectionOnWhichNothingWasAskedIsToldAndEnds() throws Exception {
+  void anUnusedConnectionGets408AndEnds() throws Exception {
     RawHttpClient before = OneThreadHost.clientOf(server);
     before.send(RawHttpClient.GET); // so the first was taken too
     Consumer<Outcome> asked = router.held.take();
@@ -119,7 +119,7 @@ class EndTest {
   }
 
   @Test
-  void whateverComesAfterTheEndDoesNotDestroyTheLastWords() throws Exception {
+  void lateInputDoesNotDestroyTheFinalResponse() throws Exception {
     use();
     var _ = server.terminate(LONG);
     for (int i = 0; i < 4; i++) {
@@ -220,7 +220,7 @@ class EndTest {
   private static final String OLD = "GET %s HTTP/1.0\r\nHost: a\r\nConnection: keep-alive\r\n\r\n";
 
   @Test
-  void anIdleConnectionOfTheFirstVersionThatIsKeptIsTold() throws Exception {
+  void anIdleKeptAliveHttp10ConnectionGets408() throws Exception {
     client.send(OLD.formatted("/kv/a"));
     router.answer();
     assertThat(client.answer().head()).contains("Connection: Keep-Alive");

@@ -13,7 +13,7 @@ class RequestLineTest {
   private boolean idle = true;
   private final RequestLine line = new RequestLine(() -> idle, 50);
 
-  /** What goes on of a text that comes in pieces of so many bytes. */
+  /** The output for a text that arrives in chunks of the given size. */
   private String passed(String text, int size) {
     ByteString left = ByteString.fromString(text);
     ByteString passed = ByteString.emptyByteString();

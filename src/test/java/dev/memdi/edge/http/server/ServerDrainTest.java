@@ -50,7 +50,7 @@ class ServerDrainTest {
     return drain.begin(WITHIN).toCompletableFuture();
   }
 
-  /** The first look hears of what was before it. */
+  /** The first check sees the activity before it. */
   private void isOverAfterItsQuiet(CompletableFuture<Done> over) {
     look(QUIET_LOOKS);
     assertThat(over).isNotDone();
@@ -59,7 +59,7 @@ class ServerDrainTest {
   }
 
   @Test
-  void itIsOverWhenNothingWasHeardInManyLooks() {
+  void theDrainEndsAfterManyQuietChecks() {
     assertThat(drain.isAnnounced()).isFalse();
     CompletableFuture<Done> over = begin();
     assertThat(drain.isAnnounced()).isTrue();
@@ -71,7 +71,7 @@ class ServerDrainTest {
   }
 
   @Test
-  void timeInWhichNobodyLookedIsNotQuiet() {
+  void timeWithoutChecksIsNotQuiet() {
     CompletableFuture<Done> over = begin();
     pass(Duration.ofSeconds(3)); // the machine stood still
     look(1);

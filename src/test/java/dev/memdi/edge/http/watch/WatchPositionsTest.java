@@ -35,7 +35,7 @@ class WatchPositionsTest {
   }
 
   @Test
-  void thePresentIsKnownOnceEveryShardTold() {
+  void thePresentIsKnownOnceEveryShardAnswered() {
     WatchPositions positions = WatchPositions.present(2);
     assertThat(positions.known()).isFalse();
     positions.advance(0, 5);

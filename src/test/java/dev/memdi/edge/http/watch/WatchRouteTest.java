@@ -32,7 +32,7 @@ class WatchRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aWatchBeginsAtThePresentAndSaysWhereThatIs() throws Exception {
+  void aWatchBeginsAtThePresentAndSendsItsPosition() throws Exception {
     router.set("a", "before");
     try (EventStreamReader watch = watch("")) {
       watch.next(Frame::hasId);
@@ -53,7 +53,7 @@ class WatchRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void onlyKeysWithThePrefixAreTold() throws Exception {
+  void onlyKeysWithThePrefixAreSent() throws Exception {
     try (EventStreamReader watch = watch("?prefix=%FFa&from=start")) {
       send(request("PUT", "/kv/a", new byte[] {1})).is(201);
       send(request("PUT", "/kv/%FFb", new byte[] {1})).is(201);
@@ -125,7 +125,7 @@ class WatchRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void whatIsNoLongerHeldIsToldAsAGapAndTheRestFollows() throws Exception {
+  void droppedHistoryIsAGapAndTheRestFollows() throws Exception {
     for (int i = 1; i <= 5; i++) {
       router.set("a", Integer.toString(i));
     }
@@ -142,7 +142,7 @@ class WatchRouteTest extends HttpEdgeFixture {
   }
 
   @Test
-  void aGapWithNothingBehindItIsToldToo() throws Exception {
+  void aGapWithNothingBehindItIsSentToo() throws Exception {
     router.set("a", "1");
     router.forget(1, 1);
     try (EventStreamReader watch = watch("?from=1.1.1")) {
@@ -155,7 +155,7 @@ class WatchRouteTest extends HttpEdgeFixture {
 
   /** Its history was lost, or somebody made the position up: to wait for it would be for ever. */
   @Test
-  void aPositionBeyondThePresentIsToldAsAGapAndTheWatchGoesOnFromThePresent() throws Exception {
+  void aFuturePositionIsAGapAndTheWatchContinuesAtThePresent() throws Exception {
     router.set("a", "1");
     try (EventStreamReader watch = watch("?from=1.9.1")) {
       Frame gap = watch.nextEvent();
@@ -179,7 +179,7 @@ class WatchRouteTest extends HttpEdgeFixture {
 
   /** Or else a watch of a quiet prefix would resume into a gap that it had not. */
   @Test
-  void theTokenMovesOnWithChangesThatAreNotTold() throws Exception {
+  void theTokenAdvancesOverChangesOfOtherKeys() throws Exception {
     try (EventStreamReader watch = watch("?prefix=none")) {
       watch.next(Frame::hasId);
       router.set("a", "1");

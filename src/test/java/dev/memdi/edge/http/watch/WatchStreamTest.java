@@ -102,7 +102,7 @@ class WatchStreamTest {
   }
 
   @Test
-  void noChangeIsToldBeforeEveryPositionIsKnown() throws Exception {
+  void noChangeIsSentBeforeEveryPositionIsKnown() throws Exception {
     InMemoryRouter router = new InMemoryRouter();
     SinkQueueWithCancel<ByteString> chunks = slowReader(router, "");
     EventStreamReader reader = reader(chunks);
