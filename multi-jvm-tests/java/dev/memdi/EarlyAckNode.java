@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import java.util.function.ToLongFunction;
 
 /**
- * A node with a bug that stores really had: it commits what one voter holds, itself. It has it from
- * when it is {@linkplain #TRIGGER ordered} to: before, it is as sound as any, so that a change of
- * leader while a cluster starts is no loss yet.
+ * A node with a planted bug: it commits an entry as soon as it holds the entry itself. The bug
+ * starts when the {@linkplain #TRIGGER trigger file} appears, so that a change of leader during the
+ * start loses nothing.
  */
 public final class EarlyAckNode {
   /** The system property that names a file: when there is one, the node is hasty. */
-  public static final String TRIGGER = "hasty.order";
+  public static final String TRIGGER = "earlyack.trigger";
 
   private static final Path TRIGGER_FILE = Path.of(System.getProperty(TRIGGER));
 

@@ -47,7 +47,7 @@ class BalancerIT {
       clients.forget(dead);
       Set<String> living = new TreeSet<>(Set.of("a", "c", "d"));
       Await.until(
-          "three copies of each shard without " + dead,
+          "three replicas of each shard without " + dead,
           () -> {
             for (JsonNode shard : fourth.cluster().path("shards")) {
               if (!voters(shard).equals(living)) {

@@ -55,7 +55,7 @@ class CatalogRebuildIT {
     present.forEach(node -> awaitSetting(node, "512KiB"));
     present.forEach(node -> awaitSetting(node, "9s"));
     Await.until(
-        "the order among the operations",
+        "the command among the operations",
         () -> {
           String operations = first.send("GET", "/cluster/operations").body();
           return Await.unless(operations.contains("\"rebuild-catalog\""), operations);

@@ -26,10 +26,10 @@ final class ClientOperations {
   private Bytes value = Bytes.EMPTY;
 
   /**
-   * One client's.
+   * Creates the generator of one client.
    *
-   * @param prefix what all keys begin with
-   * @param wants counts what all clients wanted
+   * @param prefix the prefix of all keys
+   * @param wants counts the operations of all clients
    */
   ClientOperations(String prefix, RandomGenerator random, AtomicLong wants) {
     this.prefix = prefix;

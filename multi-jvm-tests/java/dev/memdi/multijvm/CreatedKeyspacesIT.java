@@ -55,7 +55,7 @@ class CreatedKeyspacesIT {
   /** The first conditional write to a leaderless keyspace creates the shard that decides them. */
   private static void awaitSequencer(int port, String keyspace) {
     Await.until(
-        "the referee of " + keyspace,
+        "the sequencer of " + keyspace,
         () -> {
           String answer = redis(port, "CLIENT KEYSPACE " + keyspace, "SET first x NX").get(1);
           return Await.unless(!answer.startsWith("-"), answer);

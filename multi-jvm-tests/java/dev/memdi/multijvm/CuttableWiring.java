@@ -86,7 +86,7 @@ final class CuttableWiring implements Wiring {
     wires.stream().filter(wire -> wire.isOf(node.name())).forEach(CuttableProxy::cut);
   }
 
-  /** All wires are whole again; what was sent meanwhile arrives, as TCP would have it. */
+  /** Heals all proxies. Data that was sent meanwhile arrives, as with TCP. */
   void heal() {
     wires.forEach(CuttableProxy::heal);
   }

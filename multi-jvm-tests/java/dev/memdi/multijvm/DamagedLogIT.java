@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class DamagedLogIT {
   private static final int SEGMENTS = 4;
 
-  /** No snapshots: or what is damaged might not be needed any more. */
+  /** Snapshots are off, so that the damaged part of the log is still needed. */
   @RegisterExtension
   static final RealCluster CLUSTER =
       RealCluster.direct(2)

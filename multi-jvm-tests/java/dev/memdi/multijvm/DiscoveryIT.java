@@ -105,7 +105,7 @@ class DiscoveryIT {
         .isBetween(200, 299);
   }
 
-  /** All are ready and see the same nodes: themselves. */
+  /** Waits until these nodes are ready, and each sees exactly these nodes. */
   private static void awaitCluster(List<Node> members) {
     List<String> names = members.stream().map(Node::name).toList();
     Await.until(

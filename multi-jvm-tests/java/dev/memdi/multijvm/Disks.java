@@ -13,7 +13,8 @@ interface Disks {
   Path of(String node);
 
   /**
-   * No process uses them any more, and what is on them is in the folder that they were opened in.
+   * Called when no process uses the disks. Leaves their content in the folder that they were opened
+   * in.
    */
   void close() throws IOException, InterruptedException;
 }

@@ -56,7 +56,7 @@ class FsyncErrorIT {
     assertThat(node.isAlive() && node.pid() == pid).as("it was not started again").isTrue();
   }
 
-  /** How often it said that a log of its could not be written. */
+  /** Returns how often the node has logged a failed write to its log. */
   private static int troubles(Node node) throws Exception {
     return node.said().split("the log can't be written", -1).length;
   }

@@ -38,7 +38,7 @@ class GoneNodeIT {
       assertThat(answer.statusCode()).as(answer.body()).isEqualTo(202);
       clients.awaitProgressAt(List.of(alone, restarted));
       Await.until(
-          "the end of its seats",
+          "the end of its replica assignments",
           () -> {
             int status = alone.send("DELETE", "/cluster/nodes/" + silent).statusCode();
             return Await.unless(status == 404, "status " + status);

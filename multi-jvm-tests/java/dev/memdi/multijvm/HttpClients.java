@@ -99,7 +99,7 @@ final class HttpClients implements AutoCloseable {
     return clients;
   }
 
-  /** No client but the test itself, which asks, and lets what it saw be judged. */
+  /** Starts no clients. The test sends its own requests, and their history is checked. */
   static HttpClients none(RealCluster cluster) {
     return new HttpClients(cluster);
   }
@@ -208,7 +208,10 @@ final class HttpClients implements AutoCloseable {
     }
   }
 
-  /** Any node, but seldom one that gave trouble last: its clients would do little but wait. */
+  /**
+   * Chooses a random node, but rarely one whose last request failed, since clients would mostly
+   * wait there.
+   */
   private Node choose(SplittableRandom random) {
     List<Node> now = List.copyOf(nodes); // the test may forget one meanwhile
     Node node = now.get(random.nextInt(now.size()));
@@ -218,7 +221,7 @@ final class HttpClients implements AutoCloseable {
     return tried ? now.stream().filter(n -> !troubled.contains(n)).findAny().orElse(node) : node;
   }
 
-  /** Has one operation done by this node, on the record. */
+  /** Sends one operation to this node, and records it in the history. */
   Outcome ask(Node node, Operation operation) throws IOException, InterruptedException {
     return ask(node, operation, TIMEOUT);
   }
@@ -280,7 +283,7 @@ final class HttpClients implements AutoCloseable {
         HttpMapping.outcome(operation, answer), Failure.of(answer.statusCode(), begun, timeout));
   }
 
-  /** Lets the clients end what they are at; then what they saw must make sense. */
+  /** Lets the clients finish their requests, and checks their history. */
   void judge() throws Exception {
     close();
     assertThat(failures).isEmpty();

@@ -92,12 +92,12 @@ final class KeepAliveWriter extends Thread {
     return answers;
   }
 
-  /** Answers that say that it is written. */
+  /** Returns the number of acknowledged writes. */
   int acknowledged() {
     return acknowledged;
   }
 
-  /** Whether an answer said that the connection ends with it. */
+  /** Whether a response announced that the connection closes. */
   boolean toldToClose() {
     return toldToClose;
   }
@@ -108,8 +108,8 @@ final class KeepAliveWriter extends Thread {
   }
 
   /**
-   * From when it asked what was answered last until it learned that there are no answers any more:
-   * it may not have been let run, and the last answer may have lain there for long.
+   * Returns the time from sending the last answered request until the writer saw the connection
+   * end. The writer may have been descheduled in between.
    */
   Duration silence() {
     return Duration.ofNanos(silence);

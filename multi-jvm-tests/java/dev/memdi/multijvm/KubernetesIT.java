@@ -28,10 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * Starts the pods of conf/kubernetes.yaml as Kubernetes would: each by itself or, unless the
- * manifest says otherwise, when the one before it is ready; with the names that its service gives
- * them, which only ready pods have unless it says otherwise. Each pod is a process, at a loopback
- * address of its own.
+ * Starts the pods of conf/kubernetes.yaml as Kubernetes would. By default, a pod starts when the
+ * previous one is ready, and only ready pods have a DNS name. The manifest can change both. Each
+ * pod is a process with its own loopback address.
  */
 @Tag("long")
 class KubernetesIT {

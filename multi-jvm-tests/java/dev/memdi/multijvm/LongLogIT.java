@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Restarts with logs so long that the stores replay them beside the data path. */
+/** Nodes restart with logs that are long enough to be replayed in the background. */
 @Isolated("replaying keeps both cores busy")
 @Tag("long")
 class LongLogIT {

@@ -22,7 +22,7 @@ class MavenProjectIT {
 
   @TempDir private Path folder;
 
-  /** Its links lead out of the folder, which JUnit would warn of. */
+  /** Removes the repository here, because JUnit would warn of its links to outside the folder. */
   @AfterEach
   void removeRepository() throws Exception {
     TestCommand.run(folder, List.of("rm", "-r", "repository"));

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How {@code memdi} is run in a JVM of its own, from the jar that was packed. */
+/** Runs {@code memdi} from the built jar, in its own JVM. */
 final class MemdiProcess {
   static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
   static final Path JAR = Path.of(System.getProperty("memdi.jar", "target/memdi.jar"));

@@ -73,7 +73,7 @@ class MovesIT {
   private static void move(int shard, Node from, Node to) {
     String target = "/cluster/moves?shard=%d&from=%s&to=%s".formatted(shard, from, to);
     Await.until(
-        "the order to move shard %d from %s to %s".formatted(shard, from, to),
+        "the command to move shard %d from %s to %s".formatted(shard, from, to),
         () -> {
           HttpResponse<String> answer = to.send("POST", target);
           return Await.unless(answer.statusCode() == 202, answer.body()); // not without a leader

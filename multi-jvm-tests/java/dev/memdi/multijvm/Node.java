@@ -75,23 +75,23 @@ final class Node {
     return builder.version(HttpClient.Version.HTTP_1_1).connectTimeout(PATIENCE).build();
   }
 
-  /** Its clients use TLS from now on. */
+  /** Makes the node's clients use TLS. */
   void useTls(SSLContext context) {
     http = client(HttpClient.newBuilder().sslContext(context));
   }
 
-  /** From its next start on it keeps its log in {@code folder}. */
+  /** Keeps the node's log in {@code folder}, from its next start on. */
   void keepIn(Path folder) {
     data = Optional.of(folder);
     arguments.addAll(List.of("--data", folder.toString()));
   }
 
-  /** From its next start on it has this setting. */
+  /** Changes a setting, from the node's next start on. */
   void set(String key, Object value) {
     arguments.addAll(List.of("--set", key + "=" + value));
   }
 
-  /** From its next start on it runs this release, or without one the present build. */
+  /** Selects the release for the node's next start. Empty selects the current build. */
   void install(Optional<Release> earlier) {
     release = earlier;
   }
@@ -159,14 +159,14 @@ final class Node {
     killAtOnce(List.of(this));
   }
 
-  /** As {@code kill -9} of all of them in one go. */
+  /** Kills all these nodes at once, like {@code kill -9}. */
   static void killAtOnce(List<Node> nodes) {
     nodes.forEach(Node::expectEnd);
     nodes.forEach(node -> node.process.ifPresent(Process::destroyForcibly));
     nodes.forEach(Node::awaitEnd);
   }
 
-  /** As {@code kill}; returns when the process has ended. */
+  /** Sends SIGTERM, and waits until the process has ended. */
   void terminate() {
     terminateAtOnce(List.of(this));
   }
@@ -219,7 +219,7 @@ final class Node {
     return json("/cluster");
   }
 
-  /** One of its metrics, added up over all shards. */
+  /** Returns the sum of a metric over all shards of the node. */
   long metric(String metric) throws IOException, InterruptedException {
     return send("GET", "/metrics")
         .body()

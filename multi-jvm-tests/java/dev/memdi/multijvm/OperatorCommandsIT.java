@@ -48,7 +48,7 @@ class OperatorCommandsIT {
     Await.until("its return", () -> Await.unless(leader.isReady(), "it is not ready"));
 
     Await.until(
-        "the order to remove " + old,
+        "the command to remove " + old,
         () -> { // refused while the shard seems to have no leader
           Said removed = memdi(spare, "remove", old.name());
           return Await.unless(removed.exitCode() == 0, removed.toString());

@@ -17,9 +17,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Types what a page says, in a directory where {@code ./memdi} is this build, and reads what comes.
- * It types each command once. Ports and processes are others than on the page; what a command says
- * of them is translated.
+ * Runs the commands of a page, each once, in a directory where {@code ./memdi} is this build. The
+ * real ports and pids differ from those on the page, so it translates them.
  */
 final class PageRunner implements ShellPage.Shell, AutoCloseable {
   /**
@@ -45,7 +44,7 @@ final class PageRunner implements ShellPage.Shell, AutoCloseable {
   private final Map<String, String> pids = new LinkedHashMap<>();
   private final List<Terminal> terminals = new ArrayList<>();
 
-  /** How much of what they say was there before the last command. */
+  /** The length of each terminal's output before the last command. */
   private final Map<Terminal, Integer> read = new HashMap<>();
 
   /** Makes the shell's output look as it does in a terminal. */
@@ -199,7 +198,10 @@ final class PageRunner implements ShellPage.Shell, AutoCloseable {
                 .orElseThrow(() -> new AssertionError(pid.group() + " was not started here")));
   }
 
-  /** As the page has it: with its ports, and the shell's word for what is in the background. */
+  /**
+   * Returns the output as the page shows it: with the page's ports, and the shell's line for a
+   * background job.
+   */
   private String printed(Terminal terminal) throws IOException {
     Map<String, String> back = new LinkedHashMap<>();
     ports.forEach((shown, here) -> back.put(here, shown));

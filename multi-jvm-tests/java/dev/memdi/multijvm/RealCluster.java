@@ -145,7 +145,7 @@ final class RealCluster
     return this;
   }
 
-  /** Tells a node that runs another main class to do what that is for. */
+  /** Activates the special behaviour of a node that runs another main class. */
   void trigger(Node node) throws IOException {
     Files.createFile(triggerFile(node.name()));
   }
@@ -156,7 +156,7 @@ final class RealCluster
   }
 
   private Path triggerFile(String node) {
-    return logs.resolve(node + ".order").toAbsolutePath();
+    return logs.resolve(node + ".trigger").toAbsolutePath();
   }
 
   @Override

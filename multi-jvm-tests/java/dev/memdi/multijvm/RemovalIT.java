@@ -64,7 +64,7 @@ class RemovalIT {
     }
   }
 
-  /** Repeats the order while the catalog does not answer, as the message says. */
+  /** Retries the command while the catalog does not respond, as the error message advises. */
   private static HttpResponse<String> remove(Node asked, Node removed) throws Exception {
     List<HttpResponse<String>> answers = new ArrayList<>();
     Await.until(

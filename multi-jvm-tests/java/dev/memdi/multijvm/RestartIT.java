@@ -20,7 +20,7 @@ class RestartIT {
   private static final int WRITERS = 8;
   private static final int ANSWERS_FIRST = 50;
 
-  /** Of a node that stops, for a request that may be on its way; see its HTTP edge. */
+  /** How long a stopping node waits for a request in flight; see its HTTP edge. */
   private static final Duration PATIENCE = Duration.ofMillis(200);
 
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(3);

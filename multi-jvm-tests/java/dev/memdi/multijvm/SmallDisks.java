@@ -54,7 +54,7 @@ final class SmallDisks implements Disks {
     return disk(node.name()).resolve("filler");
   }
 
-  /** Not one more byte can be written there. */
+  /** Fills the node's disk completely. */
   void fill(Node node) throws IOException {
     try (OutputStream filler = Files.newOutputStream(filler(node))) {
       while (true) {

@@ -24,10 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The bug of mmapd: a leader is lost, the others go on without it, and when it is started again, it
- * takes over with the log that it had, and what was acknowledged meanwhile is gone. Here the log
- * that it comes back with has more entries than that of the others besides, with entries at the end
- * that nobody acknowledged.
+ * Checks for mmapd's bug: a restarted former leader takes over with its old log, and loses the
+ * writes that were acknowledged meanwhile. Here its old log is also longer than the others', and
+ * ends with unacknowledged entries.
  */
 @Tag("long")
 class StaleLeaderIT {

@@ -1,18 +1,18 @@
 /**
- * What real node processes do when they are killed, stopped, cut off, restarted, taken in and taken
- * out while clients work. Each test ends with the same two questions: is the history of what the
- * clients saw linearizable, and is every acknowledged write still there?
+ * Tests of real node processes that are killed, stopped, isolated, restarted, added and removed
+ * under load. Each test checks that the clients' history is linearizable, and that no acknowledged
+ * write is lost.
  *
  * <pre>
- *   test ── RealCluster ── Node ── a process: kill, pause, terminate, start again
- *     │         ├── Wiring ── Wire ── what a node sends to another, until it is cut
+ *   test ── RealCluster ── Node ── a process: kill, pause, terminate, restart
+ *     │         ├── Wiring ── CuttableProxy ── the connections from one node to another
  *     │         └── Disks ── where nodes keep their logs, if they do
- *     └──── HttpClients ── HttpMapping ── operations as requests, answers as outcomes
- *               ├── ClientThrottle, FailedRequests ── how fast they work, and which failures are excused
- *               └── WriteOnceKeys ── keys that were written once and have to stay, read as ManyKeys
+ *     └──── HttpClients ── HttpMapping ── operations to requests, responses to outcomes
+ *               ├── ClientThrottle, FailedRequests ── the clients' speed; excused failures
+ *               └── WriteOnceKeys ── keys that must stay as written, read with ManyKeys
  * </pre>
  *
- * What the processes wrote stays in {@code target/multi-jvm/<test>} if the test failed.
+ * If a test fails, the output of its processes stays in {@code target/multi-jvm/<test>}.
  */
 @NullMarked
 package dev.memdi.multijvm;

@@ -208,7 +208,7 @@ final class BruteForce {
     return worlds;
   }
 
-  /** Revisions that a call may have given its keys, as far as its answer does not tell. */
+  /** Returns the revisions that a call may have given its keys, where its response has none. */
   private List<Map<Key, Long>> candidates(ClientCall call) {
     Set<Key> keys = untold(call);
     if (keys.isEmpty() || !revisions) {
@@ -240,7 +240,7 @@ final class BruteForce {
     return candidates;
   }
 
-  /** Keys whose revisions the answer does not tell, if the call changed them. */
+  /** Returns the keys that the call may have changed, and whose revisions its response lacks. */
   private static Set<Key> untold(ClientCall call) {
     if (!(call.outcome().orElse(null) instanceof Outcome.Done)) {
       return call.operation() instanceof Operation.Read || required(call)
@@ -427,7 +427,7 @@ final class BruteForce {
         && isRefused(told, failed(retime.key(), old));
   }
 
-  /** When a life may end; never, where it is for ever. */
+  /** The range in which a key may expire. It is never for a key without a TTL. */
   private record Span(long earliest, long latest) {
     static final Span ENDLESS = new Span(Long.MAX_VALUE, Long.MAX_VALUE);
 

@@ -33,7 +33,7 @@ sealed interface CallPart {
     }
   }
 
-  /** A change that was done; {@code result} is null if its client was told nothing. */
+  /** A change that was done. {@code result} is null if its client got no response. */
   record Change(int key, Operation.Change change, @Nullable Result result, long revision)
       implements CallPart {
     @Override
@@ -79,8 +79,8 @@ sealed interface CallPart {
   }
 
   /**
-   * One of several steps of which nobody was told: all of these were done if they could be, else
-   * none was.
+   * One step of a write without a response. Either all these parts were possible and done, or none
+   * was done.
    */
   record Attempt(List<CallPart> parts) implements CallPart {
     @Override

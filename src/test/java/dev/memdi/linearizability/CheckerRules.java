@@ -48,7 +48,7 @@ public record CheckerRules(
     return new CheckerRules(shardOf, revisions, slack, drift, widestRead, steps);
   }
 
-  /** By how many nanoseconds the end of a life of {@code nanos} may be off. */
+  /** Returns the tolerance, in nanoseconds, for the end of a TTL of {@code nanos}. */
   long slackOf(long nanos) {
     return slack.toNanos() + (long) (nanos * drift);
   }

@@ -71,7 +71,10 @@ class FalsifiedHistoriesTest {
         .flatMap(workload -> Stream.of(Lie.values()).map(lie -> Arguments.of(workload, lie)));
   }
 
-  /** Not every lie can be found out: a write that was denied may never be seen. */
+  /**
+   * Not every falsification is detectable: no read may ever see a write that was reported as
+   * refused.
+   */
   @ParameterizedTest
   @MethodSource("lies")
   void rejected(SimulatedRun.Workload workload, Lie lie) {

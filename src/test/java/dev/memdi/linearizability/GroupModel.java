@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequential specification of a group of keys: what a memdi that does one thing after the other
- * would do, and whether that is what the client was told. A state is an array of key states that is
- * never written to once it is handed out.
+ * The sequential specification of a group of keys. It computes what a sequential memdi would do,
+ * and compares that with the client's result. A state is an array of key states, which is never
+ * modified after it is returned.
  */
 final class GroupModel {
   private final KeyModel[] models;
@@ -25,9 +25,9 @@ final class GroupModel {
   }
 
   /**
-   * The states in which {@code task} may leave {@code before}: none if it can't have taken place
-   * there and have had its result, several if a key may or may not have expired, and {@code before}
-   * itself, the same array, if it changed nothing and told nothing new.
+   * Returns the possible states after {@code task}. There are none if its result is impossible in
+   * {@code before}, and several if a key may or may not have expired. It returns the array {@code
+   * before} itself if the task changed nothing and revealed nothing new.
    */
   List<KeyState[]> step(KeyState[] before, Task task) {
     KeyState[] now = before;
@@ -168,7 +168,7 @@ final class GroupModel {
     return false;
   }
 
-  /** Which of the keys had expired is not asked: a count says too little of it to be held to it. */
+  /** Does not decide which keys had expired, because a count reveals too little about that. */
   private static boolean populated(KeyState[] state, CallPart.Population population, Task task) {
     long most = 0;
     long least = 0;

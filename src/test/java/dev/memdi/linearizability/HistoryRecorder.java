@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Writes down what clients ask and are told. Call {@link #invoked} before the request is sent and
- * {@link #completed} after its answer arrived: an interval recorded too wide only makes the checker
- * milder, one recorded too narrow makes it accuse the innocent.
+ * Records the requests and responses of clients. Call {@link #invoked} before a request is sent,
+ * and {@link #completed} after its response has arrived. An interval that is too wide only weakens
+ * the check, but one that is too narrow causes false violations.
  */
 public interface HistoryRecorder {
   /** A recorder for one thread, such as the simulator's. */

@@ -7,11 +7,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The groups of keys that tasks tie together, by union-find. A history is linearizable if and only
- * if each group's part of it is (locality: Herlihy and Wing, theorem 1; for the search it is the
- * P-compositionality of Horn and Kroening, "Faster linearizability checking via
- * P-compositionality", 2015), and the work grows much faster than the number of tasks that are
- * judged at once.
+ * Groups the keys that tasks use together, by union-find. A history is linearizable if and only if
+ * each group's part of it is. Checking groups separately pays, because the work grows much faster
+ * than the number of tasks.
+ *
+ * <p>This is locality (Herlihy and Wing, theorem 1), and for the search P-compositionality (Horn
+ * and Kroening, "Faster linearizability checking via P-compositionality", 2015).
  */
 final class KeyGroups {
   private final int[] parents;

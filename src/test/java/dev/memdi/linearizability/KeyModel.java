@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequential specification of one key: what each part of a task does to it, if what the client
- * was told allows that.
+ * The sequential specification of one key: the effect of each part of a task, if the client's
+ * result allows it.
  *
- * <p>Where a result shows the revision of a key of which it was not known, the key has it from then
- * on; every change gives its key a larger one than all changes before.
+ * <p>When a result reveals a revision that was unknown, the key has it from then on. Every change
+ * gives its key a larger revision than all earlier changes.
  */
 final class KeyModel {
   private final CheckerRules rules;
@@ -28,8 +28,9 @@ final class KeyModel {
   }
 
   /**
-   * The key after {@code part}, or null if this can't have been; the same object if nothing changed
-   * and nothing new was told. {@code again} says that the task has changed the key before.
+   * Returns the key after {@code part}, or null if that is impossible. Returns the same object if
+   * nothing changed and nothing new was revealed. {@code again} is true if the task has already
+   * changed the key.
    */
   @Nullable KeyState after(CallPart part, KeyState key, Task task, boolean again) {
     return switch (part) {

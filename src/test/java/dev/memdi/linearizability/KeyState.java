@@ -23,9 +23,7 @@ record KeyState(@Nullable Bytes value, long revision, boolean exact, @Nullable L
     return value != null;
   }
 
-  /**
-   * All but a lower bound of the revision: states alike in this differ only in how much they allow.
-   */
+  /** Whether two states are equal except for the lower bound of their revision. */
   boolean alike(KeyState other) {
     return this == other
         || (exact == other.exact

@@ -5,7 +5,9 @@ package dev.memdi.linearizability;
  * invocation and its completion, and clocks drift. In between, a key may be seen or not.
  */
 record Lifetime(long earliest, long latest) {
-  /** Of a write stamped in {@code from..until} to live for {@code nanos}. */
+  /**
+   * Returns the lifetime of a write with a TTL of {@code nanos}, stamped in {@code from..until}.
+   */
   static Lifetime of(long from, long until, long nanos, CheckerRules rules) {
     long slack = rules.slackOf(nanos);
     return new Lifetime(plus(from, nanos - slack), plus(until, nanos + slack));
@@ -22,7 +24,8 @@ record Lifetime(long earliest, long latest) {
   }
 
   /**
-   * Can a key have been said, in {@code from..until}, to have {@code remaining} nanoseconds left?
+   * Whether a read in {@code from..until} can have reported {@code remaining} nanoseconds as the
+   * TTL.
    */
   boolean mayRemain(long remaining, long from, long until, CheckerRules rules) {
     long slack = rules.slackOf(remaining);

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shard that does one operation after the other, each in no time: what the checker's model
- * stands for, written a second time and in another way, to be compared with it.
+ * A sequential shard whose operations take no time. It is an independent second implementation of
+ * the checker's model, so that the two can be compared.
  */
 public final class PlainStore {
   private TreeMap<Key, Entry> entries = new TreeMap<>();

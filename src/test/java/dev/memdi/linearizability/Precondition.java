@@ -63,7 +63,8 @@ record Precondition(Presence presence, @Nullable Bytes value, long revision) {
   }
 
   /**
-   * Of parts on one key: the first that wants anything speaks for them until one changes the key.
+   * Returns the first precondition among the parts on one key, up to the first part that changes
+   * it.
    */
   static Precondition of(List<CallPart> parts) {
     for (CallPart part : parts) {

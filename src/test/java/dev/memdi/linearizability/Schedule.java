@@ -39,7 +39,7 @@ final class Schedule {
 
   final int words;
 
-  /** For each event, the slots of pending tasks that do nothing but see. */
+  /** For each event, the slots of the pending tasks that only read. */
   private final long[][] observers;
 
   /** For each key, where required tasks with a revision begin, and the lowest from there on. */

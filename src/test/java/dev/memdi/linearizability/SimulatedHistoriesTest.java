@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** No good history is ever rejected, or left undecided. */
+/** A valid history is never rejected or left undecided. */
 class SimulatedHistoriesTest {
   private static final int SEEDS = TestProfile.count(2, 25);
 

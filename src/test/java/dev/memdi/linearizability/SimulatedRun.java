@@ -137,7 +137,7 @@ final class SimulatedRun {
     }
   }
 
-  /** The client hears nothing, or that nothing is known; the write happens some time, or never. */
+  /** Gives the client no response, or an unknown outcome. The write happens later, or never. */
   private void giveUp(int client, long call, Operation operation) {
     Map<Integer, Operation> parts = parts(operation);
     if (random.nextBoolean()) {
@@ -247,7 +247,7 @@ final class SimulatedRun {
     }
   }
 
-  /** One result from those of the shards. */
+  /** Merges the results of the shards into one. */
   private Object join(Operation operation, Map<Integer, Object> results) {
     var shardOf = workload.rules().shardOf();
     Optional<Object> refusal =
@@ -338,7 +338,7 @@ final class SimulatedRun {
     };
   }
 
-  /** All keys in the shard of one. */
+  /** Returns all keys in the same shard as {@code key}. */
   private List<Key> beside(Key key) {
     var shardOf = workload.rules().shardOf();
     return IntStream.range(0, workload.keys())

@@ -24,7 +24,10 @@ final class StaleReads {
   private final boolean revisions;
   private final Map<Key, List<Made>> made = new HashMap<>();
 
-  /** A change of a key: the values that it may have left there, and its result if it was told. */
+  /**
+   * A change of a key, with the values that it may have written, and its result if it had a
+   * response.
+   */
   private record Made(int began, Predicate<Bytes> values, @Nullable Result result) {}
 
   private StaleReads(CheckerRules rules) {

@@ -207,7 +207,7 @@ final class Task {
             .allMatch(part -> !(part instanceof CallPart.Change change) || how.test(change));
   }
 
-  /** A change that was told its result knows the value before it. */
+  /** A change with a known result determines the value before it. */
   private static boolean carriesValue(CallPart.Change part) {
     return part.result() == null
         && (part.change() instanceof Operation.Increment

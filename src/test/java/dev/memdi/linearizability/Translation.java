@@ -217,7 +217,7 @@ final class Translation {
     return parts;
   }
 
-  /** Shards are looked at one after the other, so a number over several of them says little. */
+  /** Shards are read one after the other, so a count over several of them proves little. */
   private void population(List<CallPart> parts, List<Integer> keys, long least, long most) {
     if (keys.stream().mapToInt(universe::shard).distinct().count() == 1
         && keys.size() <= rules.widestRead()) {

@@ -24,7 +24,7 @@ public sealed interface Verdict {
     }
   }
 
-  /** For tests: returns the statistics, or fails with all there is to say. */
+  /** Returns the statistics, or fails the test with the full explanation. */
   default Statistics orFail() {
     return switch (this) {
       case Ok ok -> ok.statistics();

@@ -187,7 +187,7 @@ final class Balancers {
     if (changed.isEmpty()) {
       coverage.count("plan refused");
     } else if (!changed.get().assignments().equals(catalog.assignments())) {
-      coverage.count("seats planned");
+      coverage.count("assignments planned");
       cluster.seat(changed.get().assignments());
     }
     catalog = changed.orElse(catalog);

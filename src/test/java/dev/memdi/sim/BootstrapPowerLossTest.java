@@ -82,7 +82,7 @@ class BootstrapPowerLossTest {
   void rollbackOfABootstrapAfterAVoteIsCaught() {
     Bug bug =
         Bug.of(
-            "takes its birth back although it has voted",
+            "rolls back its bootstrap although it has voted",
             new SafetyRules() {
               @Override
               public boolean mayRollBackBootstrap(DurableState state) {

@@ -21,8 +21,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Bugs that replicated stores really had, each as one rule broken. Every one must be caught. Those
- * that need a rarer {@link ScriptedRun} than random faults are with the tests of these.
+ * Bugs that replicated stores really had, each as one broken rule. Every one must be caught. Bugs
+ * that need a {@link ScriptedRun} are in the test of that scenario.
  */
 final class Bugs {
   private Bugs() {}
@@ -39,7 +39,7 @@ final class Bugs {
               }
             }),
         Bug.of(
-            "tells of its vote before the vote is durable",
+            "sends its vote before the vote is durable",
             new SafetyRules() {
               @Override
               public boolean mustWait(Effect effect) {
@@ -47,7 +47,7 @@ final class Bugs {
               }
             }),
         Bug.of(
-            "does not write its vote down",
+            "does not persist its vote",
             new SafetyRules() {
               @Override
               public boolean mustPersist(DurableChange change) {
@@ -63,7 +63,7 @@ final class Bugs {
               }
             }),
         Bug.of(
-            "does not write down that entries were replaced",
+            "does not persist that entries were replaced",
             new SafetyRules() {
               @Override
               public boolean mustPersist(DurableChange change) {
@@ -137,7 +137,7 @@ final class Bugs {
               }
             }),
         Bug.of(
-            "removes entries that agree",
+            "truncates entries that match the leader's",
             new SafetyRules() {
               @Override
               public boolean contradicts(Log log, Entry entry) {
@@ -162,7 +162,7 @@ final class Bugs {
               }
             }),
         Bug.of(
-            "counts its lease longer than its voters refuse",
+            "trusts its lease for longer than its voters withhold their votes",
             new SafetyRules() {
               @Override
               public boolean holdsLease(
@@ -177,7 +177,7 @@ final class Bugs {
   private static List<Bug> ofReads() {
     return List.of(
         Bug.of(
-            "answers reads as a leader without asking whether it still is one",
+            "answers reads without confirming that it is still the leader",
             new SafetyRules() {
               @Override
               public boolean isConfirmed(long requestedAt, long majorityConfirmedAt) {
@@ -193,7 +193,7 @@ final class Bugs {
               }
             }),
         new Bug(
-            "shows its table late, and does not compare it with what is committed",
+            "serves direct reads from a table that lags behind the commit index",
             new SafetyRules() {
               @Override
               public boolean mayReadDirectly(long appliedIndex, long commit, boolean holdsLease) {
@@ -222,14 +222,14 @@ final class Bugs {
               }
             }),
         new Bug(
-            "comes back blank under its old identity",
+            "rejoins empty under its old identity",
             SafetyRules.RAFT,
             StoreRules.SOUND,
             RemovedWriteRules.SOUND,
             Edge.SOUND,
             true),
         Bug.of(
-            "does not note what it takes out of its log",
+            "does not record the writes that it removes from its log",
             new RemovedWriteRules() {
               @Override
               public boolean notesRemoved() {
@@ -237,7 +237,7 @@ final class Bugs {
               }
             }),
         Bug.of(
-            "calls a write lost that was sent again and done",
+            "reports a write as lost that was retried and done",
             new RemovedWriteRules() {
               @Override
               public boolean isSaved(boolean committedElsewhere) {
@@ -257,7 +257,7 @@ final class Bugs {
               }
             }),
         Bug.of(
-            "numbers a write anew that a client sends again through another node",
+            "renumbers a write that a client retries through another node",
             (router, request, whenDone) ->
                 router.submit(
                     new Request(
@@ -288,7 +288,7 @@ final class Bugs {
               }
             }),
         Bug.of(
-            "cuts times to live short",
+            "expires keys too early",
             new StoreRules() {
               @Override
               public long deadline(long stampMillis, long ttlMillis) {

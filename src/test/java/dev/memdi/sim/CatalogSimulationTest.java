@@ -62,7 +62,7 @@ class CatalogSimulationTest {
       world.network().heal();
 
       assertThat(world.runUntil(() -> isRight(cluster), WITHIN))
-          .as("%s%n%s%norders %s", cachedCatalogs(cluster), cluster.describe(), commands.keySet())
+          .as("%s%n%s%ncommands %s", cachedCatalogs(cluster), cluster.describe(), commands.keySet())
           .isTrue();
     }
   }

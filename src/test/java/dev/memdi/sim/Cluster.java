@@ -287,7 +287,10 @@ final class Cluster {
     spread();
   }
 
-  /** A process died: the others hear of it sooner or later, and perhaps at once that it hung up. */
+  /**
+   * Handles a crash. The other nodes may see the connection close at once, and learn of the crash
+   * later.
+   */
   private void died(Life life) {
     lives.remove(life.machine().name());
     mourners.forEach(mourner -> mourner.accept(life));
@@ -399,7 +402,7 @@ final class Cluster {
     return names;
   }
 
-  /** How far a shard has come for certain. */
+  /** Returns the number of committed entries of a shard. */
   long committed(int shard) {
     return watchers.committedCount(shard);
   }
@@ -447,7 +450,7 @@ final class Cluster {
         });
   }
 
-  /** Tells whenever a life has ended. */
+  /** Registers a listener for the end of any process. */
   void onDeath(Consumer<Life> mourner) {
     mourners.add(mourner);
   }
@@ -464,7 +467,7 @@ final class Cluster {
     return settings;
   }
 
-  /** How many there are in all keyspaces. */
+  /** Returns the number of shards in all keyspaces. */
   int shards() {
     return settings.cluster().keyspaces().shards();
   }
@@ -537,7 +540,10 @@ final class Cluster {
     return leaderOf(shard).isPresent(); // without a leader, the membership is unknown
   }
 
-  /** As every replica sees the members, a majority of voters has all that it acknowledged. */
+  /**
+   * Whether, in every replica's configuration, a majority of the voters has all entries that it
+   * acknowledged.
+   */
   private boolean othersRemember(int shard, SimNode without) {
     TreeSet<NodeId> remembering = new TreeSet<>();
     for (Invariant.Replica replica : watchers.of(shard)) {
@@ -587,7 +593,10 @@ final class Cluster {
     later(life, soon(200), new NodeGuardian.Settle(settled));
   }
 
-  /** Also if a learner is made a voter, be it before its leader knows of its death. */
+  /**
+   * Whether a majority remains, even if the leader promotes a learner before it learns of the
+   * crash.
+   */
   private boolean survives(int shard, Configuration configuration, SimNode without) {
     return hasMajority(shard, configuration, without)
         && configuration.members().stream()
@@ -623,7 +632,7 @@ final class Cluster {
     return true;
   }
 
-  /** How the replicas stand, a line for each. */
+  /** Describes the state of each replica in a line. */
   String describe() {
     StringBuilder lines = new StringBuilder();
     for (int shard = 0; shard < shards(); shard++) {

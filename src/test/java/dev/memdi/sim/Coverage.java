@@ -21,8 +21,8 @@ final class Coverage {
   void stepped(RaftCore before, Input input, StepResult step) {
     for (Effect effect : step.now()) {
       switch (effect) {
-        case Effect.BecameLeader _ -> count("took office");
-        case Effect.SteppedDown _ -> count("left office");
+        case Effect.BecameLeader _ -> count("became leader");
+        case Effect.SteppedDown _ -> count("stepped down");
         case Effect.DropReads drop -> count("reads dropped");
         case Effect.TakeSnapshot capture -> count("snapshot captured");
         case Effect.Reconfigured changed -> count("members changed");

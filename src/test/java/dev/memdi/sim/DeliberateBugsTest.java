@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The test of the checks: memdi with one rule broken does not pass. Each bug is one that a
- * replicated store really had; {@code docs/internals/verification.md} says which.
+ * Tests the checks: memdi with one broken rule must fail them. Each bug is one that a replicated
+ * store really had; {@code docs/internals/verification.md} names the sources.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class DeliberateBugsTest {
@@ -26,32 +26,32 @@ class DeliberateBugsTest {
   private static final String CAUGHT =
       """
       acknowledges before the quorum | CommittedIsHeld | 1
-      removes entries that agree | is told to replace committed index | 1
+      truncates entries that match the leader's | is told to replace committed index | 1
       votes although it has just answered a leader with a lease | LeasesNeverOverlap | 0
       trusts its lease while leadership is transferred | LeasesNeverOverlap | 4
-      counts its lease longer than its voters refuse | LeasesNeverOverlap | 37
-      answers reads as a leader without asking whether it still is one | Linearizability | 5
+      trusts its lease for longer than its voters withhold their votes | LeasesNeverOverlap | 37
+      answers reads without confirming that it is still the leader | Linearizability | 5
       answers reads before the term's first commit | Linearizability | 82
-      shows its table late, and does not compare it with what is committed | Linearizability | 1
+      serves direct reads from a table that lags behind the commit index | Linearizability | 1
       leaves the members out of snapshots | MembersAgree | 1
-      comes back blank under its old identity | NoIdentityTwice | 1
-      does not note what it takes out of its log | LostWritesAreReported | 6
-      calls a write lost that was sent again and done | LostWritesAreReported | 5
+      rejoins empty under its old identity | NoIdentityTwice | 1
+      does not record the writes that it removes from its log | LostWritesAreReported | 6
+      reports a write as lost that was retried and done | LostWritesAreReported | 5
       does a repeated operation twice | Linearizability | 1
-      numbers a write anew that a client sends again through another node | Linearizability | 1
+      renumbers a write that a client retries through another node | Linearizability | 1
       leaves kept outcomes out of snapshots | AppliedPrefixesAgree | 2
       forgets outcomes that are still waited for | Linearizability | 0
-      cuts times to live short | Linearizability | 2
+      expires keys too early | Linearizability | 2
       does half of a batch | Linearizability | 4
-      lets others between the steps of one write | Linearizability | 1
-      does steps although what they watch has changed | Linearizability | 1
+      runs other writes between the steps of one write | Linearizability | 1
+      runs steps although a watched key has changed | Linearizability | 1
       does repeated steps twice | Linearizability | 0
       does half of a batch among its steps | Linearizability | 1
       answers reads while it replays its log | Linearizability | 3
-      tells of its vote before the vote is durable | NoIdentityTwice | 4
-      does not write its vote down | NoIdentityTwice | 1
+      sends its vote before the vote is durable | NoIdentityTwice | 4
+      does not persist its vote | NoIdentityTwice | 1
       acknowledges entries before they are on its disk | CommittedNeverLost | 15
-      does not write down that entries were replaced | the cluster does not recover | 11
+      does not persist that entries were replaced | the cluster does not recover | 11
       keeps a snapshot without its term and its vote | NoIdentityTwice | 1
       keeps a snapshot without its members | the cluster does not recover | 1
       votes although it may have forgotten what it acknowledged | NoVoteAfterAmnesia | 3

@@ -111,7 +111,7 @@ final class FieldWriters {
         outcome -> note(name, outcome, Field.GONE));
   }
 
-  /** Each write changes its field, for no other one has the same at that time. */
+  /** Records the new state of a field. No concurrent write uses the same field. */
   private void note(Bytes name, Outcome outcome, Field now) {
     if (outcome instanceof Outcome.Done(Result.Many(List<Result> results), _)) {
       assertThat(results).as("of %s", name).containsExactly(new Result.Counted(1));

@@ -13,8 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A leader that is cut off takes in more than the others commit without it under the next one; then
- * that one is cut off, and of the other two the one knows more entries, and the other later ones.
+ * An isolated leader appends more entries than its successor commits. Then the successor is
+ * isolated. Of the two remaining nodes, one has the longer log, and the other has entries of a
+ * later term.
  */
 class LongerLogOfAnEarlierTermTest {
   private static final Scenario SCENARIO =
@@ -31,7 +32,10 @@ class LongerLogOfAnEarlierTermTest {
             }
           });
 
-  /** As beside a node of release 0.1.0. If terms skip indices, the later log is the longer one. */
+  /**
+   * Skips no indices, as in a cluster with a node of release 0.1.0. With skips, the later log is
+   * always the longer one.
+   */
   private static class CountsOn implements SafetyRules {
     @Override
     public long termSkipsTo(long floor, long lastIndex, long silentMillis, boolean lossy) {

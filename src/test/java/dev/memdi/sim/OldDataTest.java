@@ -12,9 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A node is away for so long that the others no longer have the entries that it lacks, only
- * snapshots. It comes back with its old data when the others have just stopped, and one of them
- * follows. Together they are a majority, and either may ask for votes first.
+ * A node is down for so long that the others have compacted the entries that it lacks. It returns
+ * with its old data just after the others have stopped, and one of them returns too. Together they
+ * are a majority, and either may ask for votes first.
  */
 class OldDataTest {
   private static final Scenario SCENARIO =

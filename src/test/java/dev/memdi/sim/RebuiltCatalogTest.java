@@ -119,7 +119,7 @@ class RebuiltCatalogTest {
       look();
       await("the catalog is known", () -> cluster.lives().size() == 5 && allKnow(""));
       record("before");
-      await("the order is known", () -> allKnow("before"));
+      await("the command is known", () -> allKnow("before"));
 
       lost = cluster.voters(Keyspaces.SYSTEM_SHARD).stream().limit(2).map(world::node).toList();
       for (SimNode machine : lost) {
@@ -170,7 +170,7 @@ class RebuiltCatalogTest {
       world.run(Duration.ofSeconds(10));
       await("all still follow", () -> cluster.lives().size() == 5 && allKnow("after"));
       record("last");
-      await("the last order is known", () -> allKnow("last"));
+      await("the last command is known", () -> allKnow("last"));
     }
 
     private void await(String what, BooleanSupplier condition) {
@@ -202,7 +202,7 @@ class RebuiltCatalogTest {
             .orElseThrow()
             .generations()
             .tell(new Generations.Rebuild(verdict -> answer.set(Optional.of(verdict))));
-        await("the order to rebuild is answered", () -> answer.get().isPresent());
+        await("the command to rebuild is answered", () -> answer.get().isPresent());
         refusals.add(answer.get().toString());
       }
       assertThat(answer.get().orElseThrow())

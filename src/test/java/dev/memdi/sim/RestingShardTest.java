@@ -17,7 +17,7 @@ class RestingShardTest {
   private static final Scenario SCENARIO = Scenario.fiveVoters().ofOneShard().withoutClients();
   private static final Duration RESTED = Duration.ofSeconds(20);
 
-  /** The simulation tells nodes everything again every 2 seconds; real ones hear it once. */
+  /** The simulator resends its state every 2 seconds, while real nodes get it only once. */
   private static final Duration BEFORE_REMINDED = Duration.ofSeconds(1);
 
   @ParameterizedTest(name = "seed {0}")

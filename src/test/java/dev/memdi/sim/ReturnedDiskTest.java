@@ -62,7 +62,7 @@ class ReturnedDiskTest {
         () -> it.cluster.isWhole(3) && !has(it, node, lost) && !has(it, node, second));
   }
 
-  /** A leader that has slept since before a voter joined hears that voter first. */
+  /** A leader was paused since before a voter joined, and that voter's message reaches it first. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void deposedLeaderDismissesNobody(long seed) {

@@ -53,7 +53,7 @@ record Scenario(
     return new Scenario(nodes, replicas, 1, clients, trouble, durability, beside, bug);
   }
 
-  /** With a log on each node's disk, which fails as well. */
+  /** Returns this scenario with a log on each node's disk, and with disk faults. */
   Scenario onDisk() {
     return with(Durability.SYNC);
   }
@@ -67,7 +67,9 @@ record Scenario(
     return new Scenario(nodes, replicas, shards, clients, trouble, other, beside, bug);
   }
 
-  /** With a second keyspace in the same nodes, and in their journals if it has a log. */
+  /**
+   * Returns this scenario with a second keyspace on the same nodes, which shares their journals.
+   */
   Scenario beside(Durability other) {
     return new Scenario(
         nodes, replicas, shards, clients, trouble, durability, Optional.of(other), bug);

@@ -33,7 +33,7 @@ final class ScriptedRun {
     this.voters = Math.min(scenario.nodes(), scenario.replicas());
   }
 
-  /** How it goes. It leaves all nodes up and all connections whole. */
+  /** One round of faults. It must leave all nodes running and all connections healed. */
   interface Script {
     void run(ScriptedRun scripted);
   }
@@ -42,7 +42,9 @@ final class ScriptedRun {
     return Seeds.fixed(1, 5);
   }
 
-  /** Throws what is broken; else tells how far shard 0 has come by the end. */
+  /**
+   * Runs the script, and throws any violation. Returns the number of committed entries of shard 0.
+   */
   static long run(Scenario scenario, long seed, Script script) {
     try (World world = new World(seed, RunTrace.ofHash())) {
       Coverage coverage = new Coverage();

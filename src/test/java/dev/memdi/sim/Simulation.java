@@ -81,7 +81,9 @@ final class Simulation implements AutoCloseable {
     this(seed, scenario, trace, Optional.empty());
   }
 
-  /** An operator also starts nodes with wrong directories, which they judge by these rules. */
+  /**
+   * Adds an operator who starts nodes with wrong directories. The nodes check them by these rules.
+   */
   static Simulation withMixedUpDisks(long seed, Scenario scenario, AdmissionRules rules) {
     return new Simulation(
         seed, scenario, RunTrace.ofHash(), Optional.of(new Directories(rules, 0)));
@@ -115,7 +117,7 @@ final class Simulation implements AutoCloseable {
 
   Report run() {
     cluster.remind();
-    await(() -> cluster.isWhole(voters()), BOOTSTRAP_WITHIN, "the shards are not born");
+    await(() -> cluster.isWhole(voters()), BOOTSTRAP_WITHIN, "the shards do not bootstrap");
     Workload workload = new Workload(world, cluster, scenario, recorder, coverage);
     fieldWriters.ifPresent(FieldWriters::play);
     FaultPlan plan =
@@ -182,7 +184,7 @@ final class Simulation implements AutoCloseable {
         workload.unknown());
   }
 
-  /** A log that fails begins anew with what is on disk: as good as a crash. */
+  /** A failed log restarts from its disk, which is equivalent to a crash. */
   private DiskFaultPlan diskFaults() {
     DiskFaultPlan all = DiskFaultPlan.of(scenario.trouble());
     return scenario.has(Durability.ASYNC)
@@ -200,7 +202,7 @@ final class Simulation implements AutoCloseable {
             cluster.stop(
                 node,
                 () -> {
-                  coverage.count("orderly stop");
+                  coverage.count("graceful stop");
                   world.schedule(
                       Duration.ofMillis(50 + world.random().nextInt(1_000)),
                       () -> {
@@ -248,7 +250,7 @@ final class Simulation implements AutoCloseable {
     }
   }
 
-  /** Transfers of leadership and false alarms, while everything else goes on. */
+  /** Injects leadership transfers and false alarms, in addition to the other faults. */
   private void disturbLeadership() {
     world.schedule(
         Duration.ofMillis(200 + world.random().nextInt(2500)),
@@ -283,10 +285,7 @@ final class Simulation implements AutoCloseable {
         .tell(new Replicator.TransferLeadership(target));
   }
 
-  /**
-   * One client reads all that there is: what was acknowledged and lost is missed here at the
-   * latest.
-   */
+  /** Reads every key, so that the history shows any acknowledged write that was lost. */
   private void readEverything(Workload workload) {
     List<Operation> reads = workload.finalReads();
     List<Outcome> answers = new ArrayList<>();
@@ -312,7 +311,7 @@ final class Simulation implements AutoCloseable {
     }
   }
 
-  /** No keyspace has another's keys: those of the workload lie in one each. */
+  /** Checks that no keyspace has a key of another one. */
   private void findNothingElsewhere(Workload workload) {
     Cluster.Life life = cluster.lives().iterator().next();
     List<Outcome> answers = new ArrayList<>();

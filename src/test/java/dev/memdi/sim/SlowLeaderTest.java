@@ -16,7 +16,7 @@ class SlowLeaderTest {
   private static final Duration BETWEEN = Duration.ofSeconds(6);
   private static final Duration PAUSE = Duration.ofMillis(2_500);
 
-  /** By then it is given another chance. */
+  /** The time after which the node may lead again. */
   private static final Duration CALM = Duration.ofMinutes(4);
 
   @ParameterizedTest(name = "seed {0}")

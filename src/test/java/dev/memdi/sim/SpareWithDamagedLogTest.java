@@ -32,7 +32,7 @@ class SpareWithDamagedLogTest {
       SimNode late = world.node("n1");
       late.kill();
       cluster.remind();
-      await(world, () -> cluster.isWhole(scenario.replicas()), "born");
+      await(world, () -> cluster.isWhole(scenario.replicas()), "the bootstrap");
       cluster.start(late);
       SimNode node = world.node(damaged);
       restart(world, cluster, node);

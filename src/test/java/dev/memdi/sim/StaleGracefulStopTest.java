@@ -26,7 +26,7 @@ class StaleGracefulStopTest {
 
   private static final Bug TRUSTS_ANY_STOP =
       Bug.of(
-          "takes an orderly stop of long ago for its last one",
+          "mistakes an earlier graceful stop for its last stop",
           new SafetyRules() {
             @Override
             public boolean mustPersist(DurableChange change) {

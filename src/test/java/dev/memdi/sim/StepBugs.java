@@ -17,9 +17,9 @@ final class StepBugs {
 
   static List<Bug> all() {
     return List.of(
-        Bug.of("lets others between the steps of one write", StepBugs::takenApart),
+        Bug.of("runs other writes between the steps of one write", StepBugs::takenApart),
         Bug.of(
-            "does steps although what they watch has changed",
+            "runs steps although a watched key has changed",
             new StoreRules() {
               @Override
               public boolean holdsStepsToChecks() {

@@ -17,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Two of five voters are invited, and the invitations are late. Meanwhile a third one is cut off,
- * and the two are removed. Then their invitations arrive, and they hear the third one, which still
- * takes them for the voters that they were. If they did as well, the three would be a majority.
+ * Two of five voters get their invitations late. Meanwhile a third voter is isolated, and the two
+ * are removed. Then their invitations arrive, and the third voter still treats them as members. If
+ * they accepted that, the three would be a majority.
  */
 class VoterThatWasAwayTest {
   private static final Scenario SCENARIO = Scenario.fiveVoters().ofOneShard().withoutClients();
@@ -31,7 +31,7 @@ class VoterThatWasAwayTest {
 
   private static final Bug REVIVES_THE_REMOVED =
       Bug.of(
-          "takes messages to the replica that was removed before it",
+          "accepts messages for its removed predecessor",
           new SafetyRules() {
             @Override
             public boolean isMeantFor(NodeId to, NodeId self) {

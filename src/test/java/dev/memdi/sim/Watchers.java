@@ -194,7 +194,7 @@ final class Watchers implements Invariant.Replicas {
     replicas.keySet().removeIf(place -> place.node().equals(node));
   }
 
-  /** All nodes have gone back to an earlier state on purpose, which breaks every invariant. */
+  /** Stops all checks, because the nodes were restored to an earlier state on purpose. */
   void stopWatching() {
     isWatching = false;
   }

@@ -118,7 +118,7 @@ final class Workload {
     return Duration.ofMillis(random.nextInt(60));
   }
 
-  /** Asks one node, and goes on once when it has answered or died. */
+  /** Sends a request to one node, and continues exactly once: after its response, or its crash. */
   void submit(Cluster.Life life, int process, Request request, Consumer<Outcome> then) {
     Call call = new Call(Optional.of(life), recorder.invoked(process, request), request, then);
     open.add(call);

@@ -35,7 +35,7 @@ class PlantedBugSearchTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"CommittedIsHeld: 7", "the shards are not born"})
+  @ValueSource(strings = {"CommittedIsHeld: 7", "the shards do not bootstrap"})
   void otherFailureDoesNotCount(String message) {
     assertThatThrownBy(() ->
             BUG.assertCaught(

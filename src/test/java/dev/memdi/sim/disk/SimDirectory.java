@@ -36,7 +36,7 @@ final class SimDirectory {
     return List.copyOf(now.keySet());
   }
 
-  /** Each once, whatever number of names it has. */
+  /** Returns each file once, even if it has several names. */
   List<Sectors> files() {
     return now.values().stream().distinct().toList();
   }

@@ -19,7 +19,7 @@ public final class SimDisk {
   private @Nullable OpenDisk opened;
   private long moment;
 
-  /** One without troubles and without delays; what happens in a crash follows from the random. */
+  /** Creates a disk without faults or delays. {@code random} decides the effect of a crash. */
   public SimDisk(RandomGenerator random) {
     this("simulated", random, new ActiveDiskFaults());
   }
@@ -60,7 +60,7 @@ public final class SimDisk {
     names.files().forEach(file -> file.crash(survival, random));
   }
 
-  /** The process ends, and the operating system goes on: nothing is lost. */
+  /** Ends the process without a power failure, so nothing is lost. */
   public void release() {
     opened = null;
   }
@@ -83,7 +83,7 @@ public final class SimDisk {
     return names.all();
   }
 
-  /** All of a file, as it is read now. */
+  /** Returns the current content of a file. */
   public byte[] content(String name) {
     ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(size(name)));
     file(name).read(content, 0);

@@ -5,7 +5,7 @@ package dev.memdi.sim.engine;
  * a run without disks, or with them, draws the same faults of processes and network from one seed.
  */
 public enum DiskFaultKind {
-  /** The node's disks have no room left. Degree: but for so many bytes. */
+  /** The node's disks are full. The degree is the number of bytes that stay free. */
   DISK_FULL,
   /** Fsyncs on the node's disks are slow. The degree is the longest delay in seconds. */
   DISK_SLOW,

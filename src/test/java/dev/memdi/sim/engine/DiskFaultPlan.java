@@ -30,7 +30,10 @@ public record DiskFaultPlan(
     kinds = Collections.unmodifiableSet(kinds.isEmpty() ? kinds : EnumSet.copyOf(kinds));
   }
 
-  /** All kinds that can be healed, one in a second or two, most lasting less than that. */
+  /**
+   * Returns a plan with all kinds that can be healed. A fault begins every second or two, and most
+   * are shorter than that.
+   */
   public static DiskFaultPlan of(Duration length) {
     return new DiskFaultPlan(
         length,

@@ -68,7 +68,9 @@ public final class DiskNemesis {
     return player.skipped();
   }
 
-  /** Does it, and says how to undo it; null when it can't be done. */
+  /**
+   * Injects the fault. Returns the action that heals it, or null if the fault is impossible now.
+   */
   private @Nullable Runnable inflict(DiskFault fault) {
     if (fault.kind() == DiskFaultKind.POWER_LOSS_EVERYWHERE) {
       return mayAllLosePower ? powerLoss(world.nodes()) : null;

@@ -39,7 +39,7 @@ final class Endpoint {
     return wire.seal(message, serialization(), frameSize);
   }
 
-  /** How the others know a sender; null for none, which is the rule with typed actors. */
+  /** Returns the sender's path, or null if there is no sender, as is usual with typed actors. */
   @Nullable String pathOf(@Nullable ActorRef sender) {
     return sender == null || sender == system.deadLetters()
         ? null
@@ -85,7 +85,7 @@ final class Endpoint {
     return (InternalActorRef) system.provider().resolveActorRef(path.toSerializationFormat());
   }
 
-  /** Not before the actor system has started so far. */
+  /** Resolved lazily, because it is not available early in the actor system's start. */
   private Serialization serialization() {
     if (serialization == null) {
       serialization = SerializationExtension.get(system);

@@ -12,15 +12,15 @@ public enum FaultKind {
   CLOCK_RATE,
   /** The node's time of day jumps. Degree: by how many seconds. */
   CLOCK_STEP,
-  /** Some nodes and the others don't reach each other. */
+  /** A network partition between some nodes and the rest. */
   SPLIT,
   /** The first node does not reach the second one, which reaches it. */
   ONE_WAY_CUT,
   /** The node reaches no other, and no other reaches it. */
   ISOLATED,
-  /** The node hears of no other, but is heard. */
+  /** The node receives no messages, but can send. */
   DEAF,
-  /** The node hears the others, but is not heard. */
+  /** The node receives messages, but can't send. */
   MUTE,
   /** Messages get lost everywhere. Degree: the chance. */
   LOSS,

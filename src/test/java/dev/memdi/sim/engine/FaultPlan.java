@@ -32,7 +32,10 @@ public record FaultPlan(
     kinds = Collections.unmodifiableSet(kinds.isEmpty() ? kinds : EnumSet.copyOf(kinds));
   }
 
-  /** All kinds, some in a second, most lasting less than that, and clocks off by 1 in 100. */
+  /**
+   * Returns a plan with all kinds, several faults a second, and clock drift of 1 %. Most faults
+   * last less than a second.
+   */
   public static FaultPlan of(Duration length) {
     return new FaultPlan(
         length,

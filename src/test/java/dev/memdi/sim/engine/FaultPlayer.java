@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class FaultPlayer<K extends Enum<K>, F extends TimedFault<K>> {
   /** Does what a fault says. */
   interface Inflictor<F> {
-    /** Says how to undo it; null when it can't be done. */
+    /** Returns the action that heals the fault, or null if the fault is impossible now. */
     @Nullable Runnable inflict(F fault);
   }
 
@@ -25,7 +25,7 @@ final class FaultPlayer<K extends Enum<K>, F extends TimedFault<K>> {
   private final Map<K, Integer> counts;
   private Supplier<Optional<SimNode>> target = Optional::empty;
 
-  /** How to undo each fault that lasts. */
+  /** The actions that heal the active faults. */
   private final List<Runnable> active = new ArrayList<>();
 
   private int skipped;
@@ -46,7 +46,7 @@ final class FaultPlayer<K extends Enum<K>, F extends TimedFault<K>> {
     return name.equals(Fault.TARGET) ? target.get() : Optional.of(world.node(name));
   }
 
-  /** From now on; when it is over, everything is healed, whatever still lasts. */
+  /** Starts the script now. At its end, all remaining faults are healed. */
   void play(Duration length, List<F> faults) {
     int playing = ++script;
     for (F fault : faults) {
@@ -67,7 +67,7 @@ final class FaultPlayer<K extends Enum<K>, F extends TimedFault<K>> {
         });
   }
 
-  /** At once, and ends the script. */
+  /** Heals all faults now, and ends the script. */
   void heal() {
     script++;
     List.copyOf(active).forEach(this::end);

@@ -76,7 +76,7 @@ public record FaultScript(Duration length, List<Fault> faults) {
           : nodes.get(random.nextInt(nodes.size()));
     }
 
-    /** In this order or in the other one, so that the target is sometimes the one not reached. */
+    /** Returns two nodes in random order, so that the target is sometimes the unreachable one. */
     private List<String> oneAndAnother() {
       List<String> any = shuffled();
       String other = any.getFirst();

@@ -77,7 +77,7 @@ final class HomeThread {
     return false;
   }
 
-  /** For what has to give its caller an answer. */
+  /** Guards work that must return a result to its caller. */
   void guard(String work) {
     if (!admits(work)) {
       throw new IllegalStateException(work + " came from a foreign thread");

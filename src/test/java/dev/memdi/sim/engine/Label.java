@@ -24,7 +24,7 @@ record Label(String name, int hash) {
     return object == null ? NONE : LABELS.get(object.getClass());
   }
 
-  /** Some of Pekko's own actors are numbered per JVM: their name without the number. */
+  /** Returns an actor's name without the number that Pekko counts per JVM. */
   static String ofActor(String name) {
     for (String numbered : NUMBERED) {
       if (name.startsWith(numbered)) {

@@ -9,8 +9,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One incarnation of a node's process: an actor system with what it has ready, its timers, and its
- * side of the network. When it has ended nothing of it ever runs again.
+ * One process of a node: an actor system with its ready tasks, its timers, and its side of the
+ * network. After it has ended, none of its code runs again.
  */
 final class Life {
   private final SimNode node;
@@ -106,7 +106,7 @@ final class Life {
     held.add(packet);
   }
 
-  /** After a pause: what has come meanwhile is read now, one by one, as everything else goes on. */
+  /** Delivers the messages that arrived during a pause, one at a time between other steps. */
   void readHeld() {
     World world = node.world();
     while (!held.isEmpty()) {

@@ -34,7 +34,9 @@ public final class Nemesis {
     return this;
   }
 
-  /** Crashes only nodes of which this is true then: to leave a majority its memory, say. */
+  /**
+   * Lets only nodes crash that match the predicate at that time, for example to keep a majority.
+   */
   public Nemesis mayCrash(Predicate<SimNode> predicate) {
     mayCrash = predicate;
     return this;
@@ -60,7 +62,9 @@ public final class Nemesis {
     return player.skipped();
   }
 
-  /** Does it, and says how to undo it; null when it can't be done. */
+  /**
+   * Injects the fault. Returns the action that heals it, or null if the fault is impossible now.
+   */
   private @Nullable Runnable inflict(Fault fault) {
     List<SimNode> nodes =
         fault.nodes().stream().map(player::find).flatMap(Optional::stream).toList();

@@ -54,7 +54,7 @@ public final class NodeDisks {
     disks.putAll(contents.disks());
   }
 
-  /** All that there are, in the order of their directories. */
+  /** Returns all disks, sorted by directory. */
   public List<SimDisk> all() {
     return List.copyOf(disks.values());
   }

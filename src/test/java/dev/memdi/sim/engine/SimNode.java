@@ -86,7 +86,7 @@ public final class SimNode {
     return disks;
   }
 
-  /** Randomness to be injected into what runs on this node. It goes on from life to life. */
+  /** Returns the random generator for the code on this node. Its state survives restarts. */
   public SplittableRandom random() {
     return random;
   }
@@ -159,7 +159,9 @@ public final class SimNode {
 
   // ---- pauses and slowness --------------------------------------------------------------------
 
-  /** SIGSTOP: no task and no timer of it runs; messages to it wait; its clock goes on. */
+  /**
+   * Pauses the node, like SIGSTOP. Its tasks and timers stop, messages wait, and its clock runs on.
+   */
   public void pause() {
     if (!paused && life != null) {
       paused = true;
@@ -185,8 +187,8 @@ public final class SimNode {
   }
 
   /**
-   * From now on each task of this node takes {@code factor - 1} times some 20 µs before the next
-   * one of it may run. 1 is as fast as can be: tasks then take no time.
+   * Slows the node down: each task delays the next one by about {@code factor - 1} times 20 µs.
+   * With a factor of 1, tasks take no time.
    */
   public void slow(double factor) {
     if (!(factor >= 1.0)) {
@@ -219,7 +221,7 @@ public final class SimNode {
     return life == null || paused || busyUntil > world.nanos() ? 0 : life.readyTasks();
   }
 
-  /** When time next has to stop for this node, if nothing happens to it before. */
+  /** Returns the time of this node's next timer or delayed task. */
   long wakesAt() {
     if (life == null || paused) {
       return World.NEVER;

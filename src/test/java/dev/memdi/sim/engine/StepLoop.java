@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Selects and runs the next step of a {@link World}. */
 final class StepLoop {
-  /** So many tasks in one moment are a loop that would go on forever. */
+  /** More tasks than this at one instant are treated as an endless loop. */
   private static final int MOST_TASKS_IN_A_MOMENT = 2_000_000;
 
   private final List<SimNode> nodes;
@@ -67,7 +67,7 @@ final class StepLoop {
     }
   }
 
-  /** One task or one event; false when there is none that is due by then. */
+  /** Runs one task or event. Returns false if none is due by {@code end}. */
   boolean step(long end) {
     int ready = 0;
     for (int i = 0; i < nodes.size(); i++) {
@@ -131,7 +131,10 @@ final class StepLoop {
     return true;
   }
 
-  /** Of those whose next event is at this time, the chosen one; null for the agenda. */
+  /**
+   * Returns the chosen node among those with an event at this time, or null for {@link
+   * FutureEvents}.
+   */
   private @Nullable SimNode wokenAt(long time, int choice) {
     int skip = choice;
     if (agenda.nextTime() == time && skip-- == 0) {

@@ -22,7 +22,7 @@ final class Timers {
     return addAt(clock.nanos() + Math.max(0, delayNanos), action);
   }
 
-  /** For what repeats at a fixed rate: its next deadline counts from its last one. */
+  /** Adds a timer with an absolute deadline, as a fixed rate needs. */
   Timer addAt(long deadline, Runnable action) {
     Timer timer = new Timer(deadline, created++, action);
     queue.add(timer);

@@ -50,7 +50,7 @@ public final class World implements AutoCloseable {
     return seed;
   }
 
-  /** For whatever a test or a fault script has to decide: it is part of what the seed decides. */
+  /** Returns the seeded generator for all random decisions of tests and fault scripts. */
   public SplittableRandom random() {
     return random;
   }

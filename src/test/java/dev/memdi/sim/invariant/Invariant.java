@@ -12,7 +12,9 @@ import java.util.List;
  * Something that always holds of a shard. Sees every step of every replica; throws what is broken.
  */
 public interface Invariant {
-  /** One step of a replica; {@code replicas} knows the latest state of all that live. */
+  /**
+   * Called after each step of a replica. {@code replicas} has the latest state of all running ones.
+   */
   default void stepped(
       int shard, RaftCore before, Input input, StepResult step, Replicas replicas) {}
 
@@ -27,7 +29,7 @@ public interface Invariant {
 
   /** The latest states of the replicas of a shard. */
   interface Replicas {
-    /** Of those whose process lives, paused or not, each with its clock. */
+    /** Returns the replicas of running or paused processes, each with its clock. */
     Iterable<Replica> of(int shard);
   }
 

@@ -23,7 +23,7 @@ public final class LeasesNeverOverlap implements Invariant {
     for (Replica other : replicas.of(shard)) {
       Invariant.require(
           other.core().term() >= step.next().term() || !believesInLease(other),
-          "shard %d: %s takes office in term %d while %s holds the lease of term %d",
+          "shard %d: %s becomes leader in term %d while %s holds the lease of term %d",
           shard,
           before.self(),
           step.next().term(),

@@ -122,7 +122,7 @@ public final class LostWritesAreReported implements Invariant {
     return core.log().between(Math.max(after, core.log().baseIndex()), core.commit());
   }
 
-  /** Not even by what is committed later. */
+  /** Checks that no write that is listed as lost gets committed, even later. */
   private static void checkLost(Place place, RemovedWrites ledger, Shard known) {
     if (ledger.lost() == 0) {
       return;

@@ -26,7 +26,7 @@ public final class OneBootstrapPerShard implements Invariant {
       witnesses.putIfAbsent(shard, before.self());
       Invariant.require(
           other == null || other.equals(initialVoters),
-          "shard %d was born twice: as %s says with %s, as %s says with %s",
+          "shard %d was bootstrapped twice: on %s with %s, on %s with %s",
           shard,
           witnesses.get(shard),
           other,

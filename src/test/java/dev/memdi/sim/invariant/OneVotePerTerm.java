@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A replica votes at most once in a term, whatever it may have forgotten (Raft paper §5.2). A vote
- * that it never told anyone of, because it ended before the vote was durable, is none.
+ * A replica votes at most once in a term, even after a restart (Raft paper §5.2). A vote does not
+ * count if the replica crashed before the vote was durable and sent.
  */
 public final class OneVotePerTerm implements Invariant {
   private record Ballot(int shard, NodeId voter, long term) {}

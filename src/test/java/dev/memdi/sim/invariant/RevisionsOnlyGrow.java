@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.function.ObjLongConsumer;
 
 /**
- * No two terms give a key the same revision, and a committed revision is above all that the key had
- * before, in any life of its shard. A leader promises a revision when it appends a write, since
- * {@code ack=leader} returns it then.
+ * No two terms give a key the same revision. A committed revision is higher than all earlier ones
+ * of the key, even after its shard has restarted empty. A revision counts as soon as the leader
+ * appends the write, since {@code ack=leader} returns it then.
  */
 public final class RevisionsOnlyGrow implements Invariant {
   private record Use(Key key, long revision) {}
@@ -33,7 +33,7 @@ public final class RevisionsOnlyGrow implements Invariant {
   private final Map<Key, Long> highest = new HashMap<>();
   private int life;
 
-  /** The shards begin anew, perhaps in another number. */
+  /** Notes that the shards restart empty, perhaps with a different number of shards. */
   public void nextLife() {
     life++;
     committed.clear();
