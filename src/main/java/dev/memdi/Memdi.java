@@ -38,6 +38,7 @@ import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.StoredData;
+import dev.memdi.store.DataMemory;
 import dev.memdi.store.StoreRules;
 import dev.memdi.tls.Tls;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -96,7 +97,9 @@ public final class Memdi implements Extension {
     this.id = role.id();
     Settings.doubts(system.settings().config()).forEach(LoggerFactory.getLogger(Memdi.class)::warn);
     this.access = NodeAccess.open(system, settings, new SystemClock(), meters);
-    this.board = new StatusBoard(id, version(), settings, new SystemClock(), meters);
+    DataMemory memory = new DataMemory(settings.limits().memory());
+    this.board =
+        new StatusBoard(id, version(), settings.cluster(), memory, new SystemClock(), meters);
     StoredKeyspaces stored = DataClaim.make(system, settings);
     StoredData.Source onDisk = StorageCheck.run(system, settings, board.findings());
     Tls.of(system).report(meters, board.findings());

@@ -1,8 +1,6 @@
 package dev.memdi.cluster;
 
 import dev.memdi.api.KeyspaceLayout;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.cluster.Member;
 
@@ -41,12 +39,5 @@ public final class KeyspacesRole {
                     "the node at %s is ignored, because it has other keyspaces: %s; correct"
                             .formatted(other.address().hostPort(), why)
                         + " memdi.keyspaces on one of the two and restart it"));
-  }
-
-  /** The reasons why {@code self} ignores some of {@code members}. */
-  static List<String> conflicts(Member self, Iterable<Member> members) {
-    List<String> conflicts = new ArrayList<>();
-    members.forEach(member -> conflict(self, member).ifPresent(conflicts::add));
-    return conflicts;
   }
 }

@@ -82,7 +82,8 @@ public final class Members {
     Member self = cluster.selfMember();
     List<Member> members = new ArrayList<>();
     state.getMembers().forEach(members::add);
-    List<String> conflicts = KeyspacesRole.conflicts(self, members);
+    List<String> conflicts =
+        members.stream().flatMap(other -> KeyspacesRole.conflict(self, other).stream()).toList();
     members.removeIf(member -> KeyspacesRole.conflict(self, member).isPresent());
     ClusterView view = view(members, state.getUnreachable());
     if (view.equals(last) && conflicts.equals(lastConflicts)) {

@@ -1,9 +1,12 @@
 package dev.memdi.config;
 
+import java.util.Comparator;
 import java.util.Optional;
 
 /** A host name or IP address, and a port. */
 public record Address(String host, int port) {
+  /** Orders addresses by their text, in the same way on all nodes. */
+  public static final Comparator<Address> ORDER = Comparator.comparing(Address::toString);
 
   /** Parses {@code host:port} or {@code [ipv6]:port}. Returns empty if {@code text} is neither. */
   public static Optional<Address> parse(String text) {

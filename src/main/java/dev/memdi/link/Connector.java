@@ -2,6 +2,7 @@ package dev.memdi.link;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
+import dev.memdi.link.LinkHandshake.Hello;
 import dev.memdi.tls.Tls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;

@@ -2,8 +2,10 @@ package dev.memdi.link;
 
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -16,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -46,7 +49,7 @@ final class EventLoops extends AbstractExecutorService {
    */
   EventLoops(int threads, String name, UncaughtExceptionHandler errors) {
     group =
-        EventLoopGroups.create(
+        createGroup(
             threads,
             body -> {
               Thread thread = new LoopThread(this, body, name + "-" + started.getAndIncrement());
@@ -54,6 +57,32 @@ final class EventLoops extends AbstractExecutorService {
               return thread;
             });
     group.forEach(loop -> loops.add((SingleThreadEventExecutor) loop));
+  }
+
+  /** memdi includes Netty 4.2, but an application may pin 4.1, as Spring Boot 3 does. */
+  private static EventLoopGroup createGroup(int threads, ThreadFactory factory) {
+    return hasIoEventLoops() ? IoLoopGroup.create(threads, factory) : older(threads, factory);
+  }
+
+  private static boolean hasIoEventLoops() {
+    try {
+      Class.forName("io.netty.channel.IoEventLoopGroup", false, Epoll.class.getClassLoader());
+      return true;
+    } catch (ClassNotFoundException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Has two returns, because the common type of a conditional expression would be one that Netty
+   * 4.1 lacks, and the JVM could not verify the class.
+   */
+  @SuppressWarnings("deprecation") // Netty 4.1 has no others
+  private static EventLoopGroup older(int threads, ThreadFactory factory) {
+    if (Epoll.isAvailable()) {
+      return new EpollEventLoopGroup(threads, factory);
+    }
+    return new NioEventLoopGroup(threads, factory);
   }
 
   /** The event loops to which the calling thread belongs. */

@@ -14,7 +14,6 @@ import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.Status;
 import dev.memdi.config.ClusterSettings;
-import dev.memdi.config.Settings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.LogHealth;
 import dev.memdi.placement.core.PlacementReport;
@@ -66,19 +65,8 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     }
   }
 
-  public StatusBoard(
-      NodeId self, String version, Settings settings, Clock clock, MeterRegistry registry) {
-    this(
-        self,
-        version,
-        settings.cluster(),
-        new DataMemory(settings.limits().memory()),
-        clock,
-        registry);
-  }
-
   /** Creates an empty board for all shards in {@code settings}. */
-  StatusBoard(
+  public StatusBoard(
       NodeId self,
       String version,
       ClusterSettings settings,

@@ -29,6 +29,7 @@ import dev.memdi.node.lookup.NameServiceSource;
 import dev.memdi.node.lookup.RegistryClient;
 import dev.memdi.node.startup.NodeConfig;
 import dev.memdi.tls.Tls;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -40,12 +41,11 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects Pekko Cluster with a node's actors, in both directions. */
-public final class ClusterAdapter {
+final class ClusterAdapter implements MembershipActions {
   /** Not the actor system's own logger, which only logs warnings and errors. */
   private static final Logger LOG = LoggerFactory.getLogger(ClusterAdapter.class);
 
@@ -59,7 +59,7 @@ public final class ClusterAdapter {
   private volatile Consumer<ClusterView> admitted = _ -> {}; // no view comes before follow
   private volatile ClusterView latest = ClusterView.EMPTY;
 
-  public ClusterAdapter(ActorSystem<?> system, NodeId self, Clock clock, ClusterSettings settings) {
+  ClusterAdapter(ActorSystem<?> system, NodeId self, Clock clock, ClusterSettings settings) {
     this.system = system;
     this.self = self;
     this.clock = clock;
@@ -68,34 +68,29 @@ public final class ClusterAdapter {
   }
 
   /** Sends messages over the links to other nodes, where there are any. */
-  public DirectTransport transport() {
+  DirectTransport transport() {
     return linkRegistry;
   }
 
-  /** Removes nodes from the cluster. */
-  public MembershipActions membershipActions() {
-    return new MembershipActions() {
-      @Override
-      public void leave() {
-        membership.leave();
-      }
+  @Override
+  public void leave() {
+    membership.leave();
+  }
 
-      @Override
-      public void stop() {
-        var _ = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
-      }
+  @Override
+  public void stop() {
+    var _ = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
+  }
 
-      @Override
-      public void stopAsUnfit(String why) {
-        LOG.error("this node stops: {}", why);
-        var _ = CoordinatedShutdown.get(system).runAll(new UnfitConfiguration());
-      }
+  @Override
+  public void stopAsUnfit(String why) {
+    LOG.error("this node stops: {}", why);
+    var _ = CoordinatedShutdown.get(system).runAll(new UnfitConfiguration());
+  }
 
-      @Override
-      public void remove(String address) {
-        membership.down(address);
-      }
-    };
+  @Override
+  public void remove(String address) {
+    membership.down(address);
   }
 
   /** The latest view of the cluster. */
@@ -107,8 +102,7 @@ public final class ClusterAdapter {
    * Keeps the node's replicas from their data until the other nodes have checked its directory.
    * Call it before the replicas start.
    */
-  public ActorRef<AdmissionController.Command> guard(
-      AdmissionController.Node node, Findings findings) {
+  ActorRef<AdmissionController.Command> guard(AdmissionController.Node node, Findings findings) {
     return AdmissionController.start(
         system,
         node,
@@ -117,14 +111,14 @@ public final class ClusterAdapter {
         new AdmissionController.Actions(
             view -> admitted.accept(view),
             why -> {
-              var _ = started.thenRun(() -> membershipActions().stopAsUnfit(why));
+              var _ = started.thenRun(() -> stopAsUnfit(why));
             },
             membership::down,
             findings));
   }
 
   /** The node has started, and has registered the steps of its stop. */
-  public void started() {
+  void started() {
     started.complete(Done.getInstance());
   }
 
@@ -133,7 +127,7 @@ public final class ClusterAdapter {
    *
    * @param memory of the cluster in which this node was before
    */
-  public void follow(
+  void follow(
       ActorRef<NodeGuardian.Command> guardian,
       ActorRef<AdmissionController.Command> gatekeeper,
       ClusterMemory memory) {
@@ -217,14 +211,13 @@ public final class ClusterAdapter {
   }
 
   private void logNameFromSeeds() {
-    String address = Cluster.get(system).selfMember().address().hostPort();
-    String name = address.substring(address.indexOf('@') + 1, address.lastIndexOf(':'));
-    if (settings.seeds().stream().anyMatch(seed -> address.endsWith("@" + seed))
-        && !name.equals(settings.host())) {
+    Address own = membership.self();
+    if (settings.seeds().contains(own)
+        && !Address.parse(settings.host() + ":" + own.port()).equals(Optional.of(own))) {
       LOG.info(
           "other nodes connect to this one at {}, its name in memdi.cluster.seeds"
               + " (memdi.cluster.host is {})",
-          name,
+          own.host(),
           settings.host());
     }
   }

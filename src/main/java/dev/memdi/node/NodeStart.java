@@ -31,27 +31,14 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/** Starts the actors of a node. */
-public final class NodeStart {
+/**
+ * Starts the actors of a node.
+ *
+ * @param settings those in force at the start
+ */
+public record NodeStart(
+    ActorSystem<?> system, Peer self, LiveSettings live, Settings settings, StatusBoard board) {
   private static final Duration STARTS_WITHIN = Duration.ofSeconds(30);
-
-  private final ActorSystem<?> system;
-  private final Peer self;
-  private final LiveSettings live;
-  private final Settings settings;
-  private final StatusBoard board;
-
-  /**
-   * @param settings as the node starts
-   */
-  public NodeStart(
-      ActorSystem<?> system, Peer self, LiveSettings live, Settings settings, StatusBoard board) {
-    this.system = system;
-    this.self = self;
-    this.live = live;
-    this.settings = settings;
-    this.board = board;
-  }
 
   /**
    * Starts them, and joins the cluster.
@@ -83,7 +70,7 @@ public final class NodeStart {
             board.memory(),
             board.limits(),
             NodeStart::cpuLoad,
-            cluster.membershipActions(),
+            cluster,
             cluster.transport(),
             keyspaceRecords,
             /* orderlyStart= */ true,

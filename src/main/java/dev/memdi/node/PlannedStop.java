@@ -15,28 +15,16 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * Transfers all leaderships before a node stops, so that clients wait only for milliseconds (thesis
  * §3.10).
  */
-public final class PlannedStop {
+record PlannedStop(
+    ActorSystem<?> system,
+    ActorRef<NodeGuardian.Command> guardian,
+    Supplier<Status.Node> board,
+    ClusterAdapter cluster) {
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration LOOK = Duration.ofMillis(10);
 
-  private final ActorSystem<?> system;
-  private final ActorRef<NodeGuardian.Command> guardian;
-  private final Supplier<Status.Node> board;
-  private final ClusterAdapter cluster;
-
-  public PlannedStop(
-      ActorSystem<?> system,
-      ActorRef<NodeGuardian.Command> guardian,
-      Supplier<Status.Node> board,
-      ClusterAdapter cluster) {
-    this.system = system;
-    this.guardian = guardian;
-    this.board = board;
-    this.cluster = cluster;
-  }
-
   /** Registers the steps of the stop: transfer all leaderships first, settle the logs last. */
-  public void prepare() {
+  void prepare() {
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeServiceUnbind(), "memdi-hands-over", this::handOver);
@@ -55,7 +43,7 @@ public final class PlannedStop {
   /** Leaves the cluster at once, so that other nodes transfer no leadership to this one. */
   private CompletionStage<Done> handOver() {
     guardian.tell(new NodeGuardian.StepAside());
-    cluster.membershipActions().leave();
+    cluster.leave();
     return untilAllIsHandedOver(TRANSFER_TIMEOUT);
   }
 

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
+import dev.memdi.link.LinkHandshake.Hello;
 import dev.memdi.tls.TestCertificates;
 import dev.memdi.tls.Tls;
 import io.netty.buffer.ByteBuf;

@@ -14,6 +14,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.link.LinkHandshake.Hello;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

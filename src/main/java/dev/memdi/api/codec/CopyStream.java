@@ -81,9 +81,8 @@ public final class CopyStream {
           out.putSigned(madeAtMillis);
           yield record(HEAD, out.toBytes());
         }
-        case Page(List<Result.Entry> entries, boolean collections) -> {
-          yield record(collections ? COLLECTIONS : PAGE, pageBytes(entries));
-        }
+        case Page(List<Result.Entry> entries, boolean collections) ->
+            record(collections ? COLLECTIONS : PAGE, pageBytes(entries));
         case End(long keys) -> {
           out.putVarint(keys);
           yield record(END, out.toBytes());

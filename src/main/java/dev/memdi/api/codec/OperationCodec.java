@@ -146,13 +146,7 @@ public final class OperationCodec {
   }
 
   static Batch takeBatch(ByteReader in) {
-    List<Check> checks = takeChecks(in);
-    int count = in.takeCount("changes");
-    List<Change> changes = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      changes.add(takeChange(in.takeByte(), in));
-    }
-    return new Batch(checks, changes);
+    return new Batch(takeChecks(in), in.takeList("changes", () -> takeChange(in.takeByte(), in)));
   }
 
   private static List<Check> takeChecks(ByteReader in) {

@@ -129,15 +129,7 @@ public final class ResultCodec {
       }
       case PAGE -> {
         boolean more = in.takeBoolean();
-        int count = in.takeCount("entries");
-        List<Result.Entry> entries = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-          Key key = OperationCodec.takeKey(in);
-          Bytes value = in.takeBytes();
-          Revision revision = OperationCodec.takeRevision(in);
-          entries.add(new Result.Entry(key, value, revision, takeTtl(in)));
-        }
-        yield new Result.Page(entries, more);
+        yield new Result.Page(in.takeList("entries", () -> takeEntry(in)), more);
       }
       case COUNTED -> new Result.Counted(in.takeUpTo(Long.MAX_VALUE, "a count"));
       case VERSIONS -> {
@@ -158,6 +150,11 @@ public final class ResultCodec {
       }
       default -> throw new MalformedBytesException("unknown result tag " + tag);
     };
+  }
+
+  private static Result.Entry takeEntry(ByteReader in) {
+    Key key = OperationCodec.takeKey(in);
+    return new Result.Entry(key, in.takeBytes(), OperationCodec.takeRevision(in), takeTtl(in));
   }
 
   private static void putTtl(Optional<Duration> ttl, ByteWriter out) {

@@ -4,7 +4,6 @@ import dev.memdi.cluster.discovery.Formation.Answer;
 import dev.memdi.cluster.discovery.Formation.Standing;
 import dev.memdi.config.Address;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +17,6 @@ import java.util.TreeMap;
  * <p>It has no clock: each call gets the time since this node started.
  */
 final class ClusterSearch {
-  /** The order of the nodes, which is the same on all of them. */
-  static final Comparator<Address> ORDER = Comparator.comparing(Address::toString);
 
   /** For how long an answer of a registry or of the name service counts. */
   static final Duration CONFIRMED_FOR = Duration.ofSeconds(3);
@@ -42,7 +39,7 @@ final class ClusterSearch {
 
   private final Formation rule;
   private final Map<String, Named> named = new TreeMap<>();
-  private final Map<Address, Answer> answers = new TreeMap<>(ORDER);
+  private final Map<Address, Answer> answers = new TreeMap<>(Address.ORDER);
   private List<Address> found = List.of();
   private Duration foundSince = Duration.ZERO;
   private Duration joinsAgain = Duration.ZERO;
@@ -78,7 +75,7 @@ final class ClusterSearch {
         named.values().stream()
             .flatMap(answer -> answer.nodes().stream())
             .distinct()
-            .sorted(ORDER)
+            .sorted(Address.ORDER)
             .toList();
     if (!all.equals(found)) {
       found = all;

@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.slf4j.Logger;
 
 /**
  * Finds the cluster through a {@link NodeSource}, and joins it or starts it. {@link ClusterSearch}
@@ -60,6 +61,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   private final ActorRef<Object> reader;
   private final ClusterSearch search;
   private final ActorLocator actors;
+  private final AdmissionStatus gate;
   private final TimerScheduler<Command> timers;
   private final long begun;
   private final Map<String, String> problems = new TreeMap<>(); // of the sources that don't answer
@@ -89,6 +91,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
             MemoryReader.create(memory, former -> me.tell(new Remembers(former))), "memory");
     this.search = new ClusterSearch(new Formation(self, expect, STEADY, othersLost));
     this.actors = new ActorLocator(context.getSystem());
+    this.gate = AdmissionStatus.of(context.getSystem());
     this.timers = timers;
   }
 
@@ -166,17 +169,14 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
 
   /** A DNS name may also lead to nodes with another name of their cluster. */
   private boolean isStranger(Address node) {
-    return !member
-        && !node.equals(self)
-        && AdmissionStatus.of(getContext().getSystem()).isStranger(node);
+    return !member && !node.equals(self) && gate.isStranger(node);
   }
 
   /** The cluster goes on without a registry, but new nodes may not find it. */
   private void reportAsMember(NodeSource.Answer answer, Optional<String> before) {
     if (answer.problem().isPresent()) {
       if (before.isEmpty()) {
-        getContext()
-            .getLog()
+        log()
             .warn(
                 "{}: {} (new nodes can't find this one there; the cluster goes on)",
                 answer.source(),
@@ -184,14 +184,14 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
       }
       return;
     }
-    before.ifPresent(_ -> getContext().getLog().info("{} answers again", answer.source()));
+    before.ifPresent(_ -> log().info("{} answers again", answer.source()));
     List<Address> members =
         ClusterNodes.of(getContext().getSystem()).stream()
             .map(NodeRegistry.Entry::address)
             .toList();
     strangers
         .report(answer.nodes().stream().filter(node -> !members.contains(node)).toList(), waited())
-        .ifPresent(getContext().getLog()::warn);
+        .ifPresent(log()::warn);
   }
 
   private void receive(PeerMessage message) {
@@ -213,21 +213,16 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   private void act(Round round) {
     if (round.begins()) {
       member = true; // others may ask before Pekko knows it
-      getContext().getLog().info("starts a new cluster: {} agree", search.own(waited()).found());
+      log().info("starts a new cluster: {} agree", search.own(waited()).found());
       search
           .overruled()
-          .ifPresent(why ->
-              getContext()
-                  .getLog()
-                  .warn("memdi.cluster.others-lost is on, so this did not count: {}", why));
+          .ifPresent(
+              why -> log().warn("memdi.cluster.others-lost is on, so this did not count: {}", why));
       membership.startCluster();
       return;
     }
     round.ask().forEach(node -> send(node, new PeerMessage.Question(round.number(), self)));
-    List<Address> join =
-        round.join().stream()
-            .filter(AdmissionStatus.of(getContext().getSystem())::mayJoin)
-            .toList();
+    List<Address> join = round.join().stream().filter(gate::mayJoin).toList();
     if (!join.isEmpty()) {
       membership.join(join);
     }
@@ -240,10 +235,9 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   /** The search is over. */
   private void settle() {
     member = true;
-    getContext().getLog().info("joined the cluster after {} ms", waited().toMillis());
+    log().info("joined the cluster after {} ms", waited().toMillis());
     if (search.own(waited()).othersLost()) {
-      getContext()
-          .getLog()
+      log()
           .warn(
               "memdi.cluster.others-lost is on: leave it out when this node starts again, or a"
                   + " second cluster may form after an outage");
@@ -273,8 +267,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
         problems.entrySet().stream()
             .map(problem -> "\n  " + problem.getKey() + ": " + problem.getValue())
             .toList();
-    getContext()
-        .getLog()
+    log()
         .warn(
             "this node, {}, has been looking for a cluster for {} s: {}{}",
             self,
@@ -285,5 +278,9 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
 
   private Duration waited() {
     return Duration.ofNanos(clock.nanos() - begun);
+  }
+
+  private Logger log() {
+    return getContext().getLog();
   }
 }

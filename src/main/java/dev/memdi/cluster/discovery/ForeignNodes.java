@@ -17,7 +17,7 @@ final class ForeignNodes {
 
   private static final Duration REPORTS_EVERY = Duration.ofMinutes(5);
 
-  private final Map<Address, Duration> since = new TreeMap<>(ClusterSearch.ORDER);
+  private final Map<Address, Duration> since = new TreeMap<>(Address.ORDER);
   private Duration nextReport = Duration.ZERO;
 
   /**

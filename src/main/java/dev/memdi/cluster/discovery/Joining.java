@@ -68,7 +68,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
   private List<Address> asked;
   private List<Address> sent = List.of(); // to Pekko
 
-  private final Map<Address, ProbeConnection.Event> answers = new TreeMap<>(SeedReport.ORDER);
+  private final Map<Address, ProbeConnection.Event> answers = new TreeMap<>(Address.ORDER);
   private final MemberSeeds members = new MemberSeeds();
   private final MembershipProbe question;
   private boolean probing;

@@ -16,8 +16,8 @@ import java.util.TreeSet;
  * still be in its cluster.
  */
 final class MemberSeeds {
-  private final Set<Address> members = new TreeSet<>(SeedReport.ORDER);
-  private final Set<Address> silent = new TreeSet<>(SeedReport.ORDER);
+  private final Set<Address> members = new TreeSet<>(Address.ORDER);
+  private final Set<Address> silent = new TreeSet<>(Address.ORDER);
 
   void hear(MembershipProbe.Answer answer) {
     if (answer.isMember()) {

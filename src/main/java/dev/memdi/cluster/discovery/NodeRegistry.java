@@ -42,7 +42,7 @@ public final class NodeRegistry {
   private record Reported(Entry entry, Duration until) {}
 
   private final Supplier<List<Entry>> members;
-  private final Map<Address, Reported> entries = new TreeMap<>(ClusterSearch.ORDER);
+  private final Map<Address, Reported> entries = new TreeMap<>(Address.ORDER);
 
   /**
    * An empty registry.
@@ -70,7 +70,7 @@ public final class NodeRegistry {
   /** All nodes, in the order of their addresses. */
   public synchronized List<Entry> list(Duration now) {
     removeSilent(now);
-    Map<Address, Entry> all = new TreeMap<>(ClusterSearch.ORDER);
+    Map<Address, Entry> all = new TreeMap<>(Address.ORDER);
     entries.values().forEach(reported -> all.put(reported.entry().address(), reported.entry()));
     members.get().forEach(member -> all.put(member.address(), member));
     return List.copyOf(all.values());

@@ -3,13 +3,11 @@ package dev.memdi.cluster.discovery;
 import dev.memdi.cluster.transport.ProbeConnection;
 import dev.memdi.config.Address;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
 /** Describes for an operator which seeds a node waits for. */
 record SeedReport(Address self, List<Address> seeds) {
-  static final Comparator<Address> ORDER = Comparator.comparing(Address::toString);
 
   SeedReport {
     seeds = List.copyOf(seeds);

@@ -11,29 +11,19 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class ReadinessWait {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  private final ActorSystem<?> system;
-  private final Administration administration;
-  private final CompletableFuture<Done> ready = new CompletableFuture<>();
-
-  private ReadinessWait(ActorSystem<?> system, Administration administration) {
-    this.system = system;
-    this.administration = administration;
-  }
+  private ReadinessWait() {}
 
   /** Completes when the node is ready. Fails if the actor system stops before. */
   public static CompletionStage<Done> of(ActorSystem<?> system, Administration administration) {
-    ReadinessWait until = new ReadinessWait(system, administration);
-    var _ =
-        system
-            .getWhenTerminated()
-            .thenAccept(done ->
-                until.ready.completeExceptionally(
-                    new IllegalStateException("the node stopped before it was ready")));
-    until.look();
-    return until.ready;
+    CompletableFuture<Done> ready = new CompletableFuture<>();
+    var stopped = new IllegalStateException("the node stopped before it was ready");
+    var _ = system.getWhenTerminated().thenRun(() -> ready.completeExceptionally(stopped));
+    poll(system, administration, ready);
+    return ready;
   }
 
-  private void look() {
+  private static void poll(
+      ActorSystem<?> system, Administration administration, CompletableFuture<Done> ready) {
     var _ =
         administration
             .node()
@@ -41,7 +31,8 @@ public final class ReadinessWait {
               if (node.ready()) {
                 ready.complete(Done.getInstance());
               } else {
-                system.scheduler().scheduleOnce(PAUSE, this::look, system.executionContext());
+                Runnable again = () -> poll(system, administration, ready);
+                system.scheduler().scheduleOnce(PAUSE, again, system.executionContext());
               }
             });
   }

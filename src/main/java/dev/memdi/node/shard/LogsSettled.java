@@ -10,43 +10,35 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Asks all replicas to settle their logs, and waits until each has done so or has stopped. */
 public final class LogsSettled {
-  private final Map<Integer, ActorRef<ShardReplica.Command>> left;
-  private final Runnable whenDone;
-
-  private LogsSettled(Map<Integer, ActorRef<ShardReplica.Command>> replicas, Runnable whenDone) {
-    this.left = new TreeMap<>(replicas);
-    this.whenDone = whenDone;
-  }
+  private LogsSettled() {}
 
   /**
    * @param replicas by the numbers of their shards
    */
   public static Behavior<ShardReplica.Settled> create(
       Map<Integer, ActorRef<ShardReplica.Command>> replicas, Runnable whenDone) {
+    Map<Integer, ActorRef<ShardReplica.Command>> left = new TreeMap<>(replicas);
     return Behaviors.setup(context -> {
-      LogsSettled settled = new LogsSettled(replicas, whenDone);
       for (ActorRef<ShardReplica.Command> replica : replicas.values()) {
         context.watch(replica);
         replica.tell(new ShardReplica.Settle(context.getSelf()));
       }
       return Behaviors.receive(ShardReplica.Settled.class)
-          .onMessage(
-              ShardReplica.Settled.class,
-              message -> {
-                settled.left.remove(message.shard());
-                return settled.next();
-              })
+          .onAnyMessage(settled -> {
+            left.remove(settled.shard());
+            return next(left, whenDone);
+          })
           .onSignal(
               Terminated.class,
               ended -> {
-                settled.left.values().remove(ended.getRef().<ShardReplica.Command>unsafeUpcast());
-                return settled.next();
+                left.values().remove(ended.getRef().<ShardReplica.Command>unsafeUpcast());
+                return next(left, whenDone);
               })
           .build();
     });
   }
 
-  private Behavior<ShardReplica.Settled> next() {
+  private static Behavior<ShardReplica.Settled> next(Map<Integer, ?> left, Runnable whenDone) {
     if (!left.isEmpty()) {
       return Behaviors.same();
     }

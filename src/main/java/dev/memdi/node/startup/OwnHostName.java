@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Waits until this machine's host name can be resolved. Kubernetes, for example, registers the name
  * of a pod after it has started.
  */
-final class OwnHostName {
+record OwnHostName(Predicate<String> isKnown, Clock clock, Pause pause) {
   private static final Logger LOG = LoggerFactory.getLogger(OwnHostName.class);
 
   /** Name services cache the absence of a name for up to half a minute. */
@@ -23,16 +23,6 @@ final class OwnHostName {
   /** Sleeps, or pretends to in tests. */
   interface Pause {
     void last(Duration time) throws InterruptedException;
-  }
-
-  private final Predicate<String> isKnown;
-  private final Clock clock;
-  private final Pause pause;
-
-  OwnHostName(Predicate<String> isKnown, Clock clock, Pause pause) {
-    this.isKnown = isKnown;
-    this.clock = clock;
-    this.pause = pause;
   }
 
   static OwnHostName ofThisMachine() {

@@ -10,19 +10,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The keyspaces that were created at run time, as a node's data directory has them. */
-public final class StoredKeyspaces {
+public record StoredKeyspaces(Optional<Place> place, CreatedKeyspaces found) {
   /** Those of a node without data on disk. */
   static final StoredKeyspaces NONE = new StoredKeyspaces(Optional.empty(), CreatedKeyspaces.NONE);
 
-  private record Place(DataDirectory directory, String node) {}
-
-  private final Optional<Place> place;
-  private final CreatedKeyspaces found;
-
-  private StoredKeyspaces(Optional<Place> place, CreatedKeyspaces found) {
-    this.place = place;
-    this.found = found;
-  }
+  public record Place(DataDirectory directory, String node) {}
 
   /** Reads them from a directory that the node has claimed. */
   static StoredKeyspaces read(DataDirectory directory, String node) throws IOException {
