@@ -72,12 +72,12 @@ public final class KeyValues {
 
   /** Like {@link #within}, unless operations time out earlier at the moment. */
   KeyValues withinAtMost(Duration most) {
-    Duration present = patience();
+    Duration present = effectiveTimeout();
     return present.compareTo(most) < 0 ? within(present) : within(most);
   }
 
   /** How long an operation may take. */
-  Duration patience() {
+  Duration effectiveTimeout() {
     return timeout.orElseGet(
         () -> backend.withDefaults(new Operation.Count(Bytes.EMPTY)).timeout());
   }
@@ -263,7 +263,7 @@ public final class KeyValues {
    */
   public CompletionStage<Watch> watch(
       Bytes prefix, Consumer<Changes.Event> change, Consumer<Changes.Gap> gap) {
-    return Watch.begin(backend, prefix, patience(), System::nanoTime, change, gap);
+    return Watch.begin(backend, prefix, effectiveTimeout(), System::nanoTime, change, gap);
   }
 
   /**

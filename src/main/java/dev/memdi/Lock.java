@@ -26,7 +26,7 @@ public final class Lock implements AutoCloseable {
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
   private final KeyValues store;
-  private final Duration patience;
+  private final Duration effectiveTimeout;
   private final Key key;
   private final Bytes token = Bytes.utf8(UUID.randomUUID().toString());
   private final Duration lease;
@@ -43,7 +43,7 @@ public final class Lock implements AutoCloseable {
       throw new IllegalArgumentException("the lease of a lock is at least a second: " + lease);
     }
     this.store = store.with(Consistency.LINEARIZABLE).withinAtMost(lease.dividedBy(3));
-    this.patience = this.store.patience();
+    this.effectiveTimeout = this.store.effectiveTimeout();
     this.key = key;
     this.lease = lease;
   }
@@ -80,7 +80,7 @@ public final class Lock implements AutoCloseable {
   /** Notes that a node may still do a write without an answer. It tries to until the timeout. */
   private void doubt() {
     doubtful = true;
-    doubtfulUntil = System.nanoTime() + patience.toNanos();
+    doubtfulUntil = System.nanoTime() + effectiveTimeout.toNanos();
   }
 
   /** Frees the lock again if a write without an answer takes it now that nobody has it. */

@@ -18,8 +18,8 @@ import dev.memdi.metrics.StatusBoard;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeStart;
 import dev.memdi.node.embedded.EmbeddedBackend;
-import dev.memdi.node.embedded.KnownCluster;
-import dev.memdi.node.embedded.OpenQuestions;
+import dev.memdi.node.embedded.FirstViewWait;
+import dev.memdi.node.embedded.PendingWatchPolls;
 import dev.memdi.node.partition.LeaderlessMeters;
 import dev.memdi.node.parts.SystemClock;
 import dev.memdi.node.readiness.ReadinessMonitor;
@@ -75,7 +75,7 @@ public final class Memdi implements Extension {
   private final Settings settings; // as the node started
   private final NodeId id;
   private final Routers routers;
-  private final OpenQuestions questions;
+  private final PendingWatchPolls questions;
   private final Administration administration;
   private final Access access;
   private final Channels channels;
@@ -95,7 +95,8 @@ public final class Memdi implements Extension {
                     "this actor system was not configured for memdi: create it with"
                         + " Memdi.configure(config)"));
     this.id = role.id();
-    Settings.doubts(system.settings().config()).forEach(LoggerFactory.getLogger(Memdi.class)::warn);
+    Settings.warnings(system.settings().config())
+        .forEach(LoggerFactory.getLogger(Memdi.class)::warn);
     this.access = NodeAccess.open(system, settings, new SystemClock(), meters);
     DataMemory memory = new DataMemory(settings.limits().memory());
     this.board =
@@ -117,11 +118,11 @@ public final class Memdi implements Extension {
             .and(parts.created())
             .beside(parts.leaderless())
             .andInternal(board::keyspaceOf);
-    this.questions = new OpenQuestions(routers);
+    this.questions = new PendingWatchPolls(routers);
     var _ = system.getWhenTerminated().thenRun(questions::end);
     parts
         .catalog()
-        .ifPresent(catalog -> PlacementMeters.register(board::node, catalog::seats, meters));
+        .ifPresent(catalog -> PlacementMeters.register(board::node, catalog::assignments, meters));
     Administration own = new AdministratorClient(parts.administrator());
     this.administration = parts.catalog().map(catalog -> catalog.addTo(own)).orElse(own);
     ReadinessMonitor.start(system, administration, board.findings(), meters);
@@ -252,7 +253,7 @@ public final class Memdi implements Extension {
   }
 
   private KeyValues keyValues(Router router) {
-    KnownCluster cluster = new KnownCluster(board.limits().whenKnown());
+    FirstViewWait cluster = new FirstViewWait(board.limits().whenKnown());
     return new KeyValues(new EmbeddedBackend(live, router, cluster, administration, questions));
   }
 

@@ -54,20 +54,20 @@ public final class Watch implements AutoCloseable {
   static CompletionStage<Watch> begin(
       Backend backend,
       Bytes prefix,
-      Duration patience,
+      Duration effectiveTimeout,
       LongSupplier nanos,
       Consumer<Changes.Event> change,
       Consumer<Changes.Gap> gap) {
     Watch watch = new Watch(backend, prefix, nanos, change, gap);
-    Thread.ofVirtual().name("memdi-watch").start(() -> watch.run(patience));
+    Thread.ofVirtual().name("memdi-watch").start(() -> watch.run(effectiveTimeout));
     return watch.begun;
   }
 
-  private void run(Duration patience) {
+  private void run(Duration effectiveTimeout) {
     try {
       long since = nanos.getAsLong();
       askAll();
-      awaitPositions(since + patience.toNanos());
+      awaitPositions(since + effectiveTimeout.toNanos());
       if (!closed) {
         begun.complete(this);
         askAll();

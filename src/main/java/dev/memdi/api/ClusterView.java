@@ -63,7 +63,7 @@ public record ClusterView(List<Node> nodes) {
     public static final int ENCRYPTED_DECISIONS = 3;
 
     /** The lowest level of a node that reports the identity of its data directory to others. */
-    public static final int GREETS = 3;
+    public static final int HANDSHAKES = 3;
 
     /** That of this version. */
     public static final int LATEST = FINDINGS;

@@ -51,14 +51,14 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
    * Two refusals can fall into a restart: one while the old process ends, one while the new one
    * starts.
    */
-  private static final int REFUSALS_OF_A_VACANT_PORT = 3;
+  private static final int REFUSALS_OF_A_DEAD_NODE = 3;
 
   private final TimerScheduler<Command> timers;
   private final NodeId self;
   private final RandomGenerator random;
   private final Consumer<NodeId> lost;
-  private final Consumer<NodeId> vacant;
-  private final Map<NodeId, Line> lines = new TreeMap<>();
+  private final Consumer<NodeId> dead;
+  private final Map<NodeId, Probe> probes = new TreeMap<>();
   private long attempts;
 
   /**
@@ -66,32 +66,32 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
    *
    * @param ended whether the last open connection has ended
    */
-  private record Line(
+  private record Probe(
       Address address,
       Optional<ActorRef> connection,
       long attempt,
       int failures,
       int refusals,
       boolean ended) {
-    static Line to(Address address) {
-      return new Line(address, Optional.empty(), 0, 0, 0, false);
+    static Probe to(Address address) {
+      return new Probe(address, Optional.empty(), 0, 0, 0, false);
     }
 
-    Line connecting(ActorRef to, long number) {
-      return new Line(address, Optional.of(to), number, failures, refusals, ended);
+    Probe connecting(ActorRef to, long number) {
+      return new Probe(address, Optional.of(to), number, failures, refusals, ended);
     }
 
-    Line opened() {
-      return new Line(address, connection, attempt, 0, 0, false);
+    Probe opened() {
+      return new Probe(address, connection, attempt, 0, 0, false);
     }
 
-    Line lost() {
-      return new Line(address, Optional.empty(), attempt, failures, refusals, true);
+    Probe lost() {
+      return new Probe(address, Optional.empty(), attempt, failures, refusals, true);
     }
 
-    Line failed(boolean refused) {
+    Probe failed(boolean refused) {
       int refusedNow = refused ? refusals + 1 : 0;
-      return new Line(address, Optional.empty(), attempt, failures + 1, refusedNow, ended);
+      return new Probe(address, Optional.empty(), attempt, failures + 1, refusedNow, ended);
     }
   }
 
@@ -101,28 +101,28 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
       NodeId self,
       RandomGenerator random,
       Consumer<NodeId> lost,
-      Consumer<NodeId> vacant) {
+      Consumer<NodeId> dead) {
     super(context);
     context.setLoggerName(CrashDetector.class); // a timer would set a wrong name
     this.timers = timers;
     this.self = self;
     this.random = random;
     this.lost = lost;
-    this.vacant = vacant;
+    this.dead = dead;
   }
 
   /**
    * Has no connections until it receives a view.
    *
    * @param lost called with a node whose connection ended, once for each connection
-   * @param vacant called with a node whose connection ended and that has refused several new ones
+   * @param dead called with a node whose connection ended and that has refused several new ones
    *     since: this incarnation is over
    */
   public static Behavior<Command> create(
-      NodeId self, RandomGenerator random, Consumer<NodeId> lost, Consumer<NodeId> vacant) {
+      NodeId self, RandomGenerator random, Consumer<NodeId> lost, Consumer<NodeId> dead) {
     return Behaviors.setup(context ->
         Behaviors.withTimers(
-            timers -> new CrashDetector(context, timers, self, random, lost, vacant)));
+            timers -> new CrashDetector(context, timers, self, random, lost, dead)));
   }
 
   @Override
@@ -134,14 +134,14 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
     switch (command) {
       case ViewChanged changed -> follow(changed.view());
       case Connect connect -> {
-        if (lines.containsKey(connect.node())) {
+        if (probes.containsKey(connect.node())) {
           connect(connect.node());
         }
       }
       case Heard heard -> {
-        Line line = lines.get(heard.node());
-        if (line != null && line.attempt() == heard.attempt()) {
-          lines.put(heard.node(), hear(heard.node(), line, heard.event()));
+        Probe probe = probes.get(heard.node());
+        if (probe != null && probe.attempt() == heard.attempt()) {
+          probes.put(heard.node(), hear(heard.node(), probe, heard.event()));
         }
       }
     }
@@ -149,7 +149,7 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
   }
 
   private void follow(ClusterView view) {
-    lines
+    probes
         .entrySet()
         .removeIf(entry -> {
           boolean gone = view.node(entry.getKey()).isEmpty();
@@ -160,20 +160,20 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
           return gone;
         });
     for (ClusterView.Node node : view.nodes()) {
-      if (node.id().equals(self) || lines.containsKey(node.id())) {
+      if (node.id().equals(self) || probes.containsKey(node.id())) {
         continue;
       }
       Address.parse(node.address())
           .ifPresent(address -> {
-            lines.put(node.id(), Line.to(address));
+            probes.put(node.id(), Probe.to(address));
             connect(node.id());
           });
     }
   }
 
   private void connect(NodeId node) {
-    Line line = lines.get(node);
-    if (line == null) {
+    Probe probe = probes.get(node);
+    if (probe == null) {
       return;
     }
     long attempt = ++attempts;
@@ -182,23 +182,23 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
         Adapter.actorOf(
             getContext(),
             ProbeConnection.lasting(
-                line.address(),
+                probe.address(),
                 CONNECT_TIMEOUT,
                 event -> me.tell(new Heard(node, attempt, event))));
-    lines.put(node, line.connecting(connection, attempt));
+    probes.put(node, probe.connecting(connection, attempt));
   }
 
-  private Line hear(NodeId node, Line line, ProbeConnection.Event event) {
+  private Probe hear(NodeId node, Probe probe, ProbeConnection.Event event) {
     return switch (event) {
-      case ProbeConnection.Event.Opened opened -> line.opened();
+      case ProbeConnection.Event.Opened opened -> probe.opened();
       case ProbeConnection.Event.Lost broken -> {
         lost.accept(node);
         connectLater(node, 0);
-        yield line.lost();
+        yield probe.lost();
       }
       case ProbeConnection.Event.Failed failed -> {
-        Line next = line.failed(failed.failure() == ProbeConnection.Failure.REFUSED);
-        if (next.refusals() >= REFUSALS_OF_A_VACANT_PORT) {
+        Probe next = probe.failed(failed.failure() == ProbeConnection.Failure.REFUSED);
+        if (next.refusals() >= REFUSALS_OF_A_DEAD_NODE) {
           refused(node, next);
         }
         connectLater(node, next.failures());
@@ -207,10 +207,10 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
     };
   }
 
-  private void refused(NodeId node, Line line) {
-    if (line.ended()) {
-      vacant.accept(node);
-    } else if (line.refusals() == REFUSALS_OF_A_VACANT_PORT) {
+  private void refused(NodeId node, Probe probe) {
+    if (probe.ended()) {
+      dead.accept(node);
+    } else if (probe.refusals() == REFUSALS_OF_A_DEAD_NODE) {
       getContext()
           .getLog()
           .warn(
@@ -218,7 +218,7 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
                   + " firewall reject them? Other nodes may be unable to join or leave until it"
                   + " answers; if it is dead, start it again",
               node,
-              line.address());
+              probe.address());
     }
   }
 

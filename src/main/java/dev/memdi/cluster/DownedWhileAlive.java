@@ -23,7 +23,7 @@ public final class DownedWhileAlive {
   private DownedWhileAlive() {}
 
   /** Marks its own node as down, so that it stops like a node that learned of its state in time. */
-  public static Behavior<ThisActorSystemQuarantinedEvent> create(PekkoMembership departure) {
+  public static Behavior<ThisActorSystemQuarantinedEvent> create(PekkoMembership membership) {
     return Behaviors.setup(context -> {
       context
           .getSystem()
@@ -33,7 +33,7 @@ public final class DownedWhileAlive {
                   ThisActorSystemQuarantinedEvent.class, context.getSelf()));
       Set<UniqueAddress> reported = new HashSet<>();
       return Behaviors.receiveMessage(
-          event -> refused(context, event.remoteAddress(), reported, departure));
+          event -> refused(context, event.remoteAddress(), reported, membership));
     });
   }
 
@@ -41,7 +41,7 @@ public final class DownedWhileAlive {
       ActorContext<ThisActorSystemQuarantinedEvent> context,
       UniqueAddress by,
       Set<UniqueAddress> reported,
-      PekkoMembership departure) {
+      PekkoMembership membership) {
     Cluster cluster = Cluster.get(context.getSystem());
     CurrentClusterState state = cluster.state();
     if (!isMember(state, by)) {
@@ -65,7 +65,7 @@ public final class DownedWhileAlive {
             "this node stops: it was marked as down while it did not answer, and {} rejects its"
                 + " messages; start it again to rejoin",
             by.address().hostPort());
-    departure.down(departure.self().toString());
+    membership.down(membership.self().toString());
     return Behaviors.stopped();
   }
 

@@ -30,11 +30,11 @@ public final class Downing extends AbstractBehavior<Downing.Command> {
   public record ViewChanged(ClusterView view) implements Command {}
 
   /** The node's connection closed, and nothing has listened at its port since. */
-  public record Vacant(NodeId node) implements Command {}
+  public record Dead(NodeId node) implements Command {}
 
   private final Consumer<ClusterView.Node> down;
   private ClusterView view = ClusterView.EMPTY;
-  private final Set<NodeId> vacant = new TreeSet<>();
+  private final Set<NodeId> dead = new TreeSet<>();
 
   private Downing(ActorContext<Command> context, Consumer<ClusterView.Node> down) {
     super(context);
@@ -58,11 +58,11 @@ public final class Downing extends AbstractBehavior<Downing.Command> {
     switch (command) {
       case ViewChanged changed -> {
         view = changed.view();
-        vacant.removeIf(node -> view.node(node).isEmpty());
+        dead.removeIf(node -> view.node(node).isEmpty());
       }
-      case Vacant said -> vacant.add(said.node());
+      case Dead said -> dead.add(said.node());
     }
-    for (ClusterView.Node node : over(view, vacant)) {
+    for (ClusterView.Node node : over(view, dead)) {
       getContext()
           .getLog()
           .warn(
@@ -76,10 +76,10 @@ public final class Downing extends AbstractBehavior<Downing.Command> {
   }
 
   /** The nodes that are proved dead while others wait to join or leave. */
-  static List<ClusterView.Node> over(ClusterView view, Set<NodeId> vacant) {
+  static List<ClusterView.Node> over(ClusterView view, Set<NodeId> dead) {
     boolean somebodyWaits = view.nodes().stream().anyMatch(ClusterView.Node::leaving);
     return somebodyWaits
-        ? view.nodes().stream().filter(n -> !n.leaving() && vacant.contains(n.id())).toList()
+        ? view.nodes().stream().filter(n -> !n.leaving() && dead.contains(n.id())).toList()
         : List.of();
   }
 }

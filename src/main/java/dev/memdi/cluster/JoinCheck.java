@@ -72,7 +72,7 @@ public abstract class JoinCheck extends JoinConfigCompatChecker {
   }
 
   /** Logs why this node stops if it is rejected. Members of earlier releases give no reason. */
-  public static void sayWhenKeptOut(ActorSystem<?> system) {
+  public static void logRejection(ActorSystem<?> system) {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(),

@@ -39,7 +39,7 @@ final class ViewChangeLog {
         lines.add(line(Level.INFO, node, "is no longer in the cluster"));
       }
     }
-    lines.addAll(namesakes(after));
+    lines.addAll(duplicateNames(after));
     return lines;
   }
 
@@ -48,7 +48,7 @@ final class ViewChangeLog {
   }
 
   /** Errors for names that several nodes use. */
-  private static List<Line> namesakes(ClusterView view) {
+  private static List<Line> duplicateNames(ClusterView view) {
     Map<String, ClusterView.Node> byName = new HashMap<>();
     List<Line> complaints = new ArrayList<>();
     for (ClusterView.Node node : view.nodes()) {

@@ -192,7 +192,7 @@ final class ConfigReader {
     Optional<String> broken = brokenSection(key);
     if (broken.isPresent()) {
       problems.unreadable(broken.get(), "expected a section { … }, got " + given(broken.get()));
-      problems.passOver(key);
+      problems.skipChecks(key);
     } else {
       problems.unreadable(key, "expected " + expected + ", got " + given(key));
     }

@@ -50,7 +50,7 @@ final class KeyspaceEntries {
     this.onMajorityLoss = reader.choice("memdi.cluster.on-majority-loss", OnMajorityLoss.class);
     expectShards(shards, SHARDS);
     if (!isNumberOfShards(shards)) {
-      problems.passOver(SHARDS); // reported once, not for each keyspace with this default
+      problems.skipChecks(SHARDS); // reported once, not for each keyspace with this default
     }
   }
 
@@ -102,7 +102,7 @@ final class KeyspaceEntries {
           keyspaces.add(read(at, names, first));
         }
       }
-      expectSeatsOnDisk(keyspaces.stream().anyMatch(Keyspace::isOnDisk));
+      expectCatalogOnDisk(keyspaces.stream().anyMatch(Keyspace::isOnDisk));
       return new Keyspaces(keyspaces);
     } catch (IllegalArgumentException e) {
       if (problems.none()) {
@@ -114,7 +114,7 @@ final class KeyspaceEntries {
   }
 
   /** The catalog has the seats, and is on disk if any keyspace with leaders is. */
-  private void expectSeatsOnDisk(boolean areOnDisk) {
+  private void expectCatalogOnDisk(boolean areOnDisk) {
     for (String at : copiedOnDisk) {
       problems.expect(
           areOnDisk,

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class LiveKeys {
   private static final String ORIGIN = "the cluster's settings";
-  private static final String ORDER = "an order";
+  private static final String COMMAND = "an order";
 
   private static final Set<String> SINGLE =
       Set.of(
@@ -119,8 +119,8 @@ final class LiveKeys {
     try {
       return Settings.from(
               whole
-                  .withValue(KeyspaceEntries.KEY, ConfigValueFactory.fromMap(entries, ORDER))
-                  .withValue("memdi.node.data", ConfigValueFactory.fromAnyRef("data", ORDER)))
+                  .withValue(KeyspaceEntries.KEY, ConfigValueFactory.fromMap(entries, COMMAND))
+                  .withValue("memdi.node.data", ConfigValueFactory.fromAnyRef("data", COMMAND)))
           .cluster()
           .leaderless()
           .getFirst()
@@ -129,7 +129,9 @@ final class LiveKeys {
       throw new InvalidConfigException(
           e.problems().stream()
               .map(problem ->
-                  problem.replace(KeyspaceEntries.KEY + ".1.", "").replace(" (" + ORDER + ")", ""))
+                  problem
+                      .replace(KeyspaceEntries.KEY + ".1.", "")
+                      .replace(" (" + COMMAND + ")", ""))
               .toList());
     }
   }

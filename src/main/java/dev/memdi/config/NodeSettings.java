@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 public record NodeSettings(
     String name, String zone, Storage storage, Http http, Resp resp, Duration warmUp) {
   private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(1);
-  private static final Duration LONGEST_PATIENCE = Duration.ofDays(1);
+  private static final Duration LONGEST_SLOW_READER = Duration.ofDays(1);
   private static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@\\[\\]-]{1,255}");
   private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{0,63}");
@@ -118,7 +118,7 @@ public record NodeSettings(
           "must be at least 1 byte and at most half of memdi.limits.session-pending-bytes",
           "memdi.limits.session-pending-bytes");
       problems.expect(
-          slowReader.isPositive() && slowReader.compareTo(LONGEST_PATIENCE) <= 0,
+          slowReader.isPositive() && slowReader.compareTo(LONGEST_SLOW_READER) <= 0,
           "memdi.node.resp.slow-reader",
           slowReader,
           "must be positive and at most a day");

@@ -35,7 +35,7 @@ final class Problems {
   }
 
   /** Skips checks of {@code key}, whose problem was already reported. */
-  void passOver(String key) {
+  void skipChecks(String key) {
     unreadable.add(key);
   }
 

@@ -39,7 +39,7 @@ public record Settings(
    * Returns a warning for each duration without a unit, which HOCON reads as milliseconds. {@code
    * config} must be valid.
    */
-  public static List<String> doubts(Config config) {
+  public static List<String> warnings(Config config) {
     Config whole = whole(config);
     Problems problems = new Problems(whole);
     ConfigReader reader = new ConfigReader(whole, problems);

@@ -64,7 +64,7 @@ final class Connector {
                     tls.protectListening(channel);
                     channel
                         .pipeline()
-                        .addLast(new LinkHandshake.Awaited(Connector.this, self, token));
+                        .addLast(new LinkHandshake.Server(Connector.this, self, token));
                   }
                 })
             .bind(address)
@@ -106,7 +106,7 @@ final class Connector {
                   @Override
                   protected void initChannel(Channel channel) {
                     tls.protectConnecting(channel);
-                    channel.pipeline().addLast(new LinkHandshake.Said(Connector.this, hello));
+                    channel.pipeline().addLast(new LinkHandshake.Client(Connector.this, hello));
                   }
                 })
             .connect(address)

@@ -32,7 +32,7 @@ final class Link extends ByteToMessageDecoder {
    * per heartbeat, so that takes 2 seconds. A process that was paused counts one check before it
    * reads what arrived in the meantime.
    */
-  static final int SILENT_LOOKS = 4;
+  static final int SILENT_CHECKS = 4;
 
   /**
    * More than the largest message that {@link dev.memdi.cluster.transport.MessageSender} passes on.
@@ -49,10 +49,10 @@ final class Link extends ByteToMessageDecoder {
   private final long pendingBytes;
   private final AtomicLong queuedBytes = new AtomicLong(); // by other threads, in bytes
   private @Nullable ByteBuf gathered;
-  private @Nullable ScheduledFuture<?> looking;
+  private @Nullable ScheduledFuture<?> heartbeats;
   private boolean flushing;
-  private boolean saidSomething;
-  private int looksSinceHeard;
+  private boolean hasSent;
+  private int silentChecks;
 
   /**
    * @param pendingBytes the most bytes that may wait to be sent
@@ -110,7 +110,7 @@ final class Link extends ByteToMessageDecoder {
       out = channel.alloc().directBuffer(4096);
       gathered = out;
     }
-    saidSomething = true;
+    hasSent = true;
     if (!flushing) {
       flushing = true;
       loop.execute(this::flush); // after all tasks that are waiting
@@ -135,24 +135,24 @@ final class Link extends ByteToMessageDecoder {
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    looking =
+    heartbeats =
         loop.scheduleWithFixedDelay(
-            this::look, HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+            this::checkHeartbeat, HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private void look() {
-    if (++looksSinceHeard > SILENT_LOOKS) {
+  private void checkHeartbeat() {
+    if (++silentChecks > SILENT_CHECKS) {
       LOG.debug("no heartbeat from {}: closing the link", channel.remoteAddress());
       close();
-    } else if (!saidSomething) {
+    } else if (!hasSent) {
       gathering().writeInt(0);
     }
-    saidSomething = false;
+    hasSent = false;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
-    looksSinceHeard = 0;
+    silentChecks = 0;
     super.channelRead(context, bytes);
   }
 
@@ -177,8 +177,8 @@ final class Link extends ByteToMessageDecoder {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) throws Exception {
-    if (looking != null) {
-      looking.cancel(false);
+    if (heartbeats != null) {
+      heartbeats.cancel(false);
     }
     ByteBuf rest = gathered;
     gathered = null;

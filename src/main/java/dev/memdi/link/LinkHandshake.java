@@ -46,12 +46,12 @@ final class LinkHandshake {
   }
 
   /** The server side: waits for the client's {@link Hello}. */
-  static final class Awaited extends ByteToMessageDecoder {
+  static final class Server extends ByteToMessageDecoder {
     private final Connector connector;
     private final NodeId self;
     private final Bytes token;
 
-    Awaited(Connector connector, NodeId self, Bytes token) {
+    Server(Connector connector, NodeId self, Bytes token) {
       this.connector = connector;
       this.self = self;
       this.token = token;
@@ -110,12 +110,12 @@ final class LinkHandshake {
   }
 
   /** The client side: sends its {@link Hello} and waits for the answer. */
-  static final class Said extends ChannelInboundHandlerAdapter {
+  static final class Client extends ChannelInboundHandlerAdapter {
     private final Connector connector;
     private final Hello hello;
     private boolean known;
 
-    Said(Connector connector, Hello hello) {
+    Client(Connector connector, Hello hello) {
       this.connector = connector;
       this.hello = hello;
     }

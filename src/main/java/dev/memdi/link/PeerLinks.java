@@ -49,10 +49,10 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   /** A link was closed or could not be opened. */
   record Closed(NodeId node, Optional<Link> link) implements Command {}
 
-  private record Look() implements Command {}
+  private record Retry() implements Command {}
 
   /** The interval at which offers and connection attempts are repeated. */
-  private static final Duration LOOKS_EVERY = Duration.ofMillis(300);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(300);
 
   private static final int TOKEN_BYTES = 16;
 
@@ -134,12 +134,12 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
         Peer peer = peers.get(offer.from());
         if (peer != null && offer.to().equals(self)) {
           peer.offer = Optional.of(offer);
-          look(offer.from(), peer);
+          connect(offer.from(), peer);
         }
       }
       case Listening now -> {
         listening = Optional.of(now);
-        peers.forEach(this::look);
+        peers.forEach(this::connect);
       }
       case CannotListen not ->
           getContext()
@@ -149,7 +149,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
                   not.why().toString());
       case Opened opened -> opened(opened.node(), opened.link());
       case Closed closed -> closed(closed.node(), closed.link());
-      case Look _ -> peers.forEach(this::look);
+      case Retry _ -> peers.forEach(this::connect);
     }
     return this;
   }
@@ -169,11 +169,11 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
         Address.parse(node.address()).ifPresent(address -> peers.put(node.id(), new Peer(address)));
       }
     }
-    peers.forEach(this::look);
+    peers.forEach(this::connect);
   }
 
   /** Takes the next step towards a missing link. */
-  private void look(NodeId id, Peer peer) {
+  private void connect(NodeId id, Peer peer) {
     if (peer.link.isPresent() || peer.connecting) {
       return;
     }
@@ -183,16 +183,16 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
       peer.connecting = true;
       connector.connect(peer.address.host(), peer.offer.get());
     }
-    lookAgain();
+    retryLater();
   }
 
   private boolean isDialledBy(NodeId other) {
     return other.compareTo(self) < 0;
   }
 
-  private void lookAgain() {
-    if (!timers.isTimerActive(Look.class)) {
-      timers.startSingleTimer(Look.class, new Look(), LOOKS_EVERY);
+  private void retryLater() {
+    if (!timers.isTimerActive(Retry.class)) {
+      timers.startSingleTimer(Retry.class, new Retry(), RETRY_INTERVAL);
     }
   }
 
@@ -219,7 +219,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
       linkRegistry.disconnect(pekko(peer), link.get());
       peer.link = Optional.empty();
     }
-    lookAgain();
+    retryLater();
   }
 
   private void drop(Peer peer, Link link) {

@@ -23,7 +23,7 @@
  * serve the connections of the edges ({@link dev.memdi.link.LoopExecutor#threadsOf}).
  *
  * <p>When a link breaks, messages on their way are lost, and are never sent again. A link is closed
- * after 2 seconds without data ({@link dev.memdi.link.Link#SILENT_LOOKS}). So a network that drops
+ * after 2 seconds without data ({@link dev.memdi.link.Link#SILENT_CHECKS}). So a network that drops
  * packets does not stop the data path for longer than it would stop Pekko remoting.
  */
 @NullMarked

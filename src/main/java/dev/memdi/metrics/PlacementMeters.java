@@ -22,25 +22,28 @@ public final class PlacementMeters {
 
   /**
    * @param node the state of this node's replicas
-   * @param seats the nodes that should hold the replicas of each shard
+   * @param assignments the nodes that should hold the replicas of each shard
    */
   public static void register(
-      Supplier<Status.Node> node, Supplier<Map<Integer, Seats>> seats, MeterRegistry registry) {
-    Gauge.builder("memdi.placement.moves", () -> moves(node.get(), seats.get())).register(registry);
+      Supplier<Status.Node> node,
+      Supplier<Map<Integer, Seats>> assignments,
+      MeterRegistry registry) {
+    Gauge.builder("memdi.placement.moves", () -> moves(node.get(), assignments.get()))
+        .register(registry);
   }
 
-  private static long moves(Status.Node node, Map<Integer, Seats> seats) {
+  private static long moves(Status.Node node, Map<Integer, Seats> assignments) {
     return node.replicas().stream()
         .filter(replica -> replica.role() == Status.Role.LEADER)
-        .filter(replica -> isMoving(replica, Optional.ofNullable(seats.get(replica.shard()))))
+        .filter(replica -> isMoving(replica, Optional.ofNullable(assignments.get(replica.shard()))))
         .count();
   }
 
-  private static boolean isMoving(Status.Replica replica, Optional<Seats> seats) {
+  private static boolean isMoving(Status.Replica replica, Optional<Seats> assignments) {
     TreeSet<String> voters = new TreeSet<>();
     replica.peers().stream()
         .filter(Status.Peer::voter)
         .forEach(voter -> voters.add(voter.node().name()));
-    return seats.filter(wanted -> !wanted.nodes().equals(voters)).isPresent();
+    return assignments.filter(wanted -> !wanted.nodes().equals(voters)).isPresent();
   }
 }

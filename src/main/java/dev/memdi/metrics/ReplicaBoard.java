@@ -82,7 +82,7 @@ final class ReplicaBoard implements StoreListener {
   private volatile @Nullable KeyspaceUse use;
   private final AtomicLong footprint = new AtomicLong(); // as counted in the node's memory
   private final LeaderReports reports;
-  private final SnapshotCopies copies;
+  private final SnapshotTransfers copies;
 
   ReplicaBoard(int shard, DataMemory memory, Clock clock) {
     this.shard = shard;
@@ -90,7 +90,7 @@ final class ReplicaBoard implements StoreListener {
     this.log = new LogHealth(clock::nanos);
     this.faults = new ReplicaFaults(shard);
     this.reports = new LeaderReports(shard);
-    this.copies = new SnapshotCopies(shard);
+    this.copies = new SnapshotTransfers(shard);
   }
 
   int shard() {

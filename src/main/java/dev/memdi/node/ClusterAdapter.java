@@ -102,7 +102,8 @@ final class ClusterAdapter implements MembershipActions {
    * Keeps the node's replicas from their data until the other nodes have checked its directory.
    * Call it before the replicas start.
    */
-  ActorRef<AdmissionController.Command> guard(AdmissionController.Node node, Findings findings) {
+  ActorRef<AdmissionController.Command> startAdmission(
+      AdmissionController.Node node, Findings findings) {
     return AdmissionController.start(
         system,
         node,
@@ -129,7 +130,7 @@ final class ClusterAdapter implements MembershipActions {
    */
   void follow(
       ActorRef<NodeGuardian.Command> guardian,
-      ActorRef<AdmissionController.Command> gatekeeper,
+      ActorRef<AdmissionController.Command> admission,
       ClusterMemory memory) {
     logNameFromSeeds();
     ActorRef<Downing.Command> downing =
@@ -143,7 +144,7 @@ final class ClusterAdapter implements MembershipActions {
                 self,
                 new SplittableRandom(~self.incarnation()),
                 lost -> guardian.tell(new NodeGuardian.ConnectionLost(lost)),
-                vacant -> downing.tell(new Downing.Vacant(vacant))),
+                dead -> downing.tell(new Downing.Dead(dead))),
             "memdi-lifelines",
             Props.empty());
     ActorRef<PeerLinks.Command> links =
@@ -158,14 +159,14 @@ final class ClusterAdapter implements MembershipActions {
     ActorRef<ClusterView> views =
         system.systemActorOf(
             Behaviors.receiveMessage(view -> {
-              gatekeeper.tell(new AdmissionController.ViewChanged(view));
+              admission.tell(new AdmissionController.ViewChanged(view));
               crashDetector.tell(new CrashDetector.ViewChanged(view));
               downing.tell(new Downing.ViewChanged(view));
               return Behaviors.same();
             }),
             "memdi-views",
             Props.empty());
-    JoinCheck.sayWhenKeptOut(system);
+    JoinCheck.logRejection(system);
     system.systemActorOf(
         DownedWhileAlive.create(membership), "memdi-taken-for-dead", Props.empty());
     system.systemActorOf(Members.create(views), "memdi-members", Props.empty());

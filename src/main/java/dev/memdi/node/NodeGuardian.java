@@ -77,7 +77,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   public record ViewChanged(ClusterView view) implements Command {}
 
   /** Removes these incarnations from every shard, because an operator asked for it. */
-  public record Unwant(SortedSet<NodeId> nodes) implements Command {}
+  public record RemoveNodes(SortedSet<NodeId> nodes) implements Command {}
 
   /** The connection to a node closed. */
   public record ConnectionLost(NodeId node) implements Command {}
@@ -97,10 +97,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
    *
    * @param draining the names of nodes that an operator wants empty
    */
-  public record SeatsChanged(Map<Integer, Seats> seats, SortedSet<String> draining)
+  public record AssignmentsChanged(Map<Integer, Seats> assignments, SortedSet<String> draining)
       implements Command {
     private Seats of(int shard) {
-      return seats.getOrDefault(shard, Seats.ANYWHERE).withDraining(draining);
+      return assignments.getOrDefault(shard, Seats.ANYWHERE).withDraining(draining);
     }
   }
 
@@ -152,7 +152,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final Consumer<ClusterView> limits;
 
   private ClusterView view = ClusterView.EMPTY;
-  private SeatsChanged seats = new SeatsChanged(Map.of(), Collections.emptySortedSet());
+  private AssignmentsChanged assignments =
+      new AssignmentsChanged(Map.of(), Collections.emptySortedSet());
   private SortedSet<NodeId> unwanted = Collections.unmodifiableSortedSet(new TreeSet<>());
 
   /**
@@ -197,7 +198,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             : Optional.empty();
     catalog.ifPresent(present ->
         leaderless.agree(
-            present.router(), present.addTo(client), () -> created.routers().referee()));
+            present.router(), present.addTo(client), () -> created.routers().sequencer()));
     broadcaster =
         context.spawn(
             Broadcaster.create(parts.self().id(), Broadcaster.byPath(context.getSystem())),
@@ -234,7 +235,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         parts.board(),
         parts.losses(),
         parts.keyspaceRecords().configured(),
-        unwanted -> guardian.tell(new Unwant(unwanted)),
+        unwanted -> guardian.tell(new RemoveNodes(unwanted)),
         parts.membership(),
         NodeRefs.of(context.getSystem()));
   }
@@ -256,8 +257,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         broadcaster.tell(new Broadcaster.ViewChanged(view));
         forwardView();
       }
-      case Unwant unwant -> {
-        unwanted = unwant.nodes();
+      case RemoveNodes removal -> {
+        unwanted = removal.nodes();
         removed.addAll(unwanted);
         catalog.ifPresent(
             present -> present.writer().tell(new CatalogWriter.NodesRemoved(unwanted)));
@@ -272,9 +273,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
           getContext()
               .spawnAnonymous(
                   LogsSettled.create(replicas(), () -> leaderless.settle(settle.replyTo())));
-      case SeatsChanged changed -> {
-        if (!changed.equals(seats)) {
-          seats = changed;
+      case AssignmentsChanged changed -> {
+        if (!changed.equals(assignments)) {
+          assignments = changed;
           forwardView();
         }
       }
@@ -308,7 +309,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private void announce(ClusterCatalog changed) {
     ActorRef<Command> self = getContext().getSelf();
-    self.tell(new SeatsChanged(changed.assignments(), changed.draining()));
+    self.tell(new AssignmentsChanged(changed.assignments(), changed.draining()));
     self.tell(new KeyspacesChanged(changed.keyspaces()));
     self.tell(new QuotasChanged(changed.quotas()));
     self.tell(new CatalogEvent(new CatalogReplica.Followed(changed)));
@@ -327,14 +328,15 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         .forEach(shard ->
             shard
                 .replica()
-                .tell(new ShardReplica.ViewChanged(view, unwanted, seats.of(shard.number()))));
+                .tell(
+                    new ShardReplica.ViewChanged(view, unwanted, assignments.of(shard.number()))));
     SortedSet<NodeId> everUnwanted = Collections.unmodifiableSortedSet(new TreeSet<>(removed));
     catalog.ifPresent(present ->
         present
             .shard()
             .viewChanged(
                 new ShardReplica.ViewChanged(
-                    view, everUnwanted, seats.of(Keyspaces.SYSTEM_SHARD))));
+                    view, everUnwanted, assignments.of(Keyspaces.SYSTEM_SHARD))));
     ofKeyspaces().forEach(shard -> shard.session().tell(new ShardSession.ViewChanged(view)));
   }
 

@@ -49,7 +49,8 @@ public record NodeStart(
       SafetyRules safety, StoreRules storeRules, KeyspaceRecords keyspaceRecords) {
     SystemClock clock = new SystemClock();
     ClusterAdapter cluster = new ClusterAdapter(system, self.id(), clock, settings.cluster());
-    ActorRef<AdmissionController.Command> gatekeeper = cluster.guard(identity(), board.findings());
+    ActorRef<AdmissionController.Command> admission =
+        cluster.startAdmission(identity(), board.findings());
     Optional<CatalogFiles> catalog = CatalogFiles.of(system, settings);
     ClusterMemory memory =
         settings.cluster().discovery().findsOthers()
@@ -83,7 +84,7 @@ public record NodeStart(
             NodeGuardian.create(parts),
             NodeGuardian.NAME,
             DispatcherSelector.fromConfig(Settings.DATA_PATH));
-    cluster.follow(guardian, gatekeeper, memory);
+    cluster.follow(guardian, admission, memory);
     new PlannedStop(system, guardian, board::node, cluster).prepare();
     NodeGuardian.Sessions sessions =
         NodeGuardian.ask(system, guardian, "memdi-start", NodeGuardian.DescribeSessions::new)

@@ -21,13 +21,15 @@ record PlannedStop(
     Supplier<Status.Node> board,
     ClusterAdapter cluster) {
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   /** Registers the steps of the stop: transfer all leaderships first, settle the logs last. */
   void prepare() {
     CoordinatedShutdown.get(system)
         .addTask(
-            CoordinatedShutdown.PhaseBeforeServiceUnbind(), "memdi-hands-over", this::handOver);
+            CoordinatedShutdown.PhaseBeforeServiceUnbind(),
+            "memdi-hands-over",
+            this::transferLeaderships);
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), "memdi-settles", this::settle);
   }
@@ -41,22 +43,22 @@ record PlannedStop(
   }
 
   /** Leaves the cluster at once, so that other nodes transfer no leadership to this one. */
-  private CompletionStage<Done> handOver() {
+  private CompletionStage<Done> transferLeaderships() {
     guardian.tell(new NodeGuardian.StepAside());
     cluster.leave();
-    return untilAllIsHandedOver(TRANSFER_TIMEOUT);
+    return untilTransferred(TRANSFER_TIMEOUT);
   }
 
-  private CompletionStage<Done> untilAllIsHandedOver(Duration left) {
-    if (!canHandOver(board.get(), cluster.view()) || left.isNegative()) {
+  private CompletionStage<Done> untilTransferred(Duration left) {
+    if (!canTransfer(board.get(), cluster.view()) || left.isNegative()) {
       return CompletableFuture.completedStage(Done.getInstance());
     }
     CompletableFuture<Done> later = new CompletableFuture<>();
     system
         .scheduler()
         .scheduleOnce(
-            LOOK,
-            () -> untilAllIsHandedOver(left.minus(LOOK)).thenAccept(later::complete),
+            POLL_INTERVAL,
+            () -> untilTransferred(left.minus(POLL_INTERVAL)).thenAccept(later::complete),
             system.executionContext());
     return later;
   }
@@ -65,7 +67,7 @@ record PlannedStop(
    * Whether the node leads a shard that another voter can take over. That voter must be reachable
    * and not stopping itself. Voters are compared by node name, whatever their incarnation.
    */
-  static boolean canHandOver(Status.Node node, ClusterView view) {
+  static boolean canTransfer(Status.Node node, ClusterView view) {
     return node.replicas().stream()
         .filter(replica -> replica.role() == Status.Role.LEADER)
         .flatMap(replica -> replica.peers().stream())

@@ -36,8 +36,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * <p>Nodes are numbered from 0. Not thread-safe.
  */
 public final class MemdiTestKit implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final int USUAL_COPIES = 3;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int USUAL_REPLICAS = 3;
 
   private final IntFunction<Config> settings;
   private final int expect;
@@ -63,7 +63,7 @@ public final class MemdiTestKit implements AutoCloseable {
       throw new IllegalArgumentException("a cluster has at least one node: " + count);
     }
     this.settings = settings;
-    this.expect = Math.min(count, USUAL_COPIES);
+    this.expect = Math.min(count, USUAL_REPLICAS);
     for (int i = 0; i < count; i++) {
       nodes.add(new Node("node-" + i));
     }
@@ -119,8 +119,8 @@ public final class MemdiTestKit implements AutoCloseable {
     long begun = System.nanoTime();
     Optional<NodeId> leader = leaderOf(shard, any);
     while (leader.isEmpty()) {
-      if (System.nanoTime() - begun > PATIENCE.toNanos()) {
-        throw new IllegalStateException("shard " + shard + " has no leader after " + PATIENCE);
+      if (System.nanoTime() - begun > TIMEOUT.toNanos()) {
+        throw new IllegalStateException("shard " + shard + " has no leader after " + TIMEOUT);
       }
       leader = leaderOf(shard, any);
     }
@@ -199,7 +199,7 @@ public final class MemdiTestKit implements AutoCloseable {
     } catch (CompletionException e) {
       Status.Node status = await(node.running().administration().node());
       throw new IllegalStateException(
-          "%s is not ready after %s: %s".formatted(node.name, PATIENCE, status.readiness()), e);
+          "%s is not ready after %s: %s".formatted(node.name, TIMEOUT, status.readiness()), e);
     }
   }
 
@@ -207,7 +207,7 @@ public final class MemdiTestKit implements AutoCloseable {
     return stage
         .toCompletableFuture()
         .copy()
-        .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .join();
   }
 }

@@ -45,7 +45,7 @@ class CrashDetectorTest {
   private static final NodeId OTHER = new NodeId("other", 1);
 
   private final TestProbe<NodeId> lost = KIT.createTestProbe(NodeId.class);
-  private final TestProbe<NodeId> vacant = KIT.createTestProbe(NodeId.class);
+  private final TestProbe<NodeId> dead = KIT.createTestProbe(NodeId.class);
   private final List<Socket> open = new ArrayList<>(); // or the garbage collector closes them
   private ServerSocket peer;
   private ActorRef<CrashDetector.Command> lifelines;
@@ -59,7 +59,7 @@ class CrashDetectorTest {
   void listen() throws IOException {
     peer = new ServerSocket(Ports.free(), 50, InetAddress.getLoopbackAddress());
     lifelines =
-        KIT.spawn(CrashDetector.create(SELF, new Random(1), lost.ref()::tell, vacant.ref()::tell));
+        KIT.spawn(CrashDetector.create(SELF, new Random(1), lost.ref()::tell, dead.ref()::tell));
   }
 
   @AfterEach
@@ -136,30 +136,30 @@ class CrashDetectorTest {
   }
 
   @Test
-  void nodeIsVacantIfItsConnectionEndedAndItsPortRefuses() throws IOException {
+  void nodeIsDeadIfItsConnectionEndedAndItsPortRefuses() throws IOException {
     view(self(), other());
     Socket line = peer.accept();
     peer.close();
     line.close();
 
     lost.expectMessage(OTHER);
-    vacant.expectMessage(OTHER);
-    vacant.expectMessage(OTHER);
+    dead.expectMessage(OTHER);
+    dead.expectMessage(OTHER);
   }
 
   /** A firewall's REJECT rule refuses connections to a node that lives. */
   @Test
-  void nodeIsNotVacantIfItsPortRefusesButNoConnectionEnded() throws IOException {
+  void nodeIsNotDeadIfItsPortRefusesButNoConnectionEnded() throws IOException {
     peer.close();
 
     refusesThrice(() -> view(self(), other()));
 
-    vacant.expectNoMessage(Duration.ofMillis(50));
+    dead.expectNoMessage(Duration.ofMillis(50));
   }
 
   /** The system resets what a process had not accepted when it ended. */
   @Test
-  void nodeIsVacantIfItEndsBeforeItAcceptsTheConnection() throws IOException {
+  void nodeIsDeadIfItEndsBeforeItAcceptsTheConnection() throws IOException {
     TestProbe<CrashDetector.Command> overheard = KIT.createTestProbe();
     KIT.stop(lifelines);
     lifelines =
@@ -167,7 +167,7 @@ class CrashDetectorTest {
             Behaviors.monitor(
                 CrashDetector.Command.class,
                 overheard.ref(),
-                CrashDetector.create(SELF, new Random(1), lost.ref()::tell, vacant.ref()::tell)));
+                CrashDetector.create(SELF, new Random(1), lost.ref()::tell, dead.ref()::tell)));
     view(self(), other());
     overheard.fishForMessage(
         Duration.ofSeconds(30),
@@ -179,7 +179,7 @@ class CrashDetectorTest {
     peer.close();
 
     lost.expectMessage(OTHER);
-    vacant.expectMessage(OTHER);
+    dead.expectMessage(OTHER);
   }
 
   /** The third refusal is where a node would be called vacant. */
@@ -198,14 +198,14 @@ class CrashDetectorTest {
   }
 
   @Test
-  void aNodeThatListensAgainIsNotVacant() throws IOException {
+  void aNodeThatListensAgainIsNotDead() throws IOException {
     view(self(), other());
     int port = peer.getLocalPort();
     Socket first = peer.accept();
     peer.close();
     first.close();
     lost.expectMessage(OTHER);
-    vacant.expectMessage(OTHER);
+    dead.expectMessage(OTHER);
 
     try (ServerSocket again = new ServerSocket()) {
       again.setReuseAddress(true);

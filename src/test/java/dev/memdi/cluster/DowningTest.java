@@ -55,7 +55,7 @@ class DowningTest {
         BehaviorTestKit.create(Downing.create(node -> downed.add(node.id())));
 
     downing.run(new Downing.ViewChanged(view(node(A), node(B), node(C))));
-    downing.run(new Downing.Vacant(B));
+    downing.run(new Downing.Dead(B));
     assertThat(downed).isEmpty();
 
     downing.run(new Downing.ViewChanged(view(node(A), node(B), leaving(C))));

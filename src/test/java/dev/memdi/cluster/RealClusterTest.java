@@ -123,14 +123,14 @@ class RealClusterTest {
     RealNode b = start(B, port, List.of(a.address()));
     ClusterView both = a.sees(A, B);
     TestProbe<NodeId> lost = a.kit.createTestProbe(NodeId.class);
-    TestProbe<NodeId> vacant = a.kit.createTestProbe(NodeId.class);
+    TestProbe<NodeId> dead = a.kit.createTestProbe(NodeId.class);
     TestProbe<CrashDetector.Command> overheard = a.kit.createTestProbe();
     ActorRef<CrashDetector.Command> lifelines =
         a.kit.spawn(
             Behaviors.monitor(
                 CrashDetector.Command.class,
                 overheard.ref(),
-                CrashDetector.create(A, new Random(1), lost.ref()::tell, vacant.ref()::tell)));
+                CrashDetector.create(A, new Random(1), lost.ref()::tell, dead.ref()::tell)));
     lifelines.tell(new CrashDetector.ViewChanged(both));
     overheard.fishForMessage(
         RealNode.PATIENCE,
@@ -142,7 +142,7 @@ class RealClusterTest {
     b.die();
 
     lost.expectMessage(RealNode.PATIENCE, B);
-    vacant.expectMessage(RealNode.PATIENCE, B);
+    dead.expectMessage(RealNode.PATIENCE, B);
 
     RealNode next = start(NEXT_B, port, List.of(a.address()));
     next.sees(A, NEXT_B);

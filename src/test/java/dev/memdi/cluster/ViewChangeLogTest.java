@@ -34,9 +34,9 @@ class ViewChangeLogTest {
 
   @Test
   void complainsOfTwoNodesOfOneName() {
-    ClusterView namesakes = new ClusterView(List.of(A, node("a", 2, true, false)));
+    ClusterView duplicateNames = new ClusterView(List.of(A, node("a", 2, true, false)));
 
-    assertThat(news(new ClusterView(List.of(A)), namesakes))
+    assertThat(news(new ClusterView(List.of(A)), duplicateNames))
         .containsExactly(
             "INFO node a#2 (a:2) joined the cluster",
             "ERROR node a#2 (a:2) has the same name as a#1 (a:1): give them different names"

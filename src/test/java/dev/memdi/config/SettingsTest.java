@@ -345,8 +345,8 @@ class SettingsTest {
         List.of(
             "memdi.requests.timeout = 5000: has no unit and means milliseconds; write 5000ms, or"
                 + " 5000s (node.conf: 1)"),
-        Settings.doubts(given));
-    assertEquals(List.of(), Settings.doubts(ConfigFactory.empty()));
+        Settings.warnings(given));
+    assertEquals(List.of(), Settings.warnings(ConfigFactory.empty()));
   }
 
   @ParameterizedTest

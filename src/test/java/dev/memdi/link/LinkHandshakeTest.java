@@ -54,8 +54,8 @@ class LinkHandshakeTest {
     return new Connector(kit.system(), loops, a, 1 << 20, links.getRef());
   }
 
-  private LinkHandshake.Said said() {
-    return new LinkHandshake.Said(connector(), new Hello(a, b, Bytes.EMPTY));
+  private LinkHandshake.Client said() {
+    return new LinkHandshake.Client(connector(), new Hello(a, b, Bytes.EMPTY));
   }
 
   /** The answer to the handshake, and a message behind it. */

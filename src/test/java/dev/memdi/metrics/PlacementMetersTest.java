@@ -35,7 +35,7 @@ class PlacementMetersTest {
             .toList());
   }
 
-  private static Seats seats(String... names) {
+  private static Seats assignments(String... names) {
     return new Seats(new TreeSet<>(List.of(names)));
   }
 
@@ -48,11 +48,14 @@ class PlacementMetersTest {
             replica(1, Status.Role.LEADER, "a", "b"),
             replica(2, Status.Role.FOLLOWER, "a", "b"),
             replica(3, Status.Role.LEADER, "a", "b"));
-    Map<Integer, Seats> seats = Map.of(0, seats("a", "c"), 1, seats("a", "b"), 2, seats("a", "c"));
+    Map<Integer, Seats> assignments =
+        Map.of(0, assignments("a", "c"), 1, assignments("a", "b"), 2, assignments("a", "c"));
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
     PlacementMeters.register(
-        () -> new Status.Node(SELF, "", Duration.ZERO, true, "", replicas), () -> seats, registry);
+        () -> new Status.Node(SELF, "", Duration.ZERO, true, "", replicas),
+        () -> assignments,
+        registry);
 
     assertThat(registry.scrape()).contains("memdi_placement_moves 1.0\n");
   }

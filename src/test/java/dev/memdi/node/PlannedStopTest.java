@@ -18,47 +18,47 @@ class PlannedStopTest {
 
   @Test
   void aVoterThatIsThereIsWaitedFor() {
-    assertThat(PlannedStop.canHandOver(leads(voter(A), voter(B)), view(there(A), there(B))))
+    assertThat(PlannedStop.canTransfer(leads(voter(A), voter(B)), view(there(A), there(B))))
         .isTrue();
   }
 
   @Test
   void aVoterThatCameBackInAnotherLifeIsWaitedFor() {
     NodeId again = new NodeId("b", 3);
-    assertThat(PlannedStop.canHandOver(leads(voter(A), voter(B)), view(there(A), there(again))))
+    assertThat(PlannedStop.canTransfer(leads(voter(A), voter(B)), view(there(A), there(again))))
         .isTrue();
   }
 
   @Test
   void aNodeThatIsAloneWaitsForNobody() {
-    assertThat(PlannedStop.canHandOver(leads(voter(A)), view(there(A)))).isFalse();
+    assertThat(PlannedStop.canTransfer(leads(voter(A)), view(there(A)))).isFalse();
   }
 
   @Test
   void whoStopsAsWellIsNotWaitedFor() {
     ClusterView.Node leaving = new ClusterView.Node(B, "b:1", Optional.empty(), true, true);
-    assertThat(PlannedStop.canHandOver(leads(voter(A), voter(B)), view(there(A), leaving)))
+    assertThat(PlannedStop.canTransfer(leads(voter(A), voter(B)), view(there(A), leaving)))
         .isFalse();
   }
 
   @Test
   void whoIsOutOfReachIsNotWaitedFor() {
     ClusterView.Node away = new ClusterView.Node(B, "b:1", Optional.empty(), false, false);
-    assertThat(PlannedStop.canHandOver(leads(voter(A), voter(B)), view(there(A), away))).isFalse();
-    assertThat(PlannedStop.canHandOver(leads(voter(A), voter(B)), view(there(A)))).isFalse();
+    assertThat(PlannedStop.canTransfer(leads(voter(A), voter(B)), view(there(A), away))).isFalse();
+    assertThat(PlannedStop.canTransfer(leads(voter(A), voter(B)), view(there(A)))).isFalse();
   }
 
   @Test
   void aLearnerCannotTakeOver() {
     Status.Peer learner = new Status.Peer(B, false, Optional.of(0L));
-    assertThat(PlannedStop.canHandOver(leads(voter(A), learner), view(there(A), there(B))))
+    assertThat(PlannedStop.canTransfer(leads(voter(A), learner), view(there(A), there(B))))
         .isFalse();
   }
 
   @Test
   void whoLeadsNothingWaitsForNobody() {
     Status.Node follower = node(Status.Role.FOLLOWER, voter(A), voter(B));
-    assertThat(PlannedStop.canHandOver(follower, view(there(A), there(B)))).isFalse();
+    assertThat(PlannedStop.canTransfer(follower, view(there(A), there(B)))).isFalse();
   }
 
   private static Status.Peer voter(NodeId id) {

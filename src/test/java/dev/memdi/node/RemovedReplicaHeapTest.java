@@ -86,7 +86,7 @@ class RemovedReplicaHeapTest {
       ActorRef<NodeGuardian.Command> guardian =
           ActorRefResolver.get(cluster.node(i).system())
               .resolveActorRef("pekko://memdi/system/" + NodeGuardian.NAME);
-      guardian.tell(new NodeGuardian.Unwant(nodes));
+      guardian.tell(new NodeGuardian.RemoveNodes(nodes));
     }
   }
 

@@ -105,7 +105,9 @@ class CatalogSimulationTest {
   }
 
   private static List<ClusterCatalog> cachedCatalogs(Cluster cluster) {
-    return cluster.lives().stream().map(life -> life.catalog().orElseThrow().copy().get()).toList();
+    return cluster.lives().stream()
+        .map(life -> life.catalog().orElseThrow().cached().get())
+        .toList();
   }
 
   private boolean isRight(Cluster cluster) {

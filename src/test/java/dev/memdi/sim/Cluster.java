@@ -380,7 +380,10 @@ final class Cluster {
 
   private void spreadSeats() {
     for (Life life : lives.values()) {
-      later(life, soon(500), new NodeGuardian.SeatsChanged(seats, Collections.emptySortedSet()));
+      later(
+          life,
+          soon(500),
+          new NodeGuardian.AssignmentsChanged(seats, Collections.emptySortedSet()));
     }
   }
 
@@ -434,7 +437,7 @@ final class Cluster {
 
   private void spreadUnwanted() {
     for (Life life : lives.values()) {
-      later(life, soon(50), new NodeGuardian.Unwant(new TreeSet<>(unwanted)));
+      later(life, soon(50), new NodeGuardian.RemoveNodes(new TreeSet<>(unwanted)));
     }
   }
 

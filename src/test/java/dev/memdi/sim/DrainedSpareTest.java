@@ -29,7 +29,8 @@ class DrainedSpareTest {
               .map(SimNode::name)
               .filter(name -> !cluster.voters(0).contains(name))
               .toList();
-      var drained = new NodeGuardian.SeatsChanged(Map.of(), new TreeSet<>(List.of(spares.get(0))));
+      var drained =
+          new NodeGuardian.AssignmentsChanged(Map.of(), new TreeSet<>(List.of(spares.get(0))));
       cluster.lives().forEach(life -> life.guardian().tell(drained));
 
       String removed = cluster.voters(0).first();

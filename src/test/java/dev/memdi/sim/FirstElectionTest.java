@@ -60,7 +60,7 @@ class FirstElectionTest {
 
   private static boolean allCachedCatalogsListAllNodes(Cluster cluster) {
     return cluster.lives().stream()
-        .map(life -> life.catalog().orElseThrow().copy().get())
+        .map(life -> life.catalog().orElseThrow().cached().get())
         .allMatch(copy -> cluster.lives().stream().allMatch(life -> copy.has(life.id())));
   }
 

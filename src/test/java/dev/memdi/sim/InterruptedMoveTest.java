@@ -76,7 +76,7 @@ class InterruptedMoveTest {
         .flatMap(it.cluster::life)
         .orElseThrow()
         .guardian()
-        .tell(new NodeGuardian.SeatsChanged(Map.of(0, new Seats(seats)), new TreeSet<>()));
+        .tell(new NodeGuardian.AssignmentsChanged(Map.of(0, new Seats(seats)), new TreeSet<>()));
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -212,7 +212,7 @@ class RebuiltCatalogTest {
 
     private List<ClusterCatalog> cachedCatalogs() {
       return cluster.lives().stream()
-          .map(life -> life.catalog().orElseThrow().copy().get())
+          .map(life -> life.catalog().orElseThrow().cached().get())
           .toList();
     }
 

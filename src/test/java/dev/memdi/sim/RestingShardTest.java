@@ -44,7 +44,8 @@ class RestingShardTest {
               .lives()
               .forEach(life ->
                   life.guardian()
-                      .tell(new NodeGuardian.SeatsChanged(Map.of(0, seats), new TreeSet<>())));
+                      .tell(
+                          new NodeGuardian.AssignmentsChanged(Map.of(0, seats), new TreeSet<>())));
           isLedBy(it, next);
         });
   }

@@ -24,16 +24,16 @@ import java.util.stream.Stream;
  */
 final class Admission {
   /** How long a node waits for the answers of others. */
-  static final Duration PATIENCE = Duration.ofSeconds(2);
+  static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
   /** While a node writes, its version grows this often. */
   static final Duration VERSION_EVERY = Duration.ofSeconds(2);
 
   /** More than a directory ever counts, so that a restored one overtakes all that others know. */
-  private static final long LEAP = 1L << 32;
+  private static final long RESTORE_JUMP = 1L << 32;
 
   private final AdmissionRules rules;
-  private final KnownPeers neighbours;
+  private final KnownPeers peers;
   private final int expect;
   private final boolean restored;
 
@@ -49,10 +49,9 @@ final class Admission {
    * @param own with the identity that the directory has
    * @param restored whether an operator says that the directory may be older than others know
    */
-  Admission(
-      AdmissionRules rules, KnownPeers neighbours, Handshake own, int expect, boolean restored) {
+  Admission(AdmissionRules rules, KnownPeers peers, Handshake own, int expect, boolean restored) {
     this.rules = rules;
-    this.neighbours = neighbours;
+    this.peers = peers;
     this.expect = expect;
     this.restored = restored;
 
@@ -91,7 +90,7 @@ final class Admission {
       return;
     }
     refusal =
-        new AdmissionRefusals(rules, neighbours, own())
+        new AdmissionRefusals(rules, peers, own())
             .reason(restored && shown.stage() == Stage.WAITING);
     if (refusal.isPresent()) {
       return;
@@ -102,12 +101,12 @@ final class Admission {
     if (decided.stage() == Stage.WAITING) {
       return;
     }
-    Map<String, Trust> trust = neighbours.trust(decided);
-    neighbours.all().stream()
+    Map<String, Trust> trust = peers.trust(decided);
+    peers.all().stream()
         .filter(node -> trust.get(node.address()) == Trust.TRUSTED)
         .forEach(this::note);
     leading().ifPresent(this::adopt);
-    drawn().ifPresent(id -> decide(decided.identity().inCluster(id)));
+    newClusterId().ifPresent(id -> decide(decided.identity().inCluster(id)));
     if (decided.stage() == Stage.ADMITTED && hasMajority(false)) {
       decided = decided.with(Stage.CONFIRMED, decided.identity());
       count(1);
@@ -141,7 +140,7 @@ final class Admission {
     String directory = had.directory().isEmpty() ? newId() : had.directory();
     decided = decided.with(Stage.ADMITTED, had.as(directory, had.version()).at(decided.address()));
     if (restored) {
-      count(LEAP);
+      count(RESTORE_JUMP);
     }
   }
 
@@ -160,8 +159,7 @@ final class Admission {
   private void note(Handshake node) {
     Identity theirs = node.identity();
     boolean belongs =
-        theirs.cluster().equals(decided.cluster())
-            && (theirs.hasCluster() || neighbours.isMember(node));
+        theirs.cluster().equals(decided.cluster()) && (theirs.hasCluster() || peers.isMember(node));
     if (belongs && node.stage() != Stage.WAITING && !theirs.directory().isEmpty()) {
       decide(
           decided
@@ -178,19 +176,19 @@ final class Admission {
     if (!own.hasCluster() && !own.inherited() && own.known().isEmpty()) {
       return Optional.empty(); // it has no data that could do harm
     }
-    for (ClusterView.Node node : neighbours.members()) {
+    for (ClusterView.Node node : peers.members()) {
       if (node.id().name().equals(decided.name())
           && !node.address().equals(decided.address())
-          && neighbours.view().reaches(node.id())
-          && neighbours.of(node.id()).isEmpty()) {
+          && peers.view().reaches(node.id())
+          && peers.of(node.id()).isEmpty()) {
         return Optional.of("a node of the same name may still run at " + node.address());
       }
     }
-    if (rules.asksFirst() && now.compareTo(PATIENCE) < 0 && !haveAllAnswered()) {
+    if (rules.asksFirst() && now.compareTo(ANSWER_TIMEOUT) < 0 && !haveAllAnswered()) {
       return Optional.of("some nodes have not answered");
     }
     Optional<Handshake> foreign =
-        neighbours.fellows(decided).stream()
+        peers.sameCluster(decided).stream()
             .filter(node -> rules.isForeign(decided, node) && !decided.hasMet(node))
             .findFirst();
     boolean hasMoved = own.hasCluster() && decided.hasMoved();
@@ -207,12 +205,12 @@ final class Admission {
   }
 
   private boolean haveAllAnswered() {
-    if (!neighbours.members().isEmpty()) {
-      return neighbours.awaited().isEmpty()
-          && (neighbours.view().nodes().size() >= expect || silent().isEmpty());
+    if (!peers.members().isEmpty()) {
+      return peers.awaited().isEmpty()
+          && (peers.view().nodes().size() >= expect || silent().isEmpty());
     }
     return decided.identity().inherited()
-        ? expect == 1 && !neighbours.view().nodes().isEmpty()
+        ? expect == 1 && !peers.view().nodes().isEmpty()
         : silent().isEmpty();
   }
 
@@ -222,7 +220,7 @@ final class Admission {
     NavigableSet<String> addresses = new TreeSet<>();
     Stream.concat(own.known().stream().map(Identity.Known::address), Stream.of(own.address()))
         .filter(address -> !address.isEmpty() && !address.equals(decided.address()))
-        .filter(address -> neighbours.at(address).isEmpty())
+        .filter(address -> peers.at(address).isEmpty())
         .forEach(addresses::add);
     return addresses;
   }
@@ -234,17 +232,18 @@ final class Admission {
    * @param inView whether only the nodes count that are in the same Pekko Cluster
    */
   private boolean hasMajority(boolean inView) {
-    if (inView && neighbours.view().nodes().isEmpty()) {
+    if (inView && peers.view().nodes().isEmpty()) {
       return false;
     }
-    Map<String, Trust> trust = neighbours.trust(decided);
+    Map<String, Trust> trust = peers.trust(decided);
     int same = 1;
-    long without = neighbours.members().stream().filter(node -> !KnownPeers.greets(node)).count();
+    long without =
+        peers.members().stream().filter(node -> !KnownPeers.sendsHandshakes(node)).count();
     boolean isDisputed = false;
-    for (Handshake node : neighbours.fellows(decided)) {
+    for (Handshake node : peers.sameCluster(decided)) {
       Trust judged = trust.getOrDefault(node.address(), Trust.UNDECIDED);
-      boolean counts = !judged.isShunned() || (restored && judged == Trust.OLDER);
-      boolean isMember = neighbours.isMember(node);
+      boolean counts = !judged.isExcluded() || (restored && judged == Trust.OLDER);
+      boolean isMember = peers.isMember(node);
       if (node.isOfOtherCluster(decided)) {
         isDisputed |= isMember;
       } else if (counts && node.cluster().equals(decided.cluster())) {
@@ -263,8 +262,8 @@ final class Admission {
    * IDs, at the same time or with a power failure in between.
    */
   private Optional<Handshake> leading() {
-    return neighbours.fellows(decided).stream()
-        .filter(node -> neighbours.isMember(node) && node.identity().hasCluster())
+    return peers.sameCluster(decided).stream()
+        .filter(node -> peers.isMember(node) && node.identity().hasCluster())
         .filter(node -> !node.cluster().equals(decided.cluster()))
         .filter(this::follows)
         .min(
@@ -283,21 +282,21 @@ final class Admission {
   }
 
   /** The first node draws an ID when all expected nodes are there, and none of them has one. */
-  private Optional<String> drawn() {
-    List<ClusterView.Node> nodes = neighbours.view().nodes();
-    boolean draws =
+  private Optional<String> newClusterId() {
+    List<ClusterView.Node> nodes = peers.view().nodes();
+    boolean generates =
         !decided.identity().hasCluster()
             && !onDisk.directory().isEmpty()
             && nodes.size() >= expect
             && nodes.getFirst().id().equals(decided.process())
-            && neighbours.members().stream()
+            && peers.members().stream()
                 .allMatch(member ->
-                    neighbours
+                    peers
                         .of(member.id())
                         .filter(node -> decided.identity().of(node.identity()).isPresent())
                         .filter(node -> !node.identity().hasCluster())
                         .isPresent());
-    return draws ? Optional.of(newId()) : Optional.empty();
+    return generates ? Optional.of(newId()) : Optional.empty();
   }
 
   /** What to write to the directory now, if anything. */
@@ -306,7 +305,7 @@ final class Admission {
       return Optional.empty();
     }
     boolean isLeaving =
-        neighbours.view().node(decided.process()).filter(ClusterView.Node::leaving).isPresent();
+        peers.view().node(decided.process()).filter(ClusterView.Node::leaving).isPresent();
     boolean isDue = untilSaveIsDue(now).isZero() || (isLeaving && hasWritten);
     if (isDue && hasWritten && decided.isConfirmed()) {
       hasWritten = false;

@@ -80,11 +80,11 @@ public final class AdmissionController extends AbstractBehavior<Object> {
   private final Clock clock;
   private final long begun;
   private final Actions actions;
-  private final AdmissionStatus gate;
-  private final KnownPeers neighbours;
+  private final AdmissionStatus status;
+  private final KnownPeers peers;
   private final Admission admission;
   private final AdmittedView admitted;
-  private final HandshakeSender greeter;
+  private final HandshakeSender handshakes;
   private final AdmissionReport report;
   private final ActorRef<Identity> writer;
   private ClusterView passedOn = ClusterView.EMPTY;
@@ -103,7 +103,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
     this.clock = clock;
     this.begun = clock.nanos();
     this.actions = actions;
-    this.gate = AdmissionStatus.of(context.getSystem());
+    this.status = AdmissionStatus.of(context.getSystem());
     Handshake own =
         new Handshake(
             node.id(),
@@ -112,16 +112,16 @@ public final class AdmissionController extends AbstractBehavior<Object> {
             clock.epochMillis(),
             Handshake.Stage.WAITING,
             node.file().found());
-    this.neighbours = new KnownPeers(node.id(), rules);
-    this.admission = new Admission(rules, neighbours, own, node.expect(), node.restored());
-    this.admitted = new AdmittedView(neighbours);
+    this.peers = new KnownPeers(node.id(), rules);
+    this.admission = new Admission(rules, peers, own, node.expect(), node.restored());
+    this.admitted = new AdmittedView(peers);
     ActorLocator actors = new ActorLocator(context.getSystem());
-    this.greeter =
+    this.handshakes =
         new HandshakeSender(
-            neighbours,
+            peers,
             admission.own(),
             (address, text) -> actors.<String>actorAt(address, "/system/" + NAME).tell(text));
-    this.report = new AdmissionReport(neighbours, actions.findings(), node.restored());
+    this.report = new AdmissionReport(peers, actions.findings(), node.restored());
     this.writer =
         context.spawn(
             writer(node.file(), context.getSelf()), "writer", DispatcherSelector.blocking());
@@ -141,13 +141,13 @@ public final class AdmissionController extends AbstractBehavior<Object> {
   }
 
   /** A disk that hangs must not stop greetings and views. */
-  private static Behavior<Identity> writer(IdentityFile file, ActorRef<Object> keeper) {
+  private static Behavior<Identity> writer(IdentityFile file, ActorRef<Object> controller) {
     return Behaviors.receiveMessage(identity -> {
       try {
         file.write(identity);
-        keeper.tell(new Saved(Optional.empty()));
+        controller.tell(new Saved(Optional.empty()));
       } catch (IOException e) {
-        keeper.tell(new Saved(Optional.of(String.valueOf(e.getMessage()))));
+        controller.tell(new Saved(Optional.of(String.valueOf(e.getMessage()))));
       }
       return Behaviors.same();
     });
@@ -164,10 +164,10 @@ public final class AdmissionController extends AbstractBehavior<Object> {
   private Behavior<Object> hear(String text) {
     Handshake.Message.parse(text)
         .ifPresent(message -> {
-          neighbours.hear(message);
+          peers.hear(message);
           review();
           if (message.asks()) {
-            greeter.answer(message.greeting().address());
+            handshakes.answer(message.handshake().address());
           }
         });
     return this;
@@ -175,12 +175,12 @@ public final class AdmissionController extends AbstractBehavior<Object> {
 
   private Behavior<Object> on(Command command) {
     switch (command) {
-      case ViewChanged(ClusterView view) -> neighbours.viewChanged(view);
+      case ViewChanged(ClusterView view) -> peers.viewChanged(view);
       case Wrote _ -> admission.wrote();
       case Missed _, SaveDue _ -> {}
       case NextRound _ -> {
-        greeter.nextRound();
-        gate.nextRound();
+        handshakes.nextRound();
+        status.nextRound();
       }
       case Saved(Optional<String> failure) -> {
         admission.saved(failure.isEmpty());
@@ -196,10 +196,10 @@ public final class AdmissionController extends AbstractBehavior<Object> {
     admission.review(now);
     save(now);
     Handshake own = admission.own();
-    Map<String, Trust> trust = neighbours.trust(own);
+    Map<String, Trust> trust = peers.trust(own);
     AdmissionStatus.Decisions decisions = admitted.decisions(own, trust);
-    gate.decide(decisions);
-    greeter.update(own);
+    status.decide(decisions);
+    handshakes.update(own);
     if (admission.refusal().isPresent()) {
       stop(admission.refusal().get());
       return;
@@ -214,14 +214,14 @@ public final class AdmissionController extends AbstractBehavior<Object> {
         decisions.isOpen() ? Optional.empty() : admission.obstacle(now),
         admitted.overdue(now),
         now);
-    greet(decisions.isOpen(), trust, now);
+    requestHandshake(decisions.isOpen(), trust, now);
   }
 
   private void save(Duration now) {
     admission
         .toSave(now)
         .ifPresent(identity -> {
-          gate.watchWrites();
+          status.watchWrites();
           writer.tell(identity);
         });
     if (admission.isUnsaved() && !timers.isTimerActive(SaveDue.class)) {
@@ -243,14 +243,14 @@ public final class AdmissionController extends AbstractBehavior<Object> {
   }
 
   /** Without anybody to ask, nothing wakes this actor. */
-  private void greet(boolean isOpen, Map<String, Trust> trust, Duration now) {
-    SortedSet<String> due = new TreeSet<>(greeter.due(admitted, trust));
-    due.addAll(gate.missed());
+  private void requestHandshake(boolean isOpen, Map<String, Trust> trust, Duration now) {
+    SortedSet<String> due = new TreeSet<>(handshakes.due(admitted, trust));
+    due.addAll(status.missed());
     if (!isOpen) {
       due.addAll(admission.silent());
       due.addAll(trust.keySet());
     }
-    greeter.ask(due);
+    handshakes.ask(due);
     boolean isBusy = !isOpen || !due.isEmpty() || admitted.isHeldBack(now);
     if (isBusy && !timers.isTimerActive(NextRound.class)) {
       timers.startSingleTimer(NextRound.class, new NextRound(), ROUND);

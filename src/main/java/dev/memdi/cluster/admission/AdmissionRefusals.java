@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Decides whether this node has to stop because of its data directory, and words the reason. */
-record AdmissionRefusals(AdmissionRules rules, KnownPeers neighbours, Handshake own) {
+record AdmissionRefusals(AdmissionRules rules, KnownPeers peers, Handshake own) {
   private static final String REMEDY =
       " Nothing was deleted. Start this node with the right directory (memdi.node.data), or with an"
           + " empty one: the other nodes then send it the data";
@@ -16,7 +16,7 @@ record AdmissionRefusals(AdmissionRules rules, KnownPeers neighbours, Handshake 
    * @param restored whether an operator says that the directory may be older than others know
    */
   Optional<String> reason(boolean restored) {
-    List<Handshake> others = neighbours.fellows(own);
+    List<Handshake> others = peers.sameCluster(own);
     return others.stream()
         .filter(node -> rules.givesWay(own, node))
         .findFirst()
@@ -40,7 +40,7 @@ record AdmissionRefusals(AdmissionRules rules, KnownPeers neighbours, Handshake 
                 + REMEDY
                 + RESTORED);
       }
-      if (neighbours.isMember(witness) && KnownPeers.isReplaced(own, witness)) {
+      if (peers.isMember(witness) && KnownPeers.isReplaced(own, witness)) {
         return Optional.of(
             ("its data directory has data but no identity, and %s knows another directory of %s."
                         + " So it is a copy from before an upgrade, or belongs to another cluster.")
@@ -60,7 +60,7 @@ record AdmissionRefusals(AdmissionRules rules, KnownPeers neighbours, Handshake 
     if (!rules.isForeign(own, other)
         || own.hasMet(other)
         || !other.isConfirmed()
-        || !neighbours.isMember(other)) {
+        || !peers.isMember(other)) {
       return false;
     }
     boolean cameLater =
@@ -72,8 +72,8 @@ record AdmissionRefusals(AdmissionRules rules, KnownPeers neighbours, Handshake 
   }
 
   private long members(String cluster) {
-    return neighbours.fellows(own).stream()
-        .filter(node -> neighbours.isMember(node) && node.cluster().equals(cluster))
+    return peers.sameCluster(own).stream()
+        .filter(node -> peers.isMember(node) && node.cluster().equals(cluster))
         .count();
   }
 

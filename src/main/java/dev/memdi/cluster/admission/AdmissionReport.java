@@ -24,15 +24,15 @@ final class AdmissionReport {
   /** A start takes less, unless nodes are missing. */
   private static final Duration QUIET_FOR = Duration.ofSeconds(5);
 
-  private final KnownPeers neighbours;
+  private final KnownPeers peers;
   private final Set<String> logged = new TreeSet<>();
   private final Set<NodeId> downed = new TreeSet<>();
   private volatile List<Finding> findings = List.of();
   private String cluster = "";
   private boolean hasFailed;
 
-  AdmissionReport(KnownPeers neighbours, Findings health, boolean restored) {
-    this.neighbours = neighbours;
+  AdmissionReport(KnownPeers peers, Findings health, boolean restored) {
+    this.peers = peers;
     health.watch(() -> findings);
     if (restored) {
       LOG.warn(
@@ -67,7 +67,7 @@ final class AdmissionReport {
       obstacle.ifPresent(why ->
           found.add(new Finding(Finding.Kind.WRONG_DIRECTORY, "does not take part yet: " + why)));
     }
-    if (undecided.stream().anyMatch(node -> neighbours.of(node).isPresent())) {
+    if (undecided.stream().anyMatch(node -> peers.of(node).isPresent())) {
       found.add(
           new Finding(
               Finding.Kind.WRONG_DIRECTORY,
@@ -75,12 +75,12 @@ final class AdmissionReport {
                   + " confirmed the ID of the cluster; start the missing nodes"));
     }
     List<String> lines = new ArrayList<>();
-    for (Handshake node : neighbours.all()) {
+    for (Handshake node : peers.all()) {
       Trust judged = trust.getOrDefault(node.address(), Trust.UNDECIDED);
       Optional<String> text =
           complaint(judged, node)
               .map(why -> "ignores node %s at %s: %s".formatted(node.name(), node.address(), why));
-      if (judged != Trust.STRANGER && isAtLarge(node)) {
+      if (judged != Trust.OTHER_NAME && isRunning(node)) {
         text.ifPresent(words -> found.add(new Finding(Finding.Kind.WRONG_DIRECTORY, words)));
       }
       text.ifPresent(lines::add);
@@ -90,14 +90,14 @@ final class AdmissionReport {
     lines.stream().filter(logged::add).forEach(line -> LOG.warn("this node {}", line));
   }
 
-  private boolean isAtLarge(Handshake node) {
-    return node.stage() != Handshake.Stage.REFUSED && neighbours.view().reaches(node.process());
+  private boolean isRunning(Handshake node) {
+    return node.stage() != Handshake.Stage.REFUSED && peers.view().reaches(node.process());
   }
 
   private static Optional<String> complaint(Trust trust, Handshake node) {
     return switch (trust) {
       case UNDECIDED, TRUSTED, REFUSED -> Optional.empty();
-      case STRANGER -> Optional.of("its memdi.cluster.name is '" + node.clusterName() + "'");
+      case OTHER_NAME -> Optional.of("its memdi.cluster.name is '" + node.clusterName() + "'");
       case FOREIGN ->
           Optional.of("its data directory belongs to another cluster, " + node.cluster());
       case OLDER -> Optional.of("its data directory is an older copy");
@@ -110,12 +110,12 @@ final class AdmissionReport {
    * no node restart while a member is silent, and shards keep its seat.
    */
   List<String> superseded(Handshake own) {
-    downed.removeIf(node -> neighbours.view().node(node).isEmpty());
+    downed.removeIf(node -> peers.view().node(node).isEmpty());
     List<String> addresses = new ArrayList<>();
-    for (ClusterView.Node node : neighbours.members()) {
+    for (ClusterView.Node node : peers.members()) {
       if (!node.reachable()
           && !node.leaving()
-          && neighbours.isSuperseded(node.id(), own)
+          && peers.isSuperseded(node.id(), own)
           && downed.add(node.id())) {
         LOG.info(
             "node {} ({}) is marked as down: it is silent, and the node now runs at another address",

@@ -29,15 +29,15 @@ public final class AdmissionStatus implements Extension {
   /**
    * @param trust by address
    * @param others that of nodes which have not greeted and are not in the view
-   * @param greeted the addresses from which a node has greeted
+   * @param contacted the addresses from which a node has greeted
    */
-  record Decisions(boolean isOpen, Map<String, Trust> trust, Trust others, Set<String> greeted) {}
+  record Decisions(boolean isOpen, Map<String, Trust> trust, Trust others, Set<String> contacted) {}
 
   private final Set<String> missed = ConcurrentHashMap.newKeySet();
   private final List<Runnable> waiting = new ArrayList<>();
   private volatile Decisions decisions =
       new Decisions(true, new HashMap<>(), Trust.TRUSTED, Set.of());
-  private volatile Consumer<AdmissionController.Command> keeper = _ -> {};
+  private volatile Consumer<AdmissionController.Command> controller = _ -> {};
   private volatile boolean isNamed;
   private volatile boolean hasWritten;
 
@@ -67,7 +67,7 @@ public final class AdmissionStatus implements Extension {
     if (now.trust().getOrDefault(address, now.others()) == Trust.TRUSTED) {
       return now.isOpen();
     }
-    greet(address);
+    requestHandshake(address);
     return false;
   }
 
@@ -77,10 +77,10 @@ public final class AdmissionStatus implements Extension {
    */
   public boolean mayHear(String address) {
     Decisions now = decisions;
-    if (!now.trust().getOrDefault(address, Trust.UNDECIDED).isShunned()) {
+    if (!now.trust().getOrDefault(address, Trust.UNDECIDED).isExcluded()) {
       return now.isOpen();
     }
-    greet(address);
+    requestHandshake(address);
     return false;
   }
 
@@ -88,19 +88,19 @@ public final class AdmissionStatus implements Extension {
   public void wrote() {
     if (!hasWritten) {
       hasWritten = true;
-      keeper.accept(new AdmissionController.Wrote());
+      controller.accept(new AdmissionController.Wrote());
     }
   }
 
   /** Whether the node at that address has another name of the cluster. Asks it if need be. */
-  public boolean isStranger(Address node) {
+  public boolean hasOtherClusterName(Address node) {
     Decisions now = decisions;
     String address = node.toString();
-    boolean isStranger = now.trust().get(address) == Trust.STRANGER;
-    if (isStranger || !now.greeted().contains(address)) {
-      greet(address); // another node may have taken a stranger's address
+    boolean hasOtherClusterName = now.trust().get(address) == Trust.OTHER_NAME;
+    if (hasOtherClusterName || !now.contacted().contains(address)) {
+      requestHandshake(address); // another node may have taken a stranger's address
     }
-    return isStranger;
+    return hasOtherClusterName;
   }
 
   /**
@@ -108,19 +108,20 @@ public final class AdmissionStatus implements Extension {
    * node with a name of its cluster asks only those that have reported the same.
    */
   public boolean mayJoin(Address node) {
-    return !isStranger(node) && (!isNamed || decisions.greeted().contains(node.toString()));
+    return !hasOtherClusterName(node)
+        && (!isNamed || decisions.contacted().contains(node.toString()));
   }
 
-  private void greet(String address) {
+  private void requestHandshake(String address) {
     if (missed.add(address)) {
-      keeper.accept(new AdmissionController.Missed());
+      controller.accept(new AdmissionController.Missed());
     }
   }
 
   /** Allows nothing until the gatekeeper decides. */
-  void close(Consumer<AdmissionController.Command> gatekeeper, boolean hasName) {
+  void close(Consumer<AdmissionController.Command> receiver, boolean hasName) {
     decisions = new Decisions(false, new HashMap<>(), Trust.UNDECIDED, Set.of());
-    keeper = gatekeeper;
+    controller = receiver;
     isNamed = hasName;
   }
 

@@ -15,20 +15,20 @@ import java.util.TreeMap;
  * judged yet are unreachable, so that no shard is founded without their veto.
  */
 final class AdmittedView {
-  private final KnownPeers neighbours;
+  private final KnownPeers peers;
   private final Map<NodeId, Duration> undecidedSince = new TreeMap<>();
 
-  AdmittedView(KnownPeers neighbours) {
-    this.neighbours = neighbours;
+  AdmittedView(KnownPeers peers) {
+    this.peers = peers;
   }
 
   /** What replicas may do at each address. */
-  AdmissionStatus.Decisions decisions(Handshake own, Map<String, Trust> greeted) {
+  AdmissionStatus.Decisions decisions(Handshake own, Map<String, Trust> contacted) {
     Map<String, Trust> trust = new HashMap<>();
-    for (ClusterView.Node node : neighbours.members()) {
-      trust.put(node.address(), KnownPeers.greets(node) ? Trust.UNDECIDED : Trust.TRUSTED);
+    for (ClusterView.Node node : peers.members()) {
+      trust.put(node.address(), KnownPeers.sendsHandshakes(node) ? Trust.UNDECIDED : Trust.TRUSTED);
     }
-    trust.putAll(greeted);
+    trust.putAll(contacted);
     trust.put(own.address(), Trust.TRUSTED);
     // A cluster gets its ID when no node of an earlier release is left, and those have no name.
     boolean mayBeMixed = !own.identity().hasCluster() && own.clusterName().isEmpty();
@@ -36,18 +36,18 @@ final class AdmittedView {
         own.stage() == Handshake.Stage.ADMITTED || own.isConfirmed(),
         trust,
         mayBeMixed ? Trust.TRUSTED : Trust.UNDECIDED,
-        greeted.keySet());
+        contacted.keySet());
   }
 
   /** Empty while an answer can be expected at any moment. */
-  Optional<ClusterView> view(Map<String, Trust> greeted, Duration now) {
-    List<ClusterView.Node> nodes = new ArrayList<>(neighbours.view().nodes());
+  Optional<ClusterView> view(Map<String, Trust> contacted, Duration now) {
+    List<ClusterView.Node> nodes = new ArrayList<>(peers.view().nodes());
     List<NodeId> undecided = new ArrayList<>();
-    for (ClusterView.Node node : neighbours.members()) {
-      Trust trust = trust(node, greeted);
-      if (trust.isShunned()) {
+    for (ClusterView.Node node : peers.members()) {
+      Trust trust = trust(node, contacted);
+      if (trust.isExcluded()) {
         nodes.remove(node);
-      } else if (trust == Trust.UNDECIDED && neighbours.view().reaches(node.id())) {
+      } else if (trust == Trust.UNDECIDED && peers.view().reaches(node.id())) {
         nodes.set(nodes.indexOf(node), unreachable(node));
         undecided.add(node.id());
         undecidedSince.putIfAbsent(node.id(), now);
@@ -59,28 +59,29 @@ final class AdmittedView {
 
   boolean isHeldBack(Duration now) {
     return undecidedSince.values().stream()
-        .anyMatch(since -> now.minus(since).compareTo(Admission.PATIENCE) < 0);
+        .anyMatch(since -> now.minus(since).compareTo(Admission.ANSWER_TIMEOUT) < 0);
   }
 
   /** The members that are still undecided after the usual time. */
   List<NodeId> overdue(Duration now) {
     return undecidedSince.keySet().stream()
         .filter(node ->
-            now.minus(undecidedSince.getOrDefault(node, now)).compareTo(Admission.PATIENCE) >= 0)
+            now.minus(undecidedSince.getOrDefault(node, now)).compareTo(Admission.ANSWER_TIMEOUT)
+                >= 0)
         .toList();
   }
 
   /** The earlier process of a node that has restarted stays until Pekko removes it. */
-  Trust trust(ClusterView.Node node, Map<String, Trust> greeted) {
-    if (neighbours.of(node.id()).isEmpty()) {
-      return KnownPeers.greets(node) ? Trust.UNDECIDED : Trust.TRUSTED;
+  Trust trust(ClusterView.Node node, Map<String, Trust> contacted) {
+    if (peers.of(node.id()).isEmpty()) {
+      return KnownPeers.sendsHandshakes(node) ? Trust.UNDECIDED : Trust.TRUSTED;
     }
     boolean isLatest =
-        neighbours
+        peers
             .at(node.address())
-            .filter(message -> message.greeting().process().equals(node.id()))
+            .filter(message -> message.handshake().process().equals(node.id()))
             .isPresent();
-    return isLatest ? greeted.getOrDefault(node.address(), Trust.UNDECIDED) : Trust.TRUSTED;
+    return isLatest ? contacted.getOrDefault(node.address(), Trust.UNDECIDED) : Trust.TRUSTED;
   }
 
   private static ClusterView.Node unreachable(ClusterView.Node node) {

@@ -86,7 +86,7 @@ public record Handshake(
    * @param seen the latest number of the receiver that the sender has, or 0
    * @param asks whether the sender wants an answer
    */
-  record Message(long number, long seen, boolean asks, Handshake greeting) {
+  record Message(long number, long seen, boolean asks, Handshake handshake) {
 
     String text() {
       return String.join(
@@ -95,14 +95,14 @@ public record Handshake(
               Long.toString(number),
               Long.toString(seen),
               asks ? "asks" : "answers",
-              greeting.name(),
-              Long.toHexString(greeting.process.incarnation()),
-              greeting.address,
-              Long.toString(greeting.started),
-              greeting.stage.name(),
-              greeting.clusterName)
+              handshake.name(),
+              Long.toHexString(handshake.process.incarnation()),
+              handshake.address,
+              Long.toString(handshake.started),
+              handshake.stage.name(),
+              handshake.clusterName)
           + "\n"
-          + greeting.identity.text();
+          + handshake.identity.text();
     }
 
     /** Empty if this release does not know such a message. */

@@ -9,17 +9,17 @@ import java.util.function.BiConsumer;
 
 /** Sends this node's greeting, again and again until each reachable member has the latest one. */
 final class HandshakeSender {
-  private final KnownPeers neighbours;
+  private final KnownPeers peers;
   private final BiConsumer<String, String> post;
-  private final SortedSet<String> greeted = new TreeSet<>(); // in this round
+  private final SortedSet<String> contacted = new TreeSet<>(); // in this round
   private Handshake own;
   private long number = 1;
 
   /**
    * @param post sends a text to an address
    */
-  HandshakeSender(KnownPeers neighbours, Handshake own, BiConsumer<String, String> post) {
-    this.neighbours = neighbours;
+  HandshakeSender(KnownPeers peers, Handshake own, BiConsumer<String, String> post) {
+    this.peers = peers;
     this.own = own;
     this.post = post;
   }
@@ -34,8 +34,8 @@ final class HandshakeSender {
     own = now;
     if (isNews) {
       number++;
-      greeted.clear();
-      ask(neighbours.fellows(own).stream().map(Handshake::address).toList());
+      contacted.clear();
+      ask(peers.sameCluster(own).stream().map(Handshake::address).toList());
     }
   }
 
@@ -46,24 +46,24 @@ final class HandshakeSender {
   /** Asks those of the nodes that were not asked in this round. */
   void ask(Collection<String> addresses) {
     for (String address : addresses) {
-      if (!address.equals(own.address()) && greeted.add(address)) {
+      if (!address.equals(own.address()) && contacted.add(address)) {
         send(address, true);
       }
     }
   }
 
   void nextRound() {
-    greeted.clear();
+    contacted.clear();
   }
 
   /** The members that lack the latest greeting, or that this node does not trust. */
   SortedSet<String> due(AdmittedView view, Map<String, Trust> trust) {
     SortedSet<String> due = new TreeSet<>();
-    for (ClusterView.Node node : neighbours.members()) {
+    for (ClusterView.Node node : peers.members()) {
       boolean hasLatest =
-          neighbours.at(node.address()).filter(message -> message.seen() == number).isPresent();
-      if (KnownPeers.greets(node)
-          && neighbours.view().reaches(node.id())
+          peers.at(node.address()).filter(message -> message.seen() == number).isPresent();
+      if (KnownPeers.sendsHandshakes(node)
+          && peers.view().reaches(node.id())
           && (!hasLatest || view.trust(node, trust) != Trust.TRUSTED)) {
         due.add(node.address());
       }
@@ -72,7 +72,7 @@ final class HandshakeSender {
   }
 
   private void send(String address, boolean asks) {
-    long seen = neighbours.at(address).map(Handshake.Message::number).orElse(0L);
+    long seen = peers.at(address).map(Handshake.Message::number).orElse(0L);
     post.accept(address, new Handshake.Message(number, seen, asks, own).text());
   }
 }

@@ -122,9 +122,9 @@ public record Identity(
     }
     List<Known> all = new ArrayList<>(known);
     all.removeIf(each -> each.directory().equals(news.directory()));
-    List<Known> namesakes = all.stream().filter(each -> each.node().equals(news.node())).toList();
-    if (namesakes.size() >= MOST_OF_A_NAME) {
-      all.remove(namesakes.getFirst());
+    List<Known> sameName = all.stream().filter(each -> each.node().equals(news.node())).toList();
+    if (sameName.size() >= MOST_OF_A_NAME) {
+      all.remove(sameName.getFirst());
     } else if (all.size() >= MOST_KNOWN) {
       all.removeFirst();
     }

@@ -38,13 +38,13 @@ final class KnownPeers {
   }
 
   void hear(Handshake.Message message) {
-    NodeId process = message.greeting().process();
+    NodeId process = message.handshake().process();
     Handshake.Message before = heard.get(process);
     if (process.equals(self) || (before != null && before.number() > message.number())) {
       return;
     }
     heard.putLast(process, message);
-    NodeId earlier = lastAt.put(message.greeting().address(), process);
+    NodeId earlier = lastAt.put(message.handshake().address(), process);
     if (earlier != null && !earlier.equals(process) && view.node(earlier).isEmpty()) {
       forget(earlier);
     }
@@ -72,19 +72,19 @@ final class KnownPeers {
   }
 
   /** Nodes of earlier releases never greet. */
-  static boolean greets(ClusterView.Node node) {
-    return node.level() >= ClusterView.Node.GREETS;
+  static boolean sendsHandshakes(ClusterView.Node node) {
+    return node.level() >= ClusterView.Node.HANDSHAKES;
   }
 
   /** The members that can be expected to answer, and have not. */
   List<ClusterView.Node> awaited() {
     return members().stream()
-        .filter(node -> greets(node) && view.reaches(node.id()) && of(node.id()).isEmpty())
+        .filter(node -> sendsHandshakes(node) && view.reaches(node.id()) && of(node.id()).isEmpty())
         .toList();
   }
 
   Optional<Handshake> of(NodeId process) {
-    return Optional.ofNullable(heard.get(process)).map(Handshake.Message::greeting);
+    return Optional.ofNullable(heard.get(process)).map(Handshake.Message::handshake);
   }
 
   /** The latest message from that address. */
@@ -100,7 +100,7 @@ final class KnownPeers {
   }
 
   /** Those of them that have the same name of the cluster, and do not stop. */
-  List<Handshake> fellows(Handshake own) {
+  List<Handshake> sameCluster(Handshake own) {
     return all().stream()
         .filter(node -> node.clusterName().equals(own.clusterName()))
         .filter(node -> node.stage() != Handshake.Stage.REFUSED)
@@ -109,7 +109,7 @@ final class KnownPeers {
 
   /** Judges the sender of the latest greeting from each address. */
   Map<String, Trust> trust(Handshake own) {
-    List<Handshake> rivals = new ArrayList<>(fellows(own));
+    List<Handshake> rivals = new ArrayList<>(sameCluster(own));
     rivals.add(own);
     Map<String, Trust> trust = new TreeMap<>();
     all().forEach(node -> trust.put(node.address(), judge(own, node, rivals)));
@@ -118,7 +118,7 @@ final class KnownPeers {
 
   private Trust judge(Handshake own, Handshake node, List<Handshake> rivals) {
     if (!node.clusterName().equals(own.clusterName())) {
-      return Trust.STRANGER;
+      return Trust.OTHER_NAME;
     }
     if (rules.isForeign(own, node)) {
       return own.hasMet(node) ? Trust.UNDECIDED : Trust.FOREIGN;
@@ -156,7 +156,7 @@ final class KnownPeers {
   boolean isSuperseded(NodeId process, Handshake own) {
     return of(process)
         .filter(node ->
-            fellows(own).stream()
+            sameCluster(own).stream()
                 .anyMatch(rival ->
                     rival.isConfirmed() && view.reaches(rival.process()) && follows(rival, node)))
         .isPresent();

@@ -6,7 +6,7 @@ enum Trust {
   UNDECIDED,
   TRUSTED,
   /** It has another {@code memdi.cluster.name}. */
-  STRANGER,
+  OTHER_NAME,
   /** Its directory belongs to another cluster. */
   FOREIGN,
   /** Its directory is an older copy. */
@@ -16,7 +16,7 @@ enum Trust {
   /** It has found out that it has to stop. */
   REFUSED;
 
-  boolean isShunned() {
+  boolean isExcluded() {
     return this != UNDECIDED && this != TRUSTED;
   }
 }

@@ -65,8 +65,8 @@ public record CatalogLog(
   }
 
   /** That of a node that never had one. */
-  public static CatalogLog blank(NodeId self, int generation, Collection<NodeId> founders) {
-    return new CatalogLog(self, generation, Content.BLANK, 0, 0, new TreeSet<>(founders));
+  public static CatalogLog blank(NodeId self, int generation, Collection<NodeId> initialVoters) {
+    return new CatalogLog(self, generation, Content.BLANK, 0, 0, new TreeSet<>(initialVoters));
   }
 
   /** That of a node whose log is gone or can't be read. */

@@ -61,12 +61,12 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   private final ActorRef<Object> reader;
   private final ClusterSearch search;
   private final ActorLocator actors;
-  private final AdmissionStatus gate;
+  private final AdmissionStatus admission;
   private final TimerScheduler<Command> timers;
   private final long begun;
   private final Map<String, String> problems = new TreeMap<>(); // of the sources that don't answer
   private Duration nextReport = FIRST_REPORT;
-  private final ForeignNodes strangers = new ForeignNodes();
+  private final ForeignNodes foreignNodes = new ForeignNodes();
   private boolean member;
 
   private Discovery(
@@ -91,7 +91,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
             MemoryReader.create(memory, former -> me.tell(new Remembers(former))), "memory");
     this.search = new ClusterSearch(new Formation(self, expect, STEADY, othersLost));
     this.actors = new ActorLocator(context.getSystem());
-    this.gate = AdmissionStatus.of(context.getSystem());
+    this.admission = AdmissionStatus.of(context.getSystem());
     this.timers = timers;
   }
 
@@ -159,7 +159,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
     if (answer.problem().isEmpty()) {
       search.found(
           answer.source(),
-          answer.nodes().stream().filter(node -> !isStranger(node)).toList(),
+          answer.nodes().stream().filter(node -> !hasOtherClusterName(node)).toList(),
           waited());
     }
     if (member) {
@@ -168,8 +168,8 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   }
 
   /** A DNS name may also lead to nodes with another name of their cluster. */
-  private boolean isStranger(Address node) {
-    return !member && !node.equals(self) && gate.isStranger(node);
+  private boolean hasOtherClusterName(Address node) {
+    return !member && !node.equals(self) && admission.hasOtherClusterName(node);
   }
 
   /** The cluster goes on without a registry, but new nodes may not find it. */
@@ -189,7 +189,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
         ClusterNodes.of(getContext().getSystem()).stream()
             .map(NodeRegistry.Entry::address)
             .toList();
-    strangers
+    foreignNodes
         .report(answer.nodes().stream().filter(node -> !members.contains(node)).toList(), waited())
         .ifPresent(log()::warn);
   }
@@ -222,7 +222,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
       return;
     }
     round.ask().forEach(node -> send(node, new PeerMessage.Question(round.number(), self)));
-    List<Address> join = round.join().stream().filter(gate::mayJoin).toList();
+    List<Address> join = round.join().stream().filter(admission::mayJoin).toList();
     if (!join.isEmpty()) {
       membership.join(join);
     }

@@ -30,13 +30,13 @@ import org.apache.pekko.cluster.typed.Cluster;
 public final class Joining extends AbstractBehavior<Joining.Command> {
   public sealed interface Command {}
 
-  private record Look() implements Command {}
+  private record Tick() implements Command {}
 
   private record Probed(int round, Address seed, ProbeConnection.Event event) implements Command {}
 
   private record Answered(MembershipProbe.Answer answer) implements Command {}
 
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(250);
+  private static final Duration TICK_INTERVAL = Duration.ofMillis(250);
   private static final Duration RAREST_QUESTION = Duration.ofSeconds(5);
 
   /**
@@ -57,7 +57,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
   private final Clock clock;
   private final Cluster cluster;
   private final PekkoMembership membership;
-  private final AdmissionStatus gate;
+  private final AdmissionStatus admission;
   private final List<Address> configured;
   private final int expect;
   private SeedReport report; // of the seeds that are no strangers
@@ -73,10 +73,10 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
   private final MembershipProbe question;
   private boolean probing;
   private int round;
-  private Duration nextQuestion = LOOK_INTERVAL;
+  private Duration nextQuestion = TICK_INTERVAL;
   private Duration nextRound = Duration.ZERO;
   private Duration nextReport = FIRST_REPORT;
-  private Duration lastHope = Duration.ZERO; // that another seed may be in a cluster
+  private Duration lastPossibleCluster = Duration.ZERO; // that another seed may be in a cluster
 
   private Joining(
       ActorContext<Command> context, Clock clock, List<Address> configured, int expect) {
@@ -87,7 +87,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     this.cluster = Cluster.get(context.getSystem());
     this.membership = new PekkoMembership(context.getSystem());
     this.self = membership.self();
-    this.gate = AdmissionStatus.of(context.getSystem());
+    this.admission = AdmissionStatus.of(context.getSystem());
     this.configured = configured.isEmpty() ? List.of(self) : configured;
     this.expect = expect;
     this.report = new SeedReport(self, this.configured);
@@ -105,16 +105,18 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
   }
 
   /** Seeds with another name of their cluster count as if they were not in the list. */
-  private void leaveOutStrangers() {
+  private void dropSeedsOfOtherClusters() {
     List<Address> seeds =
-        configured.stream().filter(seed -> seed.equals(self) || !gate.isStranger(seed)).toList();
+        configured.stream()
+            .filter(seed -> seed.equals(self) || !admission.hasOtherClusterName(seed))
+            .toList();
     if (!seeds.equals(report.seeds())) {
       report = new SeedReport(self, seeds);
       bootstrap = bootstrap(seeds);
       members.retain(seeds);
       probing = false;
       round++;
-      lastHope = waited();
+      lastPossibleCluster = waited();
       ask(seeds);
     }
   }
@@ -132,7 +134,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
 
   private Behavior<Command> start(TimerScheduler<Command> timers) {
     ask(asked);
-    timers.startTimerWithFixedDelay(new Look(), LOOK_INTERVAL);
+    timers.startTimerWithFixedDelay(new Tick(), TICK_INTERVAL);
     return this;
   }
 
@@ -143,7 +145,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
 
   private Behavior<Command> on(Command command) {
     return switch (command) {
-      case Look due -> look();
+      case Tick due -> tick();
       case Probed probed -> {
         if (probed.round() == round) {
           hear(probed);
@@ -159,18 +161,18 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     };
   }
 
-  private Behavior<Command> look() {
+  private Behavior<Command> tick() {
     Duration waited = waited();
     if (!member && membership.isMember()) {
       member = true;
       getContext().getLog().info("joined the cluster after {} ms", waited.toMillis());
     }
-    boolean company = cluster.state().members().size() > 1;
-    if (member && (company || report.others().isEmpty())) {
+    boolean hasOthers = cluster.state().members().size() > 1;
+    if (member && (hasOthers || report.others().isEmpty())) {
       return Behaviors.stopped();
     }
     if (!member) {
-      leaveOutStrangers();
+      dropSeedsOfOtherClusters();
     }
     if (!member && (waited.compareTo(nextQuestion) >= 0 || !allowed(asked).equals(sent))) {
       ask(asked);
@@ -194,7 +196,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
   /** While some seeds may be strangers, this node asks the others, and starts no cluster. */
   private List<Address> allowed(List<Address> seeds) {
     List<Address> allowed =
-        seeds.stream().filter(seed -> !seed.equals(self) && gate.mayJoin(seed)).toList();
+        seeds.stream().filter(seed -> !seed.equals(self) && admission.mayJoin(seed)).toList();
     return seeds.stream().allMatch(seed -> seed.equals(self) || allowed.contains(seed))
         ? seeds
         : allowed;
@@ -219,7 +221,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
    */
   static Duration patience(Duration waited) {
     Duration quarter = waited.dividedBy(4);
-    Duration longer = quarter.compareTo(LOOK_INTERVAL) > 0 ? quarter : LOOK_INTERVAL;
+    Duration longer = quarter.compareTo(TICK_INTERVAL) > 0 ? quarter : TICK_INTERVAL;
     return longer.compareTo(RAREST_QUESTION) < 0 ? longer : RAREST_QUESTION;
   }
 
@@ -267,11 +269,11 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
 
   private void begin(List<Address> seeds, Duration waited) {
     if (!seeds.equals(List.of(self))) {
-      lastHope = waited;
+      lastPossibleCluster = waited;
       if (!seeds.equals(asked)) {
         ask(seeds);
       }
-    } else if (waited.minus(lastHope).compareTo(BEGINS_ALONE_AFTER) >= 0) {
+    } else if (waited.minus(lastPossibleCluster).compareTo(BEGINS_ALONE_AFTER) >= 0) {
       membership.startCluster();
     }
   }

@@ -45,7 +45,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * @param removals lets nodes go that operators remove
  * @param router of its keyspace
  * @param follower puts the settings of the cluster in force
- * @param copy this node's copy of it
+ * @param cached this node's copy of it
  */
 public record CatalogActors(
     CatalogReplica shard,
@@ -54,9 +54,9 @@ public record CatalogActors(
     ActorRef<RemovalStarter.Command> removals,
     ActorRef<SettingsFollower.Command> follower,
     Optional<ActorRef<Balancer.Command>> balancer,
-    Optional<ActorRef<CatalogFileWriter.Command>> keeper,
+    Optional<ActorRef<CatalogFileWriter.Command>> fileWriter,
     Router router,
-    CachedCatalog copy,
+    CachedCatalog cached,
     NodeParts parts) {
 
   /**
@@ -72,13 +72,13 @@ public record CatalogActors(
       Administration administration,
       Consumer<ClusterCatalog> restored) {
     ActorContext<?> context = events.actor();
-    Optional<ClusterCatalog> kept =
-        parts.catalogFiles().map(CatalogFiles::copy).flatMap(CatalogFileWriter::read);
-    ClusterCatalog copy = kept.orElse(ClusterCatalog.NONE);
+    Optional<ClusterCatalog> stored =
+        parts.catalogFiles().map(CatalogFiles::cached).flatMap(CatalogFileWriter::read);
+    ClusterCatalog cached = stored.orElse(ClusterCatalog.NONE);
     Optional<CatalogFile> noted = parts.catalogFiles().map(CatalogFiles::generation);
     PersistedGeneration note =
-        noted.map(file -> PersistedGeneration.read(file, copy)).orElse(PersistedGeneration.FIRST);
-    CatalogReplica shard = new CatalogReplica(events, spawner, parts, note.generation(), kept);
+        noted.map(file -> PersistedGeneration.read(file, cached)).orElse(PersistedGeneration.FIRST);
+    CatalogReplica shard = new CatalogReplica(events, spawner, parts, note.generation(), stored);
     ActorRef<Generations.Command> generations =
         context.spawn(
             Generations.create(
@@ -90,7 +90,7 @@ public record CatalogActors(
                     noted,
                     valid -> events.tell(new CatalogReplica.Valid(valid))),
                 note,
-                copy),
+                cached),
             Generations.NAME,
             DispatcherSelector.blocking());
     Router router = shard.router();
@@ -106,7 +106,7 @@ public record CatalogActors(
                 parts.live(), LogLevels.ofProcess(), router, parts.self().id().name()),
             "settings");
     // not the seats: replicas may have moved since, and would be moved back
-    kept.ifPresent(catalog -> {
+    stored.ifPresent(catalog -> {
       settings.tell(new SettingsFollower.CatalogChanged(catalog));
       restored.accept(catalog);
     });
@@ -115,10 +115,10 @@ public record CatalogActors(
             .description()
             .map(description -> Balancer.create(balancerParts(parts, description, router)))
             .map(behavior -> context.spawn(behavior, Balancer.NAME));
-    Optional<ActorRef<CatalogFileWriter.Command>> keeper =
+    Optional<ActorRef<CatalogFileWriter.Command>> fileWriter =
         parts
             .catalogFiles()
-            .map(files -> CatalogFileWriter.create(files.copy(), router, parts.self().id()))
+            .map(files -> CatalogFileWriter.create(files.cached(), router, parts.self().id()))
             .map(behavior ->
                 context.spawn(behavior, "catalog-keeper", DispatcherSelector.blocking()));
     return new CatalogActors(
@@ -128,9 +128,9 @@ public record CatalogActors(
         removals,
         settings,
         balancer,
-        keeper,
+        fileWriter,
         router,
-        new CachedCatalog(copy),
+        new CachedCatalog(cached),
         parts);
   }
 
@@ -147,8 +147,8 @@ public record CatalogActors(
           shard.follow(generation).ifPresent(generations::tell);
       case CatalogReplica.Ended(var replica) -> shard.ended(replica).ifPresent(generations::tell);
       case CatalogReplica.LeaderChanged(var change) -> leaderChanged(change, self);
-      case CatalogReplica.Copied(int generation, ClusterCatalog catalog) -> {
-        if (shard.copied(generation, catalog)) {
+      case CatalogReplica.Received(int generation, ClusterCatalog catalog) -> {
+        if (shard.received(generation, catalog)) {
           changed(catalog);
           announce.accept(catalog);
         }
@@ -156,7 +156,7 @@ public record CatalogActors(
       case CatalogReplica.Followed(ClusterCatalog catalog) -> {
         // only now: other nodes conclude from its answers that this node serves a new keyspace
         generations.tell(new Generations.CatalogChanged(catalog));
-        copy.changed(catalog);
+        cached.changed(catalog);
         if (catalog.has(self)) {
           parts.board().catalogCached();
         }
@@ -168,7 +168,7 @@ public record CatalogActors(
     writer.tell(new CatalogWriter.CatalogChanged(catalog));
     removals.tell(new RemovalStarter.CatalogChanged(catalog));
     follower.tell(new SettingsFollower.CatalogChanged(catalog));
-    keeper.ifPresent(disk -> disk.tell(new CatalogFileWriter.CatalogChanged(catalog)));
+    fileWriter.ifPresent(disk -> disk.tell(new CatalogFileWriter.CatalogChanged(catalog)));
     balancer.ifPresent(present -> present.tell(new Balancer.CatalogChanged(catalog)));
   }
 
@@ -217,8 +217,8 @@ public record CatalogActors(
   }
 
   /** The nodes that should hold the replicas of each shard, as this node knows it. */
-  public Map<Integer, Seats> seats() {
-    return copy.get().assignments();
+  public Map<Integer, Seats> assignments() {
+    return cached.get().assignments();
   }
 
   /** Adds the catalog's operations to an administration. */
@@ -226,7 +226,7 @@ public record CatalogActors(
     return new CatalogAdministration(
         administration,
         new CatalogAdministration.Parts(
-            copy,
+            cached,
             generations,
             writer,
             router,

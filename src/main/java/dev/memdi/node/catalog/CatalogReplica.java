@@ -43,7 +43,7 @@ public final class CatalogReplica {
   public record Valid(PersistedGeneration generation) implements Event {}
 
   /** This node has a copy of that generation, or a later copy. */
-  public record Copied(int generation, ClusterCatalog catalog) implements Event {}
+  public record Received(int generation, ClusterCatalog catalog) implements Event {}
 
   /** The whole node knows of that copy. */
   public record Followed(ClusterCatalog catalog) implements Event {}
@@ -62,7 +62,7 @@ public final class CatalogReplica {
   private int generation;
   private ShardSpawner.NodeSession session;
   private Router direct;
-  private Optional<ClusterCatalog> kept;
+  private Optional<ClusterCatalog> stored;
   private Optional<ActorRef<ShardReplica.Command>> replica = Optional.empty();
   private Optional<ActorRef<Void>> follower = Optional.empty();
   private Optional<PersistedGeneration> awaited = Optional.empty();
@@ -71,23 +71,23 @@ public final class CatalogReplica {
 
   /**
    * @param generation the one that this node took part in before
-   * @param kept the copy of the catalog that it had
+   * @param stored the copy of the catalog that it had
    */
   CatalogReplica(
       EventContext<?, Event> context,
       ShardSpawner spawner,
       NodeParts parts,
       int generation,
-      Optional<ClusterCatalog> kept) {
+      Optional<ClusterCatalog> stored) {
     this.context = context;
     this.spawner = spawner;
     this.parts = parts;
     this.generation = generation;
-    this.kept = kept;
+    this.stored = stored;
     this.session = spawner.session(number(generation));
     this.direct = direct();
     this.router = new CreatedRouter(direct);
-    if (!isWhole(kept.orElse(ClusterCatalog.NONE), generation)) {
+    if (!isWhole(stored.orElse(ClusterCatalog.NONE), generation)) {
       router.drop();
     }
   }
@@ -145,7 +145,7 @@ public final class CatalogReplica {
     });
     follower = Optional.empty();
     replica = Optional.empty();
-    kept = Optional.empty();
+    stored = Optional.empty();
   }
 
   private void end(ActorRef<ShardReplica.Command> old) {
@@ -175,8 +175,8 @@ public final class CatalogReplica {
         spawn(
             generation,
             Optional.of(valid.initialVoters())
-                .filter(founders -> !founders.isEmpty())
-                .map(ShardSpawner::founders),
+                .filter(initialVoters -> !initialVoters.isEmpty())
+                .map(ShardSpawner::initialVoters),
             present.reads(),
             change -> {
               context.tell(new LeaderChanged(change));
@@ -193,13 +193,13 @@ public final class CatalogReplica {
 
   private ActorRef<ShardReplica.Command> spawn(
       int ofGeneration,
-      Optional<ShardBootstrap.InitialVoters> founders,
+      Optional<ShardBootstrap.InitialVoters> initialVoters,
       DirectReads reads,
       Consumer<LeaderChange> leaders) {
     return spawner.replica(
         keyspace(ofGeneration),
         number(ofGeneration),
-        founders,
+        initialVoters,
         KeyspaceUse.unlimited(),
         reads,
         leaders);
@@ -211,7 +211,7 @@ public final class CatalogReplica {
 
     Behavior<?> behavior =
         CatalogFollower.create(
-            direct, kept, catalog -> context.tell(new Copied(followed, catalog)));
+            direct, stored, catalog -> context.tell(new Received(followed, catalog)));
     return context.actor().spawn((Behavior<Void>) behavior, "catalog-" + followed);
   }
 
@@ -219,7 +219,7 @@ public final class CatalogReplica {
    * This node has a copy of that generation. Returns whether it can be used: a rebuilt catalog can
    * when it has all entries.
    */
-  boolean copied(int ofGeneration, ClusterCatalog catalog) {
+  boolean received(int ofGeneration, ClusterCatalog catalog) {
     boolean isValid = ofGeneration == generation && isWhole(catalog, generation);
     if (isValid) {
       router.serve(direct);

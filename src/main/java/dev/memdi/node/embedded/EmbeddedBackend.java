@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 public record EmbeddedBackend(
     LiveSettings live,
     Router router,
-    KnownCluster cluster,
+    FirstViewWait cluster,
     Administration administration,
-    OpenQuestions questions)
+    PendingWatchPolls questions)
     implements Backend {
   @Override
   public Request withDefaults(Operation operation) {

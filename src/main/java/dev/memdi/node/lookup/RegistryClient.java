@@ -39,7 +39,7 @@ public final class RegistryClient implements NodeSource, AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** Less than the time for which an answer counts. */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private static final long LONGEST_ANSWER = 8 << 20;
   private static final int LONGEST_QUOTE = 100;
@@ -88,7 +88,7 @@ public final class RegistryClient implements NodeSource, AutoCloseable {
 
   private static HttpClient client(Optional<SSLContext> tls, String nodeName) {
     HttpClient.Builder client =
-        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(PATIENCE);
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
     tls.ifPresent(context -> {
       SSLParameters parameters = context.getDefaultSSLParameters();
       parameters.setServerNames(List.of(new SNIHostName(nodeName)));
@@ -181,7 +181,7 @@ public final class RegistryClient implements NodeSource, AutoCloseable {
   private HttpRequest request(Address registry, String report) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(scheme + "://" + registry + "/registry"))
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(report));
     return (secret.isEmpty() ? request : request.header("Authorization", "Bearer " + secret))
@@ -240,7 +240,7 @@ public final class RegistryClient implements NodeSource, AutoCloseable {
     }
     for (Throwable cause : causes) {
       if (cause instanceof HttpTimeoutException) {
-        return "no answer within " + PATIENCE.toSeconds() + " s: can this machine reach it?";
+        return "no answer within " + TIMEOUT.toSeconds() + " s: can this machine reach it?";
       }
       if (cause instanceof SSLException) {
         return "TLS fails (%s): with memdi.tls, nodes use TLS for registries too"

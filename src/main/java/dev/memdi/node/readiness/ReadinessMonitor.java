@@ -41,10 +41,10 @@ public final class ReadinessMonitor {
     Gauge.builder("memdi.ready", monitor, each -> each.ready ? 1 : 0)
         .strongReference(true)
         .register(meters);
-    monitor.look(system, administration, findings);
+    monitor.poll(system, administration, findings);
   }
 
-  private void look(ActorSystem<?> system, Administration administration, Findings findings) {
+  private void poll(ActorSystem<?> system, Administration administration, Findings findings) {
     var _ =
         administration
             .node()
@@ -56,7 +56,7 @@ public final class ReadinessMonitor {
                   .scheduler()
                   .scheduleOnce(
                       PERIOD,
-                      () -> look(system, administration, findings),
+                      () -> poll(system, administration, findings),
                       system.executionContext());
             });
   }

@@ -199,12 +199,12 @@ public final class CreatedShards {
   private void start(CreatedKeyspace created) {
     Keyspace keyspace = created.keyspace();
     if (created.leaderless().isPresent()) {
-      boolean isFounder =
-          created.initialVoters().stream()
-              .anyMatch(founder -> founder.id().equals(parts.self().id()));
+      boolean isInitialVoter =
+          created.initialVoters().stream().anyMatch(voter -> voter.id().equals(parts.self().id()));
       running.put(
           keyspace.first(),
-          new RunningKeyspace(created, leaderless.start(created.leaderless().get(), isFounder)));
+          new RunningKeyspace(
+              created, leaderless.start(created.leaderless().get(), isInitialVoter)));
       context.getLog().info("keyspace {} is here, without leaders", keyspace.name());
       return;
     }
@@ -213,7 +213,7 @@ public final class CreatedShards {
     List<ShardSpawner.ShardActors> shards =
         spawner.spawn(
             keyspace,
-            Optional.of(ShardSpawner.founders(created.initialVoters())),
+            Optional.of(ShardSpawner.initialVoters(created.initialVoters())),
             use,
             leaders::leaderChanged);
     for (ShardSpawner.ShardActors shard : shards) {

@@ -73,13 +73,13 @@ public final class ShardSpawner {
   /**
    * Creates the actors of a keyspace's shards, in their order.
    *
-   * @param appointed the founders of the shards, if they are agreed on already
+   * @param initialVoters the founders of the shards, if they are agreed on already
    * @param use counts what the replicas hold
    * @param leaders receives each change of a leader
    */
   public List<ShardActors> spawn(
       Keyspace keyspace,
-      Optional<ShardBootstrap.InitialVoters> appointed,
+      Optional<ShardBootstrap.InitialVoters> initialVoters,
       KeyspaceUse use,
       Consumer<LeaderChange> leaders) {
     List<ShardActors> spawned = new ArrayList<>();
@@ -89,7 +89,7 @@ public final class ShardSpawner {
           replica(
               keyspace,
               shard,
-              appointed,
+              initialVoters,
               use,
               session.reads(),
               change -> {
@@ -102,9 +102,10 @@ public final class ShardSpawner {
     return spawned;
   }
 
-  public static ShardBootstrap.InitialVoters founders(List<CreatedKeyspace.InitialVoter> founders) {
+  public static ShardBootstrap.InitialVoters initialVoters(
+      List<CreatedKeyspace.InitialVoter> initialVoters) {
     return new ShardBootstrap.InitialVoters(
-        founders.stream().map(founder -> new Peer(founder.id(), founder.address())).toList());
+        initialVoters.stream().map(voter -> new Peer(voter.id(), voter.address())).toList());
   }
 
   /** A replica may have the identity of an earlier process of its node, so names are compared. */
@@ -138,19 +139,19 @@ public final class ShardSpawner {
   public ActorRef<ShardReplica.Command> replica(
       Keyspace keyspace,
       int shard,
-      Optional<ShardBootstrap.InitialVoters> appointed,
+      Optional<ShardBootstrap.InitialVoters> initialVoters,
       KeyspaceUse use,
       DirectReads direct,
       Consumer<LeaderChange> leaders) {
     return context.spawn(
         ShardReplica.create(
-            environment(keyspace, appointed, use), shard, stores(use), direct, leaders),
+            environment(keyspace, initialVoters, use), shard, stores(use), direct, leaders),
         ReplicaRefs.replicaName(shard),
         DispatcherSelector.sameAsParent());
   }
 
   private ReplicaEnvironment environment(
-      Keyspace keyspace, Optional<ShardBootstrap.InitialVoters> appointed, KeyspaceUse use) {
+      Keyspace keyspace, Optional<ShardBootstrap.InitialVoters> initialVoters, KeyspaceUse use) {
     return new ReplicaEnvironment(
         parts.self(),
         parts.clock(),
@@ -159,7 +160,7 @@ public final class ShardSpawner {
         parts.settings().raft(),
         parts.live(),
         keyspace,
-        appointed,
+        initialVoters,
         parts.orderlyStart(),
         parts.rules(),
         parts.replicaListener(),

@@ -11,26 +11,26 @@ import java.util.stream.Stream;
  *
  * @param forClients those with leaders that clients can name
  * @param leaderless those without leaders, also the ones in the configuration
- * @param referee that of {@link Keyspace#REFEREE}, if there is one
+ * @param sequencer that of {@link Keyspace#REFEREE}, if there is one
  */
 public record UsableRouters(
-    List<Router> forClients, List<Router> leaderless, Optional<Router> referee) {
+    List<Router> forClients, List<Router> leaderless, Optional<Router> sequencer) {
   /**
    * @param configured the leaderless ones in the configuration
    */
   static UsableRouters of(List<Router> configured, List<Router> created) {
     return new UsableRouters(
         created.stream()
-            .filter(router -> !isReferee(router) && !router.keyspace().isLeaderless())
+            .filter(router -> !isSequencer(router) && !router.keyspace().isLeaderless())
             .toList(),
         Stream.concat(
                 configured.stream(),
                 created.stream().filter(router -> router.keyspace().isLeaderless()))
             .toList(),
-        created.stream().filter(UsableRouters::isReferee).findFirst());
+        created.stream().filter(UsableRouters::isSequencer).findFirst());
   }
 
-  private static boolean isReferee(Router router) {
+  private static boolean isSequencer(Router router) {
     return router.keyspace().name().equals(Keyspace.REFEREE);
   }
 }

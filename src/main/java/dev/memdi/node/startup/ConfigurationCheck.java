@@ -33,7 +33,7 @@ public final class ConfigurationCheck {
    */
   public static List<String> run(Config config, Map<String, String> environment) {
     ConfigurationCheck check = new ConfigurationCheck(config);
-    check.warnings.addAll(Settings.doubts(config));
+    check.warnings.addAll(Settings.warnings(config));
     check.checkSeeds();
     check.collect(check::checkMachine);
     check.collect(() -> NodeConfig.of(config)); // reads the certificates

@@ -16,7 +16,7 @@ record OwnHostName(Predicate<String> isKnown, Clock clock, Pause pause) {
   private static final Logger LOG = LoggerFactory.getLogger(OwnHostName.class);
 
   /** Name services cache the absence of a name for up to half a minute. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -38,12 +38,12 @@ record OwnHostName(Predicate<String> isKnown, Clock clock, Pause pause) {
     LOG.warn(
         "cannot resolve this node's own host name {} (memdi.cluster.host); retrying for up to {} s",
         host,
-        PATIENCE.toSeconds());
+        TIMEOUT.toSeconds());
     long begun = clock.nanos();
     try {
       do {
         pause.last(PAUSE);
-      } while (!isKnown.test(host) && clock.nanos() - begun < PATIENCE.toNanos());
+      } while (!isKnown.test(host) && clock.nanos() - begun < TIMEOUT.toNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -14,10 +14,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * What a node with a disk keeps of the catalog besides its replica.
  *
- * @param copy the whole catalog, as the node last knew it
+ * @param cached the whole catalog, as the node last knew it
  * @param generation which generation it takes part in
  */
-public record CatalogFiles(CatalogFile copy, CatalogFile generation) {
+public record CatalogFiles(CatalogFile cached, CatalogFile generation) {
   /** Empty if the catalog is in memory. A directory must be {@linkplain DataClaim claimed}. */
   public static Optional<CatalogFiles> of(ActorSystem<?> system, Settings settings) {
     if (!settings.cluster().keyspaces().areOnDisk()) {

@@ -32,7 +32,7 @@ public final class RememberedCluster implements ClusterMemory {
   private final ActorSystem<?> system;
   private final NodeId self;
   private final Settings settings;
-  private final ClusterCatalog copy;
+  private final ClusterCatalog cached;
   private final PersistedGeneration note;
   private Optional<CompletableFuture<StoredLog.Result>> begun;
 
@@ -41,8 +41,8 @@ public final class RememberedCluster implements ClusterMemory {
     this.system = system;
     this.self = self;
     this.settings = settings;
-    this.copy = CatalogFileWriter.read(files.copy()).orElse(ClusterCatalog.NONE);
-    this.note = PersistedGeneration.read(files.generation(), copy);
+    this.cached = CatalogFileWriter.read(files.cached()).orElse(ClusterCatalog.NONE);
+    this.note = PersistedGeneration.read(files.generation(), cached);
     this.begun = Optional.of(begin());
   }
 
@@ -87,7 +87,7 @@ public final class RememberedCluster implements ClusterMemory {
   }
 
   private FormerCluster former(CatalogLog log) {
-    return new FormerCluster(copy.age(), copy.size(), Optional.of(log));
+    return new FormerCluster(cached.age(), cached.size(), Optional.of(log));
   }
 
   static CatalogLog log(NodeId self, PersistedGeneration note, DurableState state) {

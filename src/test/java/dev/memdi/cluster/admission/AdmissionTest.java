@@ -29,7 +29,7 @@ class AdmissionTest {
     Identity disk = Identity.NONE;
     boolean runs;
     Duration begun = Duration.ZERO;
-    KnownPeers neighbours;
+    KnownPeers peers;
     Admission admission;
     Optional<Identity> writing = Optional.empty();
     long number;
@@ -42,10 +42,10 @@ class AdmissionTest {
 
     Node start() {
       NodeId id = new NodeId(name, ++incarnations * 0x9E3779B97F4A7C15L);
-      neighbours = new KnownPeers(id, AdmissionRules.SOUND);
+      peers = new KnownPeers(id, AdmissionRules.SOUND);
       var own =
           new Handshake(id, address, clusterName, incarnations, Handshake.Stage.WAITING, disk);
-      admission = new Admission(AdmissionRules.SOUND, neighbours, own, EXPECT, false);
+      admission = new Admission(AdmissionRules.SOUND, peers, own, EXPECT, false);
       writing = Optional.empty();
       begun = now;
       runs = true;
@@ -66,17 +66,17 @@ class AdmissionTest {
       writing = Optional.empty();
     }
 
-    String greeting() {
+    String handshake() {
       return new Handshake.Message(++number, 0, false, admission.own()).text();
     }
 
     void hear(String text) {
-      neighbours.hear(Handshake.Message.parse(text).orElseThrow());
+      peers.hear(Handshake.Message.parse(text).orElseThrow());
       review();
     }
 
     Trust trusts(Node other) {
-      return neighbours.trust(admission.own()).get(other.address);
+      return peers.trust(admission.own()).get(other.address);
     }
 
     ClusterView.Node member(boolean reachable) {
@@ -106,10 +106,10 @@ class AdmissionTest {
     for (int round = 0; round < 8; round++) {
       now = now.plusSeconds(1);
       for (Node node : running()) {
-        node.neighbours.viewChanged(view());
+        node.peers.viewChanged(view());
         node.review();
         node.finishWrite(true, true);
-        running().forEach(other -> other.hear(node.greeting()));
+        running().forEach(other -> other.hear(node.handshake()));
       }
     }
   }
@@ -140,8 +140,7 @@ class AdmissionTest {
           .allSatisfy(node -> {
             assertThat(node.admission.refusal()).isEmpty();
             assertThat(node.disk.cluster()).isNotEmpty().isEqualTo(nodes.getFirst().disk.cluster());
-            assertThat(node.neighbours.trust(node.admission.own()).values())
-                .containsOnly(Trust.TRUSTED);
+            assertThat(node.peers.trust(node.admission.own()).values()).containsOnly(Trust.TRUSTED);
           });
     }
   }
@@ -162,11 +161,11 @@ class AdmissionTest {
       if (other != node && random.nextBoolean()) {
         seen.remove(other.member(true));
       }
-      node.neighbours.viewChanged(new ClusterView(seen));
+      node.peers.viewChanged(new ClusterView(seen));
     } else if (choice < 45) {
       node.admission.wrote();
     } else {
-      node.hear(other.greeting());
+      node.hear(other.handshake());
     }
     node.review();
   }
@@ -215,8 +214,8 @@ class AdmissionTest {
     settle();
 
     assertThat(nodes).allMatch(node -> node.admission.own().isConfirmed());
-    assertThat(originals.getFirst().trusts(nodes.getLast())).isEqualTo(Trust.STRANGER);
-    assertThat(nodes.getLast().trusts(originals.getFirst())).isEqualTo(Trust.STRANGER);
+    assertThat(originals.getFirst().trusts(nodes.getLast())).isEqualTo(Trust.OTHER_NAME);
+    assertThat(nodes.getLast().trusts(originals.getFirst())).isEqualTo(Trust.OTHER_NAME);
   }
 
   @Test
@@ -273,20 +272,20 @@ class AdmissionTest {
     Node lost = three.getLast();
     Node witness = three.getFirst();
     NodeId silent = lost.admission.own().process();
-    assertThat(witness.neighbours.isSuperseded(silent, witness.admission.own())).isFalse();
+    assertThat(witness.peers.isSuperseded(silent, witness.admission.own())).isFalse();
     Node successor = new Node(lost.name).start();
     settle();
 
-    assertThat(witness.neighbours.isSuperseded(silent, witness.admission.own())).isTrue();
+    assertThat(witness.peers.isSuperseded(silent, witness.admission.own())).isTrue();
     assertThat(
-            witness.neighbours.isSuperseded(
+            witness.peers.isSuperseded(
                 successor.admission.own().process(), witness.admission.own()))
         .isFalse();
   }
 
   @Test
-  void greetingsOfLaterReleasesAreReadAndOtherTextsAreNot() {
-    String text = cluster().getFirst().greeting();
+  void handshakesOfLaterReleasesAreReadAndOtherTextsAreNot() {
+    String text = cluster().getFirst().handshake();
     String later = text.replaceFirst("\n", " more\n") + "zone a\n";
 
     assertThat(Handshake.Message.parse(later)).isPresent().isEqualTo(Handshake.Message.parse(text));

@@ -31,8 +31,8 @@ class CatalogQuorumTest {
   }
 
   /** A node that never had a replica. Its process is a later one. */
-  private static CatalogLog blank(String node, int generation, String... founders) {
-    return CatalogLog.blank(new NodeId(node, 2), generation, ids(founders));
+  private static CatalogLog blank(String node, int generation, String... initialVoters) {
+    return CatalogLog.blank(new NodeId(node, 2), generation, ids(initialVoters));
   }
 
   private static CatalogLog blank(String node) {
@@ -109,7 +109,7 @@ class CatalogQuorumTest {
 
   /** Power failed before the others had written down that they are founders. */
   @Test
-  void foundersWithoutAnyEntryCountByName() {
+  void initialVotersWithoutAnyEntryCountByName() {
     CatalogLog a = log("a", 0, 0, "a", "b", "c");
 
     assertThat(obstacleWithoutCopies(a, blank("b"))).isEmpty();
@@ -124,7 +124,7 @@ class CatalogQuorumTest {
    */
   @ParameterizedTest
   @EnumSource(names = {"DISCARDED", "UNREADABLE"})
-  void founderThatHadDataDoesNotCountByName(Content content) {
+  void initialVoterThatHadDataDoesNotCountByName(Content content) {
     CatalogLog a = log("a", 0, 0, "a", "b", "c");
     List<CatalogLog> others =
         List.of(

@@ -12,10 +12,10 @@ class ForeignNodesTest {
   private static final Address A = new Address("a", 1);
   private static final Address B = new Address("b", 1);
 
-  private final ForeignNodes strangers = new ForeignNodes();
+  private final ForeignNodes foreignNodes = new ForeignNodes();
 
   private Optional<String> report(int second, Address... nodes) {
-    return strangers.report(List.of(nodes), Duration.ofSeconds(second));
+    return foreignNodes.report(List.of(nodes), Duration.ofSeconds(second));
   }
 
   @Test

@@ -33,7 +33,7 @@ class SeedReportTest {
   }
 
   @Test
-  void aFounderThatIsAloneSaysSo() {
+  void firstSeedThatIsAloneSaysSo() {
     SeedReport report = new SeedReport(A, List.of(A, B, C));
 
     assertThat(

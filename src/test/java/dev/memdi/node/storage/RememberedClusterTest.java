@@ -41,9 +41,9 @@ class RememberedClusterTest {
 
   @Test
   void logSaysWhoVotes() {
-    ShardBootstrap.InitialVoters founders =
+    ShardBootstrap.InitialVoters initialVoters =
         new ShardBootstrap.InitialVoters(List.of(new Peer(EARLIER, "a:1"), new Peer(OTHER, "b:1")));
-    DurableChange founded = new DurableChange.Created(EARLIER, founders, true);
+    DurableChange founded = new DurableChange.Created(EARLIER, initialVoters, true);
     DurableChange appended =
         new DurableChange.EntriesAppended(List.of(new Entry(2, 1, 0, Payload.NO_OP)));
 

@@ -14,12 +14,12 @@ import java.util.function.Consumer;
  * The questions for changes that watches in this JVM have asked its node. Refuses them when the
  * node stops, since it does not answer any more. Thread-safe.
  */
-public final class OpenQuestions {
+public final class PendingWatchPolls {
   private final Routers routers;
   private final Set<Question> open = ConcurrentHashMap.newKeySet();
   private volatile boolean over;
 
-  public OpenQuestions(Routers routers) {
+  public PendingWatchPolls(Routers routers) {
     this.routers = routers;
   }
 

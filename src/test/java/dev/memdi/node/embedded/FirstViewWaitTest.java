@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-class KnownClusterTest {
+class FirstViewWaitTest {
   private static final Key KEY = Key.utf8("k");
 
   private static final Operation READ =
@@ -61,7 +61,7 @@ class KnownClusterTest {
   private CompletableFuture<Outcome> submit(Operation operation, Duration timeout) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Request request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
-    new KnownCluster(seen).submit(router, request, outcome::complete);
+    new FirstViewWait(seen).submit(router, request, outcome::complete);
     return outcome.orTimeout(30, TimeUnit.SECONDS);
   }
 

@@ -8,10 +8,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a leader reports to operators while it sends a snapshot of 5000 bytes. */
-class SnapshotCopiesTest {
+class SnapshotTransfersTest {
   private static final int BYTES = 5000;
 
-  private final SnapshotCopies copies = new SnapshotCopies(3);
+  private final SnapshotTransfers copies = new SnapshotTransfers(3);
   private final CopyingLeader leader = new CopyingLeader();
   private final Clock clock =
       new Clock() {

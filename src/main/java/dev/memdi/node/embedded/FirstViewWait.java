@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  *
  * @param seen completes when the node has seen the cluster
  */
-public record KnownCluster(CompletionStage<Void> seen) {
+public record FirstViewWait(CompletionStage<Void> seen) {
   void submit(Router router, Request request, Consumer<Outcome> whenDone) {
     if (FeatureCheck.ofCluster(router, request.operation()).isEmpty()) {
       router.submit(request, whenDone);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 @Tag("cluster")
 @Tag("long")
-class SeatedKeyspaceTest {
+class AssignedKeyspaceTest {
   private static final String SETTINGS =
       """
       memdi.keyspaces = [

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * Measures how fast the leader of one shard copies it to new replicas. The replicator's thread
  * writes, and any thread reads.
  */
-final class SnapshotCopies {
+final class SnapshotTransfers {
   /** The speed is the mean over this time or up to twice as long. */
   private static final long SPAN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -38,7 +38,7 @@ final class SnapshotCopies {
   private final int shard;
   private volatile SortedMap<NodeId, Readings> readings = Collections.emptySortedMap();
 
-  SnapshotCopies(int shard) {
+  SnapshotTransfers(int shard) {
     this.shard = shard;
   }
 
