@@ -142,21 +142,21 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   public record ViewChanged(ClusterView view) implements Command {}
 
   /** See {@code Administration.node}; {@code whenDone} runs on this actor's thread. */
-  record TellNode(Consumer<Status.Node> whenDone) implements Command {}
+  record GetNode(Consumer<Status.Node> whenDone) implements Command {}
 
   /** Asks all nodes for their state. */
-  record TellCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) implements Command {}
+  record GetCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) implements Command {}
 
-  record TellHealth(int replicas, Consumer<ClusterHealth> whenDone) implements Command {}
+  record GetHealth(int replicas, Consumer<ClusterHealth> whenDone) implements Command {}
 
   /** {@code whenDone} gets the reason why the node fails the probe, if it does. */
-  record TellProbe(Probe probe, Consumer<Optional<String>> whenDone) implements Command {}
+  record GetProbe(Probe probe, Consumer<Optional<String>> whenDone) implements Command {}
 
-  record TellLosses(Consumer<Status.Losses> whenDone) implements Command {}
+  record GetLosses(Consumer<Status.Losses> whenDone) implements Command {}
 
-  record TellUsage(Consumer<List<NodeUsage>> whenDone) implements Command {}
+  record GetUsage(Consumer<List<NodeUsage>> whenDone) implements Command {}
 
-  record TellStored(String drop, Consumer<Map<String, StoredData>> whenDone) implements Command {}
+  record GetStored(String drop, Consumer<Map<String, StoredData>> whenDone) implements Command {}
 
   record Execute(AdminCommand command, Consumer<Verdict> whenDone) implements Command {}
 
@@ -188,7 +188,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   private final RemovalPlan removalPlan;
   private final RemovalExecutor removalExecutor;
   private final NodeHealth health;
-  private final StatusQueries surveys;
+  private final StatusQueries queries;
   private final FullNodes fullNodes;
   private ClusterView view = ClusterView.EMPTY;
 
@@ -203,7 +203,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
         new RemovalExecutor(removalPlan, parts, context.getSelf(), context.getLog());
     this.health = new NodeHealth(self, parts.clock(), parts.settings(), parts.board());
     this.fullNodes = new FullNodes(self, parts.board(), parts.refs());
-    this.surveys =
+    this.queries =
         new StatusQueries(
             parts,
             this::ownReport,
@@ -224,12 +224,12 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   private Behavior<Command> on(Command command) {
     switch (command) {
-      case Query query -> surveys.reply(query);
-      case Answer answer -> surveys.answered(answer);
-      case QueryTimeout(long query) -> surveys.close(query);
-      case TellLosses(Consumer<Status.Losses> whenDone) -> surveys.losses(view, whenDone);
-      case TellUsage(Consumer<List<NodeUsage>> whenDone) -> surveys.usage(view, whenDone);
-      case TellStored tell -> surveys.stored(view, tell.drop(), tell.whenDone());
+      case Query query -> queries.reply(query);
+      case Answer answer -> queries.answered(answer);
+      case QueryTimeout(long query) -> queries.close(query);
+      case GetLosses(Consumer<Status.Losses> whenDone) -> queries.losses(view, whenDone);
+      case GetUsage(Consumer<List<NodeUsage>> whenDone) -> queries.usage(view, whenDone);
+      case GetStored tell -> queries.stored(view, tell.drop(), tell.whenDone());
       case Unwant unwant -> removalExecutor.learn(unwant.nodes(), view);
       case Leave(NodeId node) -> {
         if (node.equals(self) && removalPlan.unwanted().contains(self)) {
@@ -245,21 +245,20 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
         health.viewChanged(view);
         removalExecutor.forgetGone(view);
         if (health.isIncomplete(view)) {
-          survey(clusterReport -> {}); // at once, since the node is not ready before
+          queryStates(clusterReport -> {}); // at once, since the node is not ready before
         }
       }
-      case TellNode(Consumer<Status.Node> whenDone) -> whenDone.accept(ownReport());
-      case TellCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) ->
-          survey(report ->
+      case GetNode(Consumer<Status.Node> whenDone) -> whenDone.accept(ownReport());
+      case GetCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) ->
+          queryStates(report ->
               whenDone.accept(NodeHealth.cluster(view, removalPlan.unwanted(), report), report));
-      case TellHealth(int replicas, Consumer<ClusterHealth> whenDone) ->
-          survey(report ->
+      case GetHealth(int replicas, Consumer<ClusterHealth> whenDone) ->
+          queryStates(report ->
               whenDone.accept(health.ofCluster(view, removalPlan.unwanted(), report, replicas)));
-      case TellProbe(Probe probe, Consumer<Optional<String>> whenDone) ->
+      case GetProbe(Probe probe, Consumer<Optional<String>> whenDone) ->
           whenDone.accept(health.obstacle(probe, view, removalPlan.unwanted()));
       case MemoryFull report -> fullNodes.reported(report);
-      case Execute(AdminCommand operators, Consumer<Verdict> whenDone) ->
-          execute(operators, whenDone);
+      case Execute(AdminCommand admin, Consumer<Verdict> whenDone) -> execute(admin, whenDone);
       case Tick() -> tick();
     }
     setTimer();
@@ -284,9 +283,9 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
     return health.node(view, removalPlan.unwanted());
   }
 
-  private void survey(Consumer<ClusterReport> whenDone) {
+  private void queryStates(Consumer<ClusterReport> whenDone) {
     ClusterView asked = view;
-    surveys.states(
+    queries.states(
         view,
         reports -> {
           List<Report> ofMembers =
@@ -319,7 +318,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
     } else if (target.isEmpty()) {
       whenDone.accept(noSuchNode(name));
     } else {
-      survey(report ->
+      queryStates(report ->
           whenDone.accept(
               LeadershipTransfer.start(shard, target.get(), view, report, parts.refs())));
     }
@@ -336,7 +335,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   private void remove(String name, boolean gone, Consumer<Verdict> whenDone) {
     Optional<NodeId> member = view.named(name).map(ClusterView.Node::id);
-    survey(report ->
+    queryStates(report ->
         whenDone.accept(
             member
                 .or(() -> report.memberOn(name))
@@ -347,7 +346,8 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   private void stop(String name, Consumer<Verdict> whenDone) {
     view.named(name)
         .ifPresentOrElse(
-            node -> survey(report -> whenDone.accept(removalExecutor.stop(node, view, report))),
+            node ->
+                queryStates(report -> whenDone.accept(removalExecutor.stop(node, view, report))),
             () -> whenDone.accept(noSuchNode(name)));
   }
 
@@ -356,10 +356,10 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
     removalPlan.tick(view);
     removalExecutor.forgetGone(view);
     removalExecutor.tellOthers(view);
-    if (!removalPlan.seenOutBy(self, view).isEmpty() || health.needsReports(view)) {
-      survey(clusterReport ->
+    if (!removalPlan.completedBy(self, view).isEmpty() || health.needsReports(view)) {
+      queryStates(clusterReport ->
           removalPlan
-              .seenOutBy(self, view)
+              .completedBy(self, view)
               .forEach(node -> removalExecutor.release(node, view, clusterReport)));
     }
   }

@@ -31,47 +31,47 @@ public final class AdministratorClient implements CommandExecutor {
 
   @Override
   public CompletionStage<Status.Node> node() {
-    return tell(Administrator.TellNode::new);
+    return tell(Administrator.GetNode::new);
   }
 
   @Override
   public CompletionStage<Status.Cluster> cluster() {
-    return survey((cluster, _) -> cluster);
+    return queryStates((cluster, _) -> cluster);
   }
 
   @Override
   public CompletionStage<ClusterHealth> health(int replicas) {
-    return tell(whenDone -> new Administrator.TellHealth(replicas, whenDone));
+    return tell(whenDone -> new Administrator.GetHealth(replicas, whenDone));
   }
 
   @Override
   public CompletionStage<Optional<String>> probe(Probe probe) {
-    return tell(whenDone -> new Administrator.TellProbe(probe, whenDone));
+    return tell(whenDone -> new Administrator.GetProbe(probe, whenDone));
   }
 
   @Override
   public CompletionStage<Boolean> isServing(Keyspace keyspace) {
-    return survey((_, report) -> report.isServing(keyspace));
+    return queryStates((_, report) -> report.isServing(keyspace));
   }
 
   @Override
   public CompletionStage<Status.Losses> losses() {
-    return tell(Administrator.TellLosses::new);
+    return tell(Administrator.GetLosses::new);
   }
 
   @Override
   public CompletionStage<List<NodeUsage>> usage() {
-    return tell(Administrator.TellUsage::new);
+    return tell(Administrator.GetUsage::new);
   }
 
   @Override
   public CompletionStage<Map<String, StoredData>> storedData() {
-    return tell(whenDone -> new Administrator.TellStored("", whenDone));
+    return tell(whenDone -> new Administrator.GetStored("", whenDone));
   }
 
   @Override
   public CompletionStage<Map<String, StoredData>> dropUnusedData(String keyspace) {
-    return tell(whenDone -> new Administrator.TellStored(keyspace, whenDone));
+    return tell(whenDone -> new Administrator.GetStored(keyspace, whenDone));
   }
 
   @Override
@@ -79,9 +79,9 @@ public final class AdministratorClient implements CommandExecutor {
     return tell(whenDone -> new Administrator.Execute(command, whenDone));
   }
 
-  private <T> CompletionStage<T> survey(BiFunction<Status.Cluster, ClusterReport, T> result) {
+  private <T> CompletionStage<T> queryStates(BiFunction<Status.Cluster, ClusterReport, T> result) {
     return tell(whenDone ->
-        new Administrator.TellCluster(
+        new Administrator.GetCluster(
             (cluster, report) -> whenDone.accept(result.apply(cluster, report))));
   }
 

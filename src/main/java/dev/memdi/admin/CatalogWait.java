@@ -29,7 +29,7 @@ final class CatalogWait {
   }
 
   /** Whether a node that lacks nothing else still has to wait. */
-  boolean goesOn(ClusterView view) {
+  boolean isWaiting(ClusterView view) {
     if (!isOver) {
       long now = clock.nanos();
       since = OptionalLong.of(since.orElse(now));

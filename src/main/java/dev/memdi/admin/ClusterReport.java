@@ -120,7 +120,7 @@ final class ClusterReport {
   private boolean isWithout(int shard, NodeId node) {
     Optional<Found> leader = leader(shard);
     if (leader.isEmpty()) {
-      return isUnborn(shard);
+      return isUninitialised(shard);
     }
     if (has(leader.get().replica(), node)) {
       return false;
@@ -137,7 +137,7 @@ final class ClusterReport {
   }
 
   /** Whether every node of the cluster reports that it knows nothing of the shard. */
-  boolean isUnborn(int shard) {
+  boolean isUninitialised(int shard) {
     return view.nodes().stream()
         .allMatch(node ->
             replica(shard, node.id())

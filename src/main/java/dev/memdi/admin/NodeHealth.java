@@ -36,7 +36,7 @@ final class NodeHealth {
   private final ClusterSettings settings;
   private final NodeReport board;
   private final CatalogWait catalogWait;
-  private final DuplicateNames twins;
+  private final DuplicateNames duplicateNames;
   private Optional<ClusterReport> latest = Optional.empty();
   private ClusterView latestView = ClusterView.EMPTY;
   private long latestAt;
@@ -50,19 +50,19 @@ final class NodeHealth {
     this.settings = settings;
     this.board = board;
     this.catalogWait = new CatalogWait(board, clock, settings.replicas());
-    this.twins = new DuplicateNames(board);
+    this.duplicateNames = new DuplicateNames(board);
     this.complete = board.knowsAllKeyspaces();
   }
 
   void viewChanged(ClusterView view) {
-    twins.viewChanged(view);
+    duplicateNames.viewChanged(view);
   }
 
   void found(ClusterReport clusterReport, ClusterView view) {
     latest = Optional.of(clusterReport);
     latestView = view;
     latestAt = clock.nanos();
-    twins.found(clusterReport, view);
+    duplicateNames.found(clusterReport, view);
     // a survey from before the join has asked nobody
     complete |= view.nodes().size() > 1 && clusterReport.showsAllCreatedShards(board.node());
   }
@@ -81,7 +81,7 @@ final class NodeHealth {
       return unready(board.node(), REMOVED);
     }
     Status.Node node = judged(view, count);
-    return node.ready() && catalogWait.goesOn(view)
+    return node.ready() && catalogWait.isWaiting(view)
         ? unready(node, "waiting for the catalog")
         : node;
   }
@@ -133,7 +133,7 @@ final class NodeHealth {
 
   /** Whether two members have one name, or the nodes may hold different partitions. */
   boolean needsTicks(ClusterView view) {
-    return twins.needsReports(view)
+    return duplicateNames.needsReports(view)
         || board.leaderless().stream().anyMatch(LeaderlessReport::isSpread);
   }
 
@@ -142,7 +142,7 @@ final class NodeHealth {
    * none that make it ready, or the cluster has changed since, or they expire soon.
    */
   boolean needsReports(ClusterView view) {
-    if (isIncomplete(view) || twins.needsReports(view)) {
+    if (isIncomplete(view) || duplicateNames.needsReports(view)) {
       return true;
     }
     return mayDependOnOthers(view)

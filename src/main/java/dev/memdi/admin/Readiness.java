@@ -59,17 +59,17 @@ public final class Readiness {
       Optional<ClusterReport> clusterReport,
       Predicate<Status.Replica> count) {
     Status.Node node = report.node();
-    Optional<String> trouble =
+    Optional<String> problem =
         new Readiness(node, view, settings, clusterReport, report::leaderMissing)
-            .trouble(count)
+            .problem(count)
             .or(() -> replaying(node, report))
             .or(() -> report.catchingUp().map("catching up with keyspace "::concat));
     return new Status.Node(
         node.id(),
         node.version(),
         node.uptime(),
-        trouble.isEmpty(),
-        trouble.orElse(SERVING),
+        problem.isEmpty(),
+        problem.orElse(SERVING),
         node.replicas(),
         node.memory());
   }
@@ -82,30 +82,30 @@ public final class Readiness {
         .map(shard -> "replaying the log of shard " + shard);
   }
 
-  private Optional<String> trouble(Predicate<Status.Replica> count) {
+  private Optional<String> problem(Predicate<Status.Replica> count) {
     for (int shard = 0; shard < settings.keyspaces().shards(); shard++) {
       if (ClusterReport.replica(node, shard).isEmpty()) {
         return Optional.of("the replica of shard %d has failed: restart the node".formatted(shard));
       }
     }
     for (Status.Replica replica : node.replicas()) {
-      Optional<String> trouble = troubleWith(replica).map(text -> withDamage(text, replica));
-      if (trouble.isPresent() && count.test(replica)) {
-        return trouble;
+      Optional<String> problem = problemWith(replica).map(text -> withDamage(text, replica));
+      if (problem.isPresent() && count.test(replica)) {
+        return problem;
       }
     }
     return Optional.empty();
   }
 
-  private Optional<String> troubleWith(Status.Replica replica) {
+  private Optional<String> problemWith(Status.Replica replica) {
     int shard = replica.shard();
     // a replica names its last leader until it hears of a later term
     boolean led = replica.leader().isPresent() && leaderMissing.apply(shard).isEmpty();
     return switch (replica.role()) {
       case LEADER -> Optional.empty();
       case FOLLOWER, CANDIDATE ->
-          led || isJustCreated(replica) ? Optional.empty() : Optional.of(leaderless(replica));
-      case LEARNER -> Optional.of(led ? "catching up with shard " + shard : leaderless(replica));
+          led || isJustCreated(replica) ? Optional.empty() : Optional.of(noLeader(replica));
+      case LEARNER -> Optional.of(led ? "catching up with shard " + shard : noLeader(replica));
       case UNBORN ->
           isSpare(shard) || isYetToBeKnown(shard) || isBeingCreated(shard)
               ? Optional.empty()
@@ -113,13 +113,13 @@ public final class Readiness {
     };
   }
 
-  private static String withDamage(String trouble, Status.Replica replica) {
+  private static String withDamage(String problem, Status.Replica replica) {
     return replica.recall() == Status.Recall.DAMAGED
-        ? trouble + "; its damaged log is in quarantine"
-        : trouble;
+        ? problem + "; its damaged log is in quarantine"
+        : problem;
   }
 
-  private String leaderless(Status.Replica replica) {
+  private String noLeader(Status.Replica replica) {
     return "shard %d has %s"
         .formatted(
             replica.shard(),
@@ -173,11 +173,11 @@ public final class Readiness {
   }
 
   private String absence(Status.Replica replica) {
-    boolean born =
+    boolean initialised =
         !replica.peers().isEmpty()
             || clusterReport.flatMap(f -> f.leader(replica.shard())).isPresent();
     int missing = settings.expect() - Math.max(1, view.nodes().size());
-    return missing <= 0 || born
+    return missing <= 0 || initialised
         ? "waiting for shard %d to add this node".formatted(replica.shard())
         : "waiting for %d more node%s (expect=%d)"
             .formatted(missing, missing == 1 ? "" : "s", settings.expect());

@@ -30,7 +30,7 @@ record RemovalExecutor(
       return new Verdict.Accepted("%s has left the cluster".formatted(node.name()));
     }
     if (gone && there.isPresent()) {
-      return putDown(there.get(), view, clusterReport);
+      return markDown(there.get(), view, clusterReport);
     }
     Optional<String> objection = removalPlan.objection(node, view, clusterReport);
     if (!removalPlan.unwanted().contains(node)) {
@@ -73,7 +73,7 @@ record RemovalExecutor(
    * Removes the node from the cluster at once, though shards may need it: it stays their member
    * until they can do without it. Only the operator can know that its process has ended.
    */
-  private Verdict putDown(ClusterView.Node node, ClusterView view, ClusterReport clusterReport) {
+  private Verdict markDown(ClusterView.Node node, ClusterView view, ClusterReport clusterReport) {
     NodeId id = node.id();
     if (node.reachable()) {
       return new Verdict.Impossible(
@@ -86,7 +86,7 @@ record RemovalExecutor(
         id,
         node.address());
     parts.membership().remove(node.address());
-    return RemovalPlan.putDown(id, clusterReport);
+    return RemovalPlan.markedDown(id, clusterReport);
   }
 
   /**

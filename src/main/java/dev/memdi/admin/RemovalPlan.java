@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 final class RemovalPlan {
   /** A leaving node that has not answered for this number of ticks in a row is marked as down. */
-  static final int LOST = 10;
+  static final int SILENT_TICKS = 10;
 
   private final TreeSet<NodeId> unwanted = new TreeSet<>();
   private final TreeMap<NodeId, Integer> silentTicks = new TreeMap<>();
@@ -32,7 +32,7 @@ final class RemovalPlan {
    * first reachable node. So a removal depends neither on the node that was asked for it nor on the
    * one that is removed.
    */
-  SortedSet<NodeId> seenOutBy(NodeId self, ClusterView view) {
+  SortedSet<NodeId> completedBy(NodeId self, ClusterView view) {
     boolean first =
         view.nodes().stream()
             .map(ClusterView.Node::id)
@@ -40,9 +40,9 @@ final class RemovalPlan {
             .findFirst()
             .filter(self::equals)
             .isPresent();
-    TreeSet<NodeId> seenOut = new TreeSet<>(unwanted);
-    seenOut.removeIf(node -> !first && !node.equals(self));
-    return seenOut;
+    TreeSet<NodeId> own = new TreeSet<>(unwanted);
+    own.removeIf(node -> !first && !node.equals(self));
+    return own;
   }
 
   void begin(NodeId node) {
@@ -57,14 +57,14 @@ final class RemovalPlan {
   boolean learn(SortedSet<NodeId> nodes, ClusterView view, NodeReport own) {
     boolean changed = false;
     for (NodeId node : nodes) {
-      changed |= hasPlace(node, view, own) && unwanted.add(node);
+      changed |= isMember(node, view, own) && unwanted.add(node);
     }
     return changed;
   }
 
   /** Drops the incarnations that are gone. Returns whether anything changed. */
   boolean forgetGone(ClusterView view, NodeReport own) {
-    return unwanted.removeIf(node -> !hasPlace(node, view, own));
+    return unwanted.removeIf(node -> !isMember(node, view, own));
   }
 
   /**
@@ -72,7 +72,7 @@ final class RemovalPlan {
    * shard. The latter is judged by this node's own replicas, so that no other node can bring back a
    * removal that is complete.
    */
-  private static boolean hasPlace(NodeId node, ClusterView view, NodeReport own) {
+  private static boolean isMember(NodeId node, ClusterView view, NodeReport own) {
     return view.node(node).isPresent()
         || (view.named(node.name()).isEmpty()
             && own.node().replicas().stream()
@@ -94,15 +94,15 @@ final class RemovalPlan {
   /** The reason why that node can't be removed, if any, and what to do if its process has ended. */
   Optional<String> objection(NodeId node, ClusterView view, ClusterReport clusterReport) {
     boolean silent = view.node(node).filter(n -> !n.reachable()).isPresent();
-    String wayOut =
+    String advice =
         silent
             ? "; if the process of %s has ended for good, repeat the request with gone=true"
                 .formatted(node.name())
             : "";
-    return need(node, view, clusterReport).map(why -> why + wayOut);
+    return whyNeeded(node, view, clusterReport).map(why -> why + advice);
   }
 
-  private Optional<String> need(NodeId node, ClusterView view, ClusterReport clusterReport) {
+  private Optional<String> whyNeeded(NodeId node, ClusterView view, ClusterReport clusterReport) {
     boolean last =
         view.nodes().stream()
             .noneMatch(
@@ -113,7 +113,7 @@ final class RemovalPlan {
     for (int shard : clusterReport.shards()) {
       Optional<Status.Replica> leader =
           clusterReport.leader(shard).map(ClusterReport.Found::replica);
-      if (leader.isEmpty() && !clusterReport.isUnborn(shard)) {
+      if (leader.isEmpty() && !clusterReport.isUninitialised(shard)) {
         return Optional.of("shard %d has no leader now: try again later".formatted(shard));
       }
       Optional<String> objection = leader.flatMap(l -> objection(l, node, view));
@@ -157,7 +157,7 @@ final class RemovalPlan {
    */
   Optional<ClusterView.Node> releasable(
       NodeId node, ClusterView view, ClusterReport clusterReport) {
-    boolean lost = silentTicks.getOrDefault(node, 0) >= LOST;
+    boolean lost = silentTicks.getOrDefault(node, 0) >= SILENT_TICKS;
     return view.node(node)
         .filter(member -> (lost || !member.leaving()) && clusterReport.shardsWith(node).isEmpty());
   }
@@ -179,7 +179,7 @@ final class RemovalPlan {
   }
 
   /** The answer for a node that left the cluster before its shards could do without it. */
-  static Verdict putDown(NodeId node, ClusterReport clusterReport) {
+  static Verdict markedDown(NodeId node, ClusterReport clusterReport) {
     String shards =
         clusterReport.shardsWith(node).stream()
             .map(String::valueOf)

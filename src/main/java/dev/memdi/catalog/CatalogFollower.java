@@ -48,35 +48,36 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
   private final ActorRef<Command> self;
   private final Router router;
   private final Consumer<ClusterCatalog> readers;
-  private Optional<ClusterCatalog> kept; // until it is known whether it is of this life
+  private Optional<ClusterCatalog> fromFile; // until it is known whether it is of this life
   private ClusterCatalog catalog = ClusterCatalog.NONE;
-  private boolean isWhole;
+  private boolean isComplete;
   private boolean hasAnswered; // the catalog's shard
 
   private CatalogFollower(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Router router,
-      Optional<ClusterCatalog> kept,
+      Optional<ClusterCatalog> fromFile,
       Consumer<ClusterCatalog> readers) {
     super(context);
     this.timers = timers;
     this.self = context.getSelf();
     this.router = router;
-    this.kept = kept;
+    this.fromFile = fromFile;
     this.readers = readers;
     ask();
   }
 
   /**
    * @param router of the catalog's keyspace
-   * @param kept the copy that this node had before
+   * @param fromFile the copy that this node had before
    * @param readers receives the catalog after each change, on this actor's thread
    */
   public static Behavior<?> create(
-      Router router, Optional<ClusterCatalog> kept, Consumer<ClusterCatalog> readers) {
+      Router router, Optional<ClusterCatalog> fromFile, Consumer<ClusterCatalog> readers) {
     return Behaviors.<Command>withTimers(timers ->
-        Behaviors.setup(context -> new CatalogFollower(context, timers, router, kept, readers)));
+        Behaviors.setup(
+            context -> new CatalogFollower(context, timers, router, fromFile, readers)));
   }
 
   @Override
@@ -88,7 +89,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
     switch (command) {
       case Arrived(Changes changes) -> arrived(changes);
       case PageRead(Outcome.Done(Result.Page page, var _)) -> pageRead(page);
-      case PageRead failed -> beginAnew();
+      case PageRead failed -> restart();
       case ClusterRead(Outcome.Done(Result present, var _)) -> resume(present);
       case ClusterRead failed -> timers.startSingleTimer(TryAgain.class, new TryAgain(), PAUSE);
       case TryAgain again -> ask();
@@ -115,31 +116,31 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
 
   /** Goes on from the copy that was kept, if it is of this life of the shard. */
   private void resume(Result present) {
-    ClusterCatalog copy = kept.orElse(ClusterCatalog.NONE);
-    kept = Optional.empty();
+    ClusterCatalog cached = fromFile.orElse(ClusterCatalog.NONE);
+    fromFile = Optional.empty();
     hasAnswered = true;
-    ClusterCatalog.Stored cluster = copy.entries().get(ClusterCatalog.CLUSTER);
+    ClusterCatalog.Stored cluster = cached.entries().get(ClusterCatalog.CLUSTER);
     if (cluster != null
         && present instanceof Result.Found found
         && found.revision().equals(cluster.revision())
         && CatalogEntry.parse(found.value()).equals(cluster.entry())) {
-      catalog = copy;
-      isWhole = true;
+      catalog = cached;
+      isComplete = true;
       readers.accept(catalog);
     }
     ask();
   }
 
-  private void beginAnew() {
+  private void restart() {
     catalog = ClusterCatalog.NONE;
-    isWhole = false;
+    isComplete = false;
     timers.startSingleTimer(TryAgain.class, new TryAgain(), PAUSE);
   }
 
   private void arrived(Changes changes) {
     if (changes.gap() || changes.next() == 0) {
-      beginAnew();
-    } else if (!isWhole) {
+      restart();
+    } else if (!isComplete) {
       catalog = new ClusterCatalog(changes.next(), catalog.entries());
       readPage(Optional.empty());
     } else {
@@ -169,7 +170,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
     if (page.more() && !events.isEmpty()) {
       readPage(Optional.of(events.getLast().key()));
     } else {
-      isWhole = true;
+      isComplete = true;
       readers.accept(catalog);
       ask();
     }

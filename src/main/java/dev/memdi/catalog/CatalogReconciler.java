@@ -49,7 +49,7 @@ final class CatalogReconciler {
       String recorder,
       long epochMillis) {
     return joined(catalog, view, recorder, epochMillis)
-        .or(() -> seatsOfGone(catalog))
+        .or(() -> assignmentsOfGone(catalog))
         .or(() -> left(catalog, view, departures, recorder, epochMillis))
         .or(() -> outdated(catalog));
   }
@@ -102,7 +102,7 @@ final class CatalogReconciler {
   }
 
   /** A shard whose node has left may be on any node, or a later node of that name would get it. */
-  private static Optional<Operation.Write> seatsOfGone(ClusterCatalog catalog) {
+  private static Optional<Operation.Write> assignmentsOfGone(ClusterCatalog catalog) {
     for (var shard : catalog.startingWith(ClusterCatalog.SHARD).entrySet()) {
       if (AssignmentEntries.assignment(shard.getValue().entry()).nodes().stream()
           .anyMatch(catalog::isGone)) {

@@ -64,7 +64,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
 
   private record ViewSettled() implements Command {}
 
-  private record LookAgain() implements Command {}
+  private record Recheck() implements Command {}
 
   static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -139,11 +139,11 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
       case KeyspacesHeld(List<CreatedKeyspace> keyspaces) -> held = keyspaces;
       case LeaderChanged changed -> leads = changed.isThisNode();
       case Answered(Outcome outcome) -> answered(outcome);
-      case TryAgain _, ViewSettled _, LookAgain _ -> {}
+      case TryAgain _, ViewSettled _, Recheck _ -> {}
     }
     away.follow(catalog, clock.nanos());
     if (leads && catalog.nodes().values().stream().anyMatch(NodeEntries::isLeaving)) {
-      timers.startSingleTimer(LookAgain.class, new LookAgain(), LOST_NODES_ARE_NOTICED_IN);
+      timers.startSingleTimer(Recheck.class, new Recheck(), LOST_NODES_ARE_NOTICED_IN);
     }
     writeNext();
     return this;
@@ -175,20 +175,20 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
       return;
     }
     writesWaiting = !waiting.isEmpty();
-    (writesWaiting ? Optional.of(CatalogReconciler.record(waiting.getFirst())) : upkeep())
+    (writesWaiting ? Optional.of(CatalogReconciler.record(waiting.getFirst())) : reconcile())
         .ifPresent(this::write);
   }
 
-  private Optional<Operation.Write> upkeep() {
+  private Optional<Operation.Write> reconcile() {
     if (catalog.epoch() <= needed) {
       return Optional.empty();
     }
     long now = clock.epochMillis();
     return CatalogReconciler.recoveredKeyspace(catalog, held, node, now)
-        .or(() -> leads && !view.nodes().isEmpty() ? upkeepOfNodes(now) : Optional.empty());
+        .or(() -> leads && !view.nodes().isEmpty() ? reconcileNodes(now) : Optional.empty());
   }
 
-  private Optional<Operation.Write> upkeepOfNodes(long now) {
+  private Optional<Operation.Write> reconcileNodes(long now) {
     return timers.isTimerActive(ViewSettled.class)
         ? CatalogReconciler.joined(catalog, view, node, now)
         : CatalogReconciler.next(catalog, view, departures(), node, now);

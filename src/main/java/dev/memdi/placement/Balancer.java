@@ -56,7 +56,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
   private record Written(BalancerTerm.Planned planned, Outcome outcome) implements Command {}
 
   /** How often nodes are asked while something changes. */
-  static final Duration AT_WORK = Duration.ofSeconds(1);
+  static final Duration BUSY_INTERVAL = Duration.ofSeconds(1);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -66,7 +66,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
    * @param self the name of this node
    * @param description describes this node, which sees that cluster
    * @param keyspaces those whose shards are placed
-   * @param copies how many replicas each shard should have
+   * @param replicas how many replicas each shard should have
    * @param router of the catalog's keyspace
    */
   public record Parts(
@@ -74,7 +74,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
       Clock clock,
       Function<ClusterView, NodeDescription> description,
       Function<ClusterCatalog, List<Keyspace>> keyspaces,
-      int copies,
+      int replicas,
       Supplier<PlacementSettings> settings,
       Router router) {}
 
@@ -121,12 +121,12 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
           needed = 0; // a rebuilt catalog counts its revisions from the start
         }
         catalog = changed.catalog();
-        takeOffice();
+        updateTerm();
         askSoon();
       }
       case LeaderChanged changed -> {
         leads = changed.isThisNode();
-        takeOffice();
+        updateTerm();
       }
       case AskAll _ -> askAll();
       case Written(BalancerTerm.Planned planned, Outcome outcome) -> {
@@ -143,13 +143,13 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
   }
 
   /** Begins or ends the time in which this node balances. */
-  private void takeOffice() {
+  private void updateTerm() {
     boolean balances = leads && catalog.isKnown();
     if (balances && term.isEmpty()) {
-      BalancerTerm.Aims aims =
-          new BalancerTerm.Aims(parts.keyspaces(), parts.copies(), parts.settings());
-      term = Optional.of(new BalancerTerm(parts.self(), aims, parts.clock(), catalog));
-      askIn(AT_WORK);
+      BalancerTerm.Goals goals =
+          new BalancerTerm.Goals(parts.keyspaces(), parts.replicas(), parts.settings());
+      term = Optional.of(new BalancerTerm(parts.self(), goals, parts.clock(), catalog));
+      askIn(BUSY_INTERVAL);
     } else if (!balances && term.isPresent()) {
       term = Optional.empty();
       timers.cancel(AskAll.class);
@@ -162,9 +162,9 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
 
   /** Something has changed that may need moves, such as the order to drain a node. */
   private void askSoon() {
-    if (term.filter(present -> !present.isAtWork()).isPresent()) {
+    if (term.filter(present -> !present.isBusy()).isPresent()) {
       term.get().wake();
-      askIn(AT_WORK);
+      askIn(BUSY_INTERVAL);
     }
   }
 
@@ -183,7 +183,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
     awaited.add(parts.self());
     heard(parts.description().apply(view));
     Duration atRest = parts.settings().get().reportInterval();
-    term.ifPresent(present -> askIn(present.isAtWork() ? AT_WORK : atRest));
+    term.ifPresent(present -> askIn(present.isBusy() ? BUSY_INTERVAL : atRest));
   }
 
   private void heard(NodeDescription node) {

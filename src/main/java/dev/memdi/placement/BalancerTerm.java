@@ -33,11 +33,11 @@ final class BalancerTerm {
    * What is planned for.
    *
    * @param keyspaces those whose shards are placed
-   * @param copies how many replicas each shard should have
+   * @param replicas how many replicas each shard should have
    */
-  record Aims(
+  record Goals(
       Function<ClusterCatalog, List<Keyspace>> keyspaces,
-      int copies,
+      int replicas,
       Supplier<PlacementSettings> settings) {}
 
   /**
@@ -48,7 +48,7 @@ final class BalancerTerm {
   record Planned(Operation.Write write, String change) {}
 
   private final String self;
-  private final Aims aims;
+  private final Goals goals;
   private final Clock clock;
   private final long startMillis;
   private final long startNanos;
@@ -56,14 +56,14 @@ final class BalancerTerm {
   private final SortedMap<String, NodeDescription> descriptions = new TreeMap<>();
   private PlacementReports reports;
   private Optional<Decision.Hold> last = Optional.empty();
-  private boolean isAtWork = true;
+  private boolean isBusy = true;
 
   /**
    * @param self the name of the balancer's node
    */
-  BalancerTerm(String self, Aims aims, Clock clock, ClusterCatalog catalog) {
+  BalancerTerm(String self, Goals goals, Clock clock, ClusterCatalog catalog) {
     this.self = self;
-    this.aims = aims;
+    this.goals = goals;
     this.clock = clock;
     this.startNanos = clock.nanos();
     this.startMillis = Math.max(clock.epochMillis(), PlacementEntries.lastChange(catalog));
@@ -82,12 +82,12 @@ final class BalancerTerm {
 
   /** The catalog has changed: there may be something to do. */
   void wake() {
-    isAtWork = true;
+    isBusy = true;
   }
 
   /** Whether something is about to change, so that the nodes should be asked soon. */
-  boolean isAtWork() {
-    return isAtWork;
+  boolean isBusy() {
+    return isBusy;
   }
 
   /** What is to be written now, if anything. */
@@ -103,22 +103,22 @@ final class BalancerTerm {
     PlacementCatalog placement =
         PlacementEntries.read(
             catalog,
-            aims.keyspaces().apply(catalog),
-            aims.copies(),
-            aims.settings().get(),
+            goals.keyspaces().apply(catalog),
+            goals.replicas(),
+            goals.settings().get(),
             times,
             now());
     return switch (PlacementPlan.next(placement, reports, now())) {
-      case Decision.NewSeats seats -> {
-        isAtWork = true;
-        Optional<ClusterOperation> operation = operation(seats);
+      case Decision.Reassign decision -> {
+        isBusy = true;
+        Optional<ClusterOperation> operation = operation(decision);
         yield Optional.of(
             new Planned(
-                PlacementEntries.seats(catalog, seats, operation),
+                PlacementEntries.reassign(catalog, decision, operation),
                 operation.map(ClusterOperation::target).orElse("")));
       }
       case Decision.Drained(String node) -> {
-        isAtWork = true;
+        isBusy = true;
         yield Optional.of(new Planned(PlacementEntries.drained(catalog, node), ""));
       }
       case Decision.Hold hold -> {
@@ -133,14 +133,14 @@ final class BalancerTerm {
   /** Operators read what holds for a while, not each step on the way. */
   private Optional<Operation.Write> hold(ClusterCatalog catalog, Decision.Hold hold) {
     boolean isSteady = last.equals(Optional.of(hold));
-    isAtWork =
+    isBusy =
         !isSteady || hold.cause() == Decision.Cause.BLIND || hold.cause() == Decision.Cause.MOVING;
     last = Optional.of(hold);
     return isSteady ? PlacementEntries.hold(catalog, self, hold) : Optional.empty();
   }
 
   /** Seats that are as the replicas are, and changes of leaders, are not worth a record. */
-  private Optional<ClusterOperation> operation(Decision.NewSeats decision) {
+  private Optional<ClusterOperation> operation(Decision.Reassign decision) {
     ShardAssignment before = decision.before();
     ShardAssignment after = decision.after();
     if (after.why() == Reason.ADOPTED || after.why().isOfLeader()) {
@@ -150,8 +150,8 @@ final class BalancerTerm {
         "shard %d from %s to %s: %s"
             .formatted(
                 decision.shard(),
-                without(before.seats(), after.seats()),
-                without(after.seats(), before.seats()),
+                without(before.nodes(), after.nodes()),
+                without(after.nodes(), before.nodes()),
                 after.why().name().toLowerCase(Locale.ROOT));
     return Optional.of(
         new ClusterOperation(Revision.NONE, clock.epochMillis(), self, "", "move-replica", target));

@@ -45,12 +45,12 @@ final class PlacementEntries {
   private PlacementEntries() {}
 
   /**
-   * @param copies how many replicas each shard should have
+   * @param replicas how many replicas each shard should have
    */
   static PlacementCatalog read(
       ClusterCatalog catalog,
       List<Keyspace> keyspaces,
-      int copies,
+      int replicas,
       PlacementSettings settings,
       ChangeTimes times,
       long now) {
@@ -60,11 +60,11 @@ final class PlacementEntries {
       for (int shard = keyspace.first(); shard < keyspace.end(); shard++) {
         CatalogEntry entry = entries.get(shard);
         Key key = ClusterCatalog.keyOfShard(shard);
-        ShardAssignment seats =
+        ShardAssignment assignment =
             entry == null
                 ? ShardAssignment.undecided(now)
-                : shardSeats(entry, times.of(key, entry.number(SINCE), now));
-        shards.add(new CatalogShard(shard, copies, keyspace.isOnDisk(), seats));
+                : assignment(entry, times.of(key, entry.number(SINCE), now));
+        shards.add(new CatalogShard(shard, replicas, keyspace.isOnDisk(), assignment));
       }
     }
     return new PlacementCatalog(settings, nodes(catalog, times, now), shards);
@@ -75,8 +75,8 @@ final class PlacementEntries {
    *
    * @param operation what is recorded of it; empty if it moves nothing
    */
-  static Operation.Write seats(
-      ClusterCatalog catalog, Decision.NewSeats decision, Optional<ClusterOperation> operation) {
+  static Operation.Write reassign(
+      ClusterCatalog catalog, Decision.Reassign decision, Optional<ClusterOperation> operation) {
     Key key = ClusterCatalog.keyOfShard(decision.shard());
     return catalog.setIfUnchanged(
         key,
@@ -193,11 +193,11 @@ final class PlacementEntries {
     };
   }
 
-  private static ShardAssignment shardSeats(CatalogEntry shard, long since) {
-    Seats seats = AssignmentEntries.assignment(shard);
+  private static ShardAssignment assignment(CatalogEntry shard, long since) {
+    Seats assignment = AssignmentEntries.assignment(shard);
     return new ShardAssignment(
-        List.copyOf(seats.nodes()),
-        seats.lead(),
+        List.copyOf(assignment.nodes()),
+        assignment.lead(),
         List.copyOf(AssignmentEntries.before(shard)),
         why(shard.field("why")),
         since);
@@ -213,12 +213,12 @@ final class PlacementEntries {
     return Reason.OPERATOR;
   }
 
-  private static CatalogEntry entry(CatalogEntry before, ShardAssignment seats) {
+  private static CatalogEntry entry(CatalogEntry before, ShardAssignment assignment) {
     return AssignmentEntries.with(
         before,
-        new Seats(new TreeSet<>(seats.seats()), seats.lead()),
-        new TreeSet<>(seats.was()),
-        seats.why().name().toLowerCase(Locale.ROOT),
-        seats.since());
+        new Seats(new TreeSet<>(assignment.nodes()), assignment.lead()),
+        new TreeSet<>(assignment.was()),
+        assignment.why().name().toLowerCase(Locale.ROOT),
+        assignment.since());
   }
 }

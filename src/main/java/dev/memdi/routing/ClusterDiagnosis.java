@@ -83,7 +83,7 @@ public final class ClusterDiagnosis {
   private final SortedSet<String> silent = new TreeSet<>();
   private final List<String> problems = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
-  private final KeyspaceAvailability impact;
+  private final KeyspaceAvailability availability;
 
   /**
    * @param replicas how many copies each shard should have
@@ -101,7 +101,7 @@ public final class ClusterDiagnosis {
                         ? new Finding(finding.kind(), finding.text(), evidence.keyspaces())
                         : finding)
                 .toList());
-    this.impact = new KeyspaceAvailability(evidence.keyspaces(), evidence.leaderless());
+    this.availability = new KeyspaceAvailability(evidence.keyspaces(), evidence.leaderless());
     for (Status.Member node : cluster.nodes()) {
       if (node.reachable() && evidence.answers().test(node.id())) {
         answering.add(node.id().name());
@@ -123,25 +123,25 @@ public final class ClusterDiagnosis {
       problems.add(listed(silent) + (silent.size() == 1 ? " does" : " do") + " not answer");
     }
     findings.stream().filter(finding -> finding.keyspaces().isEmpty()).forEach(this::add);
-    findings.forEach(finding -> impact.add(finding.kind().effect(), finding.keyspaces()));
+    findings.forEach(finding -> availability.add(finding.kind().effect(), finding.keyspaces()));
     addMissingNodes();
-    addMissingCopies();
+    addMissingReplicas();
     List<String> away = silent.stream().filter(name -> !answering.contains(name)).toList();
-    return new ClusterHealth(summary(), problems, warnings, impact.affected(), away);
+    return new ClusterHealth(summary(), problems, warnings, availability.affected(), away);
   }
 
   private String summary() {
     if (problems.isEmpty()) {
-      int copies = Math.min(replicas, answering.size());
+      int count = Math.min(replicas, answering.size());
       return "All is well: %s, %s; every shard has a leader and %s."
           .formatted(
               counted(cluster.nodes().size(), "node"),
               counted(cluster.shards().size(), "shard"),
-              copies == 1 ? "1 replica" : copies + " replicas");
+              count == 1 ? "1 replica" : count + " replicas");
     }
     String more =
         problems.size() == 1 ? "" : ", and " + counted(problems.size() - 1, "more problem");
-    return "Not well: %s%s. %s".formatted(problems.getFirst(), more, impact.sentence());
+    return "Not well: %s%s. %s".formatted(problems.getFirst(), more, availability.sentence());
   }
 
   /** A leader whose majority has just died still reports that it leads. */
@@ -166,8 +166,8 @@ public final class ClusterDiagnosis {
           .keyspaceOf()
           .apply(shard.shard())
           .ifPresentOrElse(
-              keyspace -> impact.add(Finding.Effect.REQUESTS_FAIL, List.of(keyspace.name())),
-              impact::addUnknownKeyspace);
+              keyspace -> availability.add(Finding.Effect.REQUESTS_FAIL, List.of(keyspace.name())),
+              availability::addUnknownKeyspace);
     }
   }
 
@@ -206,26 +206,26 @@ public final class ClusterDiagnosis {
   }
 
   /** Shards that miss the same number of copies share a line. */
-  private void addMissingCopies() {
+  private void addMissingReplicas() {
     SortedSet<String> named = new TreeSet<>(silent);
     findings.stream()
         .filter(finding ->
             finding.kind() == Finding.Kind.LOG_FAILED
                 || finding.kind() == Finding.Kind.REPLICA_FAILED)
         .forEach(finding -> named.addAll(reporting(finding)));
-    SortedMap<Long, List<Status.Shard>> byCopies = new TreeMap<>();
+    SortedMap<Long, List<Status.Shard>> byCount = new TreeMap<>();
     for (Status.Shard shard : cluster.shards()) {
-      long copies = shard.replicas().stream().filter(peer -> counts(shard, peer)).count();
+      long count = shard.replicas().stream().filter(peer -> counts(shard, peer)).count();
       long explained =
           shard.replicas().stream()
               .filter(peer -> !counts(shard, peer) && named.contains(peer.node().name()))
               .count();
-      if (serves(shard) && copies + explained < Math.min(replicas, answering.size())) {
-        byCopies.computeIfAbsent(copies, _ -> new ArrayList<>()).add(shard);
+      if (serves(shard) && count + explained < Math.min(replicas, answering.size())) {
+        byCount.computeIfAbsent(count, _ -> new ArrayList<>()).add(shard);
       }
     }
-    byCopies.forEach((copies, shards) ->
-        problems.add(shards(shards, "%d of %d replicas".formatted(copies, replicas))));
+    byCount.forEach((count, shards) ->
+        problems.add(shards(shards, "%d of %d replicas".formatted(count, replicas))));
   }
 
   private boolean counts(Status.Shard shard, Status.Peer peer) {

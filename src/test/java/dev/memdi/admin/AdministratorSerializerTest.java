@@ -65,9 +65,9 @@ class AdministratorSerializerTest {
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
   @Domain(ApiArbitraries.class)
   @Domain(DomainContext.Global.class)
-  void reports(@ForAll long survey, @ForAll Status.Node node) {
-    roundtrip(new Administrator.Report(survey, node, List.of()));
-    roundtrip(new Administrator.Report(survey, node, List.of(FINDING)));
+  void reports(@ForAll long queryStates, @ForAll Status.Node node) {
+    roundtrip(new Administrator.Report(queryStates, node, List.of()));
+    roundtrip(new Administrator.Report(queryStates, node, List.of(FINDING)));
   }
 
   /** Release 0.1.0 knows only these two manifests, and refuses further bytes. */
@@ -146,7 +146,7 @@ class AdministratorSerializerTest {
 
   /** Such a report ends after the shards. */
   @Example
-  void usageFromANodeThatKnowsNoCopiesIsRead() {
+  void usageFromANodeThatKnowsNoSnapshotsIsRead() {
     NodeUsage usage = new NodeUsage(new NodeId("a", 1), Status.Memory.UNKNOWN, 1, List.of());
     Administrator.UsageReport report = new Administrator.UsageReport(7, usage);
     SerializerWithStringManifest serializer = serializer(report);

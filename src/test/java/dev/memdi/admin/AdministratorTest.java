@@ -74,7 +74,7 @@ class AdministratorTest {
                   told::add,
                   new Notes(),
                   new Whereabouts())));
-  private final AdministratorClient desk = new AdministratorClient(administrator);
+  private final AdministratorClient client = new AdministratorClient(administrator);
 
   private final class Board implements NodeReport {
     @Override
@@ -166,7 +166,7 @@ class AdministratorTest {
 
   /** Until it has done all that it was told, timers set included. */
   private void awaitAdministrator() throws Exception {
-    result(desk.node());
+    result(client.node());
   }
 
   private Object nextTold() throws InterruptedException {
@@ -249,7 +249,7 @@ class AdministratorTest {
     findings.raise("carts", unused);
     see(withLaterB(THREE));
 
-    CompletionStage<ClusterHealth> health = desk.health(3);
+    CompletionStage<ClusterHealth> health = client.health(3);
     Administrator.Describe later = colleague("b").expectMessageClass(Administrator.Describe.class);
     Administrator.Describe earlier =
         colleague("c").expectMessageClass(Administrator.Describe.class);
@@ -279,7 +279,7 @@ class AdministratorTest {
   @Test
   void itCollectsWhatTheDataOfAllNodesTakes() throws Exception {
     see(view("a", "b"));
-    CompletionStage<List<NodeUsage>> stage = desk.usage();
+    CompletionStage<List<NodeUsage>> stage = client.usage();
     Administrator.DescribeUsage asked =
         colleague("b").expectMessageClass(Administrator.DescribeUsage.class);
     asked.replyTo().tell(new Administrator.UsageReport(asked.query(), usage("b")));
@@ -291,9 +291,9 @@ class AdministratorTest {
   // ---- losses
 
   @Test
-  void gathersWhatWasLostAndNamesWhoDoesNotAnswer() throws Exception {
+  void gathersWhatWasLostAndNamesSilentNodes() throws Exception {
     see(THREE);
-    CompletionStage<Status.Losses> stage = desk.losses();
+    CompletionStage<Status.Losses> stage = client.losses();
     Administrator.DescribeLosses asked =
         colleague("b").expectMessageClass(Administrator.DescribeLosses.class);
     asked.replyTo().tell(new Administrator.LossReport(asked.query(), losses("b")));
@@ -310,7 +310,7 @@ class AdministratorTest {
   @Test
   void waitsForNobodyOnceAllHaveToldWhatWasLost() throws Exception {
     see(view("a", "b"));
-    CompletionStage<Status.Losses> stage = desk.losses();
+    CompletionStage<Status.Losses> stage = client.losses();
     Administrator.DescribeLosses asked =
         colleague("b").expectMessageClass(Administrator.DescribeLosses.class);
     asked.replyTo().tell(new Administrator.LossReport(asked.query(), losses("b")));
@@ -332,7 +332,7 @@ class AdministratorTest {
   void tellsOfItsOwnNode() throws Exception {
     see(THREE);
 
-    Status.Node node = result(desk.node());
+    Status.Node node = result(client.node());
 
     assertThat(node.ready()).isTrue();
     assertThat(node.readiness()).isEqualTo("serving");
@@ -351,7 +351,7 @@ class AdministratorTest {
   @Test
   void laysReportsSideBySide() throws Exception {
     see(THREE);
-    CompletionStage<Status.Cluster> stage = desk.cluster();
+    CompletionStage<Status.Cluster> stage = client.cluster();
     answer("b", follower(0, 1, "a", "a", "b", "c"), leader(1, 2, "b", "a", "c"));
     answer("c", follower(0, 1, "a", "a", "b", "c"), leader(1, 1, "c", "a", "b"));
 
@@ -367,7 +367,7 @@ class AdministratorTest {
   @Test
   void doesNotWaitForeverForASilentColleague() throws Exception {
     see(THREE);
-    CompletionStage<Status.Cluster> stage = desk.cluster();
+    CompletionStage<Status.Cluster> stage = client.cluster();
     answer("b", follower(0, 1, "a", "a", "b", "c"), unborn(1));
     colleague("c").expectMessageClass(Administrator.Describe.class);
     awaitAdministrator();
@@ -381,7 +381,7 @@ class AdministratorTest {
   @Test
   void clusterIsNotWellIfANodeIsSilentThatMembershipStillTrusts() throws Exception {
     see(THREE);
-    CompletionStage<ClusterHealth> health = desk.health(3);
+    CompletionStage<ClusterHealth> health = client.health(3);
     answer("b", follower(0, 1, "a", "a", "b", "c"), leader(1, 1, "b", "a", "c"));
     colleague("c").expectMessageClass(Administrator.Describe.class);
     awaitAdministrator();
@@ -392,15 +392,15 @@ class AdministratorTest {
   }
 
   @Test
-  void keyspaceServesWhenTheSurveyShowsALeaderOfEachShard() throws Exception {
+  void keyspaceServesWhenTheQueryShowsALeaderOfEachShard() throws Exception {
     Keyspace keyspace = Reports.SETTINGS.keyspaces().byDefault();
     see(view("a", "b"));
 
-    CompletionStage<Boolean> before = desk.isServing(keyspace);
+    CompletionStage<Boolean> before = client.isServing(keyspace);
     answer("b", follower(0, 1, "a", "a", "b"), unborn(1));
     assertThat(result(before)).isFalse();
 
-    CompletionStage<Boolean> after = desk.isServing(keyspace);
+    CompletionStage<Boolean> after = client.isServing(keyspace);
     answer("b", follower(0, 1, "a", "a", "b"), leader(1, 1, "b", "a"));
     assertThat(result(after)).isTrue();
   }
@@ -409,7 +409,7 @@ class AdministratorTest {
   void doesNotWaitAtAllForTheUnreachable() throws Exception {
     see(new ClusterView(List.of(there("a", true, false), there("b", false, true))));
 
-    Status.Cluster cluster = result(desk.cluster());
+    Status.Cluster cluster = result(client.cluster());
 
     assertThat(cluster.nodes().get(1).reachable()).isFalse();
     assertThat(cluster.nodes().get(1).state()).isEqualTo("leaving");
@@ -425,13 +425,13 @@ class AdministratorTest {
   void aSpareNodeFindsOutThatItIsOne() throws Exception {
     board = node("a", unborn(0), unborn(1));
     see(view("a", "b", "c", "d"));
-    assertThat(result(desk.node()).ready()).isFalse();
+    assertThat(result(client.node()).ready()).isFalse();
 
     time.timePasses(Administrator.TICK);
     theOthersHaveAllCopies();
 
     // the answer stands behind the last report in the administrator's mailbox
-    assertThat(result(desk.node()).ready()).isTrue();
+    assertThat(result(client.node()).ready()).isTrue();
   }
 
   @Test
@@ -440,15 +440,15 @@ class AdministratorTest {
     see(view("a", "b", "c", "d"));
     for (int i = 0; i < 8; i++) {
       passed.addAndGet(NodeHealth.RENEWAL.toNanos());
-      assertThat(result(desk.node()).ready()).as("survey %d", i).isEqualTo(i > 0);
+      assertThat(result(client.node()).ready()).as("survey %d", i).isEqualTo(i > 0);
       time.timePasses(Administrator.TICK);
       theOthersHaveAllCopies();
-      assertThat(result(desk.node()).ready()).isTrue();
+      assertThat(result(client.node()).ready()).isTrue();
     }
   }
 
   @Test
-  void whoNeedsNobodyToBeReadyAsksNobody() {
+  void nodeThatNeedsNobodyToBeReadyAsksNobody() {
     see(view("a", "b", "c", "d"));
 
     time.timePasses(Administrator.TICK);
@@ -460,7 +460,7 @@ class AdministratorTest {
 
   private Verdict transfer(int shard, String to) throws Exception {
     see(view("a", "b", "c", "d"));
-    CompletionStage<Verdict> stage = desk.transferLeadership(shard, to);
+    CompletionStage<Verdict> stage = client.transferLeadership(shard, to);
     Status.Replica withLearner =
         Reports.replica(1, Status.Role.LEADER, 2, "b", List.of("a", "b"), List.of("c"));
     answer("b", follower(0, 1, "a", "a", "b", "c"), withLearner);
@@ -481,7 +481,7 @@ class AdministratorTest {
   }
 
   @Test
-  void whoLeadsAlreadyIsToldThatItWasChosen() throws Exception {
+  void nodeThatLeadsAlreadyIsToldThatItWasChosen() throws Exception {
     assertThat(transfer(1, "b")).isEqualTo(new Verdict.Accepted("b already leads shard 1"));
     assertThat(nextTold()).isEqualTo("replicator of shard 1 at b:1");
     replicators.expectMessage(new Replicator.TransferLeadership(Optional.of(id("b"))));
@@ -521,10 +521,10 @@ class AdministratorTest {
   @Test
   void nobodyIsAskedOfWhatDoesNotExist() throws Exception {
     see(THREE);
-    assertThat(result(desk.transferLeadership(2, "a")))
+    assertThat(result(client.transferLeadership(2, "a")))
         .isEqualTo(new Verdict.NotFound("there is no shard 2"));
-    assertThat(result(desk.transferLeadership(-1, "a"))).isInstanceOf(Verdict.NotFound.class);
-    assertThat(result(desk.transferLeadership(0, "z")))
+    assertThat(result(client.transferLeadership(-1, "a"))).isInstanceOf(Verdict.NotFound.class);
+    assertThat(result(client.transferLeadership(0, "z")))
         .isEqualTo(new Verdict.NotFound("there is no node z"));
     colleague("b").expectNoMessage();
   }
@@ -541,7 +541,7 @@ class AdministratorTest {
 
   private void beginToRemoveC() throws Exception {
     see(THREE);
-    CompletionStage<Verdict> verdict = desk.removeNode("c");
+    CompletionStage<Verdict> verdict = client.removeNode("c");
     answerWithC();
     answer("c", follower(0, 1, "a", "a", "b", "c"), follower(1, 1, "b", "a", "b", "c"));
     assertThat(result(verdict)).isEqualTo(new Verdict.Accepted("2 of 2 shards still have c"));
@@ -576,7 +576,7 @@ class AdministratorTest {
   }
 
   @Test
-  void whoDoesNotAnswerIsTakenOut() throws Exception {
+  void nodeThatDoesNotAnswerIsTakenOut() throws Exception {
     beginToRemoveC();
     nobodyHasC();
     see(
@@ -591,11 +591,12 @@ class AdministratorTest {
   }
 
   @Test
-  void whoIsOnItsWayOutIsPutDownOnlyIfItIsSilentForLong() throws Exception {
+  void nodeThatIsOnItsWayOutIsMarkedDownOnlyIfItIsSilentForLong() throws Exception {
     beginToRemoveC();
     nobodyHasC();
-    for (int tick = 1; tick < 2 * RemovalPlan.LOST; tick++) {
-      boolean answers = tick == RemovalPlan.LOST; // just in time, so that it is counted anew
+    for (int tick = 1; tick < 2 * RemovalPlan.SILENT_TICKS; tick++) {
+      boolean answers =
+          tick == RemovalPlan.SILENT_TICKS; // just in time, so that it is counted anew
       seeCOnItsWayOut(answers);
       time.timePasses(Administrator.TICK);
       expectUnwanted("b", "c");
@@ -625,7 +626,7 @@ class AdministratorTest {
     beginToRemoveC();
     nobodyHasC();
 
-    CompletionStage<Verdict> verdict = desk.removeNode("c");
+    CompletionStage<Verdict> verdict = client.removeNode("c");
     answer("b", follower(0, 1, "a", "a", "b"), leader(1, 1, "b", "a", "c"));
     answer("c");
 
@@ -648,7 +649,7 @@ class AdministratorTest {
   @Test
   void theLastNodeStays() throws Exception {
     see(view("a"));
-    assertThat(result(desk.removeNode("a")))
+    assertThat(result(client.removeNode("a")))
         .isEqualTo(new Verdict.Impossible("a is the last node"));
     assertThat(told).isEmpty();
   }
@@ -656,7 +657,7 @@ class AdministratorTest {
   @Test
   void aShardsOnlyVoterStays() throws Exception {
     see(THREE);
-    CompletionStage<Verdict> verdict = desk.removeNode("b");
+    CompletionStage<Verdict> verdict = client.removeNode("b");
     answer("b", follower(0, 1, "a", "a", "b", "c"), leader(1, 1, "b"));
     answer("c");
 
@@ -666,11 +667,11 @@ class AdministratorTest {
   }
 
   @Test
-  void whoIsNeededForAMajorityStays() throws Exception {
+  void nodeThatIsNeededForAMajorityStays() throws Exception {
     see(
         new ClusterView(
             List.of(there("a", true, false), there("b", true, false), there("c", false, false))));
-    CompletionStage<Verdict> verdict = desk.removeNode("b");
+    CompletionStage<Verdict> verdict = client.removeNode("b");
     answerWithC();
 
     assertThat(result(verdict))
@@ -685,16 +686,16 @@ class AdministratorTest {
   }
 
   @Test
-  void whoIsGoneIsPutDownThoughShardsNeedIt() throws Exception {
+  void nodeThatIsGoneIsMarkedDownThoughShardsNeedIt() throws Exception {
     loseTheMajority();
-    assertThat(result(desk.removeNode("c")))
+    assertThat(result(client.removeNode("c")))
         .isEqualTo(
             new Verdict.Impossible(
                 "shard 0 has no leader now: try again later; if the process of c has ended for"
                     + " good, repeat the request with gone=true"));
     assertThat(told).isEmpty();
 
-    assertThat(result(desk.removeGoneNode("c")))
+    assertThat(result(client.removeGoneNode("c")))
         .isEqualTo(
             new Verdict.Accepted(
                 "c is marked as down, and other nodes can join; it stays a member of shards 0, 1"
@@ -705,9 +706,9 @@ class AdministratorTest {
   }
 
   @Test
-  void whoIsPutDownIsWantedOutUntilNoShardHasItOrItIsBack() throws Exception {
+  void nodeThatIsMarkedDownIsWantedOutUntilNoShardHasItOrItIsBack() throws Exception {
     loseTheMajority();
-    result(desk.removeGoneNode("c"));
+    result(client.removeGoneNode("c"));
     nextTold();
     nextTold();
     see(view("a", "b"));
@@ -724,9 +725,9 @@ class AdministratorTest {
   }
 
   @Test
-  void anotherLifeOfWhoWasPutDownIsNotUnwanted() throws Exception {
+  void anotherLifeOfANodeThatWasMarkedDownIsNotUnwanted() throws Exception {
     loseTheMajority();
-    result(desk.removeGoneNode("c"));
+    result(client.removeGoneNode("c"));
     nextTold();
     nextTold();
     ClusterView.Node next =
@@ -737,9 +738,9 @@ class AdministratorTest {
   }
 
   @Test
-  void whoAnswersIsNotGone() throws Exception {
+  void nodeThatAnswersIsNotGone() throws Exception {
     see(THREE);
-    CompletionStage<Verdict> verdict = desk.removeGoneNode("c");
+    CompletionStage<Verdict> verdict = client.removeGoneNode("c");
     answerWithC();
     answer("c");
 
@@ -751,18 +752,18 @@ class AdministratorTest {
   }
 
   @Test
-  void whoIsNeitherInTheClusterNorInAShardIsNotFound() throws Exception {
+  void nodeThatIsNeitherInTheClusterNorInAShardIsNotFound() throws Exception {
     see(view("a", "b"));
-    CompletionStage<Verdict> verdict = desk.removeNode("z");
+    CompletionStage<Verdict> verdict = client.removeNode("z");
     answerWithC();
 
     assertThat(result(verdict)).isEqualTo(new Verdict.NotFound("there is no node z"));
   }
 
   @Test
-  void aNodeThatIsOutOfTheClusterLosesItsSeats() throws Exception {
+  void aNodeThatIsOutOfTheClusterIsUnassigned() throws Exception {
     see(view("a", "b"));
-    CompletionStage<Verdict> verdict = desk.removeNode("c");
+    CompletionStage<Verdict> verdict = client.removeNode("c");
     answerWithC();
 
     assertThat(result(verdict)).isEqualTo(new Verdict.Accepted("2 of 2 shards still have c"));
@@ -772,13 +773,13 @@ class AdministratorTest {
   @Test
   void aNodeMayRemoveItself() throws Exception {
     see(THREE);
-    CompletionStage<Verdict> verdict = desk.removeNode("a");
+    CompletionStage<Verdict> verdict = client.removeNode("a");
     answerWithC();
     answer("c");
     result(verdict);
     nextTold();
     expectUnwanted("b", "a");
-    assertThat(result(desk.node()).readiness()).isEqualTo("an operator is removing this node");
+    assertThat(result(client.node()).readiness()).isEqualTo("an operator is removing this node");
 
     board = node("a", unborn(0), unborn(1));
     time.timePasses(Administrator.TICK);
@@ -822,7 +823,7 @@ class AdministratorTest {
     time.timePasses(Administrator.TICK);
     expectUnwanted("c", "c"); // as the one that was asked would, for it may have been away
     answer("c", unborn(0), unborn(1));
-    assertThat(result(desk.node()).id()).isEqualTo(id("a")); // and so that was handled
+    assertThat(result(client.node()).id()).isEqualTo(id("a")); // and so that was handled
     colleague("c").expectNoMessage(Duration.ZERO);
     board = node("a", leader(0, 1, "a"), leader(1, 1, "a"));
 
@@ -847,20 +848,20 @@ class AdministratorTest {
   @Test
   void stopsTheNodeThatAnOperatorNames() throws Exception {
     see(THREE);
-    CompletionStage<Verdict> stage = desk.stopNode("b");
+    CompletionStage<Verdict> stage = client.stopNode("b");
     answer("b", follower(0, 1, "a", "a", "b", "c"), follower(1, 1, "a", "a", "b", "c"));
     answer("c", follower(0, 1, "a", "a", "b", "c"), follower(1, 1, "a", "a", "b", "c"));
 
     assertThat(result(stage)).isInstanceOf(Verdict.Accepted.class);
     colleague("b").expectMessage(new Administrator.Leave(id("b")));
-    assertThat(result(desk.stopNode("z"))).isEqualTo(new Verdict.NotFound("there is no node z"));
+    assertThat(result(client.stopNode("z"))).isEqualTo(new Verdict.NotFound("there is no node z"));
   }
 
   @Test
   void stopsNoNodeThatDoesNotAnswer() throws Exception {
     see(new ClusterView(List.of(there("a", true, false), there("b", false, false))));
 
-    assertThat(result(desk.stopNode("b"))).isEqualTo(new Verdict.Impossible("b does not answer"));
+    assertThat(result(client.stopNode("b"))).isEqualTo(new Verdict.Impossible("b does not answer"));
   }
 
   @Test
@@ -869,7 +870,7 @@ class AdministratorTest {
     administrator.tell(new Administrator.Leave(id("a")));
 
     assertThat(nextTold()).isEqualTo("stop");
-    assertThat(result(desk.node()).id()).isEqualTo(id("a")); // and so both were handled
+    assertThat(result(client.node()).id()).isEqualTo(id("a")); // and so both were handled
     assertThat(told).isEmpty();
   }
 

@@ -145,14 +145,14 @@ class ClusterHealthTest {
   }
 
   @Test
-  void refereeAffectsTheWritesOfLeaderlessKeyspaces() {
+  void sequencerAffectsTheWritesOfLeaderlessKeyspaces() {
     find("a", Kind.LOG_STALLED, "it hangs", Keyspace.REFEREE);
 
     assertThat(health().affected()).containsExactly("presence");
   }
 
   @Test
-  void voterThatHasRestartedEmptyIsNoCopy() {
+  void voterThatHasRestartedEmptyIsNoReplica() {
     report("c", unborn(0), followed(1), followed(2));
 
     assertThat(health().problems()).containsExactly("1 of 3 shards has 2 of 3 replicas (shard 0)");
@@ -183,7 +183,7 @@ class ClusterHealthTest {
   }
 
   @Test
-  void aCopyThatIsMadeOrFarBehindDoesNotCount() {
+  void aReplicaThatIsMadeOrFarBehindDoesNotCount() {
     Status.Peer learner = new Status.Peer(id("c"), false, Optional.empty());
     assertThat(Stream.of(learner, voter("c", 1_000_000)).map(ClusterHealthTest::problemWith))
         .containsOnly("1 of 1 shards has 2 of 3 replicas (shard 0)");

@@ -25,7 +25,7 @@ class ClusterReportTest {
   }
 
   @Test
-  void ofTwoWhoCallThemselvesLeaderTheOneOfTheHigherTermIs() {
+  void leaderWithTheHighestTermWins() {
     Status.Shard shard =
         clusterReport(node("a", leader(0, 3, "a", "b", "c")), node("b", leader(0, 4, "b", "c")))
             .shard(0);
@@ -60,7 +60,7 @@ class ClusterReportTest {
   }
 
   @Test
-  void aShardWithoutALeaderMayHaveAnyoneUnlessItIsUnborn() {
+  void aShardWithoutALeaderMayHaveAnyoneUnlessItIsUninitialised() {
     Status.Node blank = node("a", unborn(0));
 
     assertThat(clusterReport(blank, node("b", unborn(0))).shardsWith(id("c"))).containsExactly(0);

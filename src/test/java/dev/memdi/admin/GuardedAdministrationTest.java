@@ -117,7 +117,7 @@ class GuardedAdministrationTest {
   }
 
   @Test
-  void whoMaySeeTheStatusMayNotOperate() {
+  void userWhoMaySeeTheStatusMayNotOperate() {
     may("status");
     assertThat(askForAll("a")).filteredOn(GuardedAdministrationTest::isDenied).hasSize(4);
     assertThat(done).containsExactly("node", "cluster", "losses");

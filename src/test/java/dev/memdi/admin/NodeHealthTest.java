@@ -41,7 +41,7 @@ class NodeHealthTest {
   }
 
   @Test
-  void nodeWhoseShardMissesItsLeaderIsNotReadyAndNamesWhoIsSilent() {
+  void nodeWhoseShardMissesItsLeaderIsNotReadyAndNamesSilentNodes() {
     Status.Node node = node("a", leader(0, 1, "a", "b"), follower(1, 1, "b", "a", "b"));
     NodeReport report =
         new NodeReport() {
@@ -144,7 +144,7 @@ class NodeHealthTest {
   }
 
   @Test
-  void surveyFromBeforeTheJoinShowsNoCreatedShardAsNew() {
+  void queryFromBeforeTheJoinShowsNoCreatedShardAsNew() {
     Status.Node own =
         node("b", follower(0, 1, "a", "a", "b"), follower(1, 1, "a", "a", "b"), unborn(1024));
     NodeHealth health = new NodeHealth(own.id(), new MachineClock(), Reports.SETTINGS, () -> own);
@@ -207,7 +207,7 @@ class NodeHealthTest {
   }
 
   @Test
-  void spareNodeNeedsOnlyACopyOfTheCatalog() {
+  void spareNodeNeedsOnlyTheCachedCatalog() {
     Starting node = new Starting();
     ClusterView four = upgraded("a", "b", "c", "d");
 

@@ -57,7 +57,7 @@ class CatalogFileWriterTest {
   /** Starts a node with what is in the file. Returns the catalogs that its readers are given. */
   private List<ClusterCatalog> start(OneShardRouter router) {
     List<ClusterCatalog> seen = new CopyOnWriteArrayList<>();
-    ActorRef<CatalogFileWriter.Command> keeper =
+    ActorRef<CatalogFileWriter.Command> writer =
         kit.spawn(CatalogFileWriter.create(file, router, NODE));
     kit.spawn(
         CatalogFollower.create(
@@ -65,7 +65,7 @@ class CatalogFileWriterTest {
             CatalogFileWriter.read(file),
             catalog -> {
               seen.add(catalog);
-              keeper.tell(new CatalogFileWriter.CatalogChanged(catalog));
+              writer.tell(new CatalogFileWriter.CatalogChanged(catalog));
             }));
     return seen;
   }
@@ -100,7 +100,7 @@ class CatalogFileWriterTest {
   }
 
   @Test
-  void aNodeGoesOnFromItsCopyAndHearsWhatItMissed() {
+  void aNodeGoesOnFromItsCacheAndHearsWhatItMissed() {
     OneShardRouter router = new OneShardRouter();
     set(router, "node/a");
     start(router);
@@ -116,7 +116,7 @@ class CatalogFileWriterTest {
 
   /** As when a catalog in memory was lost: its revisions start again. */
   @Test
-  void aCopyOfAnEarlierLifeOfTheCatalogIsNotUsed() {
+  void aCacheOfAnEarlierLifeOfTheCatalogIsNotUsed() {
     OneShardRouter earlier = new OneShardRouter();
     set(earlier, "node/gone");
     start(earlier);

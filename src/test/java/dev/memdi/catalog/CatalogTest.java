@@ -186,7 +186,7 @@ class CatalogTest {
   }
 
   @Test
-  void anOrderIsRecordedOnceAlthoughTheAnswerToItsWriteWasLost() {
+  void aCommandIsRecordedOnceAlthoughTheAnswerToItsWriteWasLost() {
     NodeActors a = new NodeActors("a");
     router.loseAnswers(1);
 
@@ -197,7 +197,7 @@ class CatalogTest {
   }
 
   @Test
-  void whoHasSeenSomeOperationsIsToldTheLaterOnes() {
+  void clientThatHasSeenSomeOperationsIsToldTheLaterOnes() {
     NodeActors a = new NodeActors("a");
     a.writer.tell(new CatalogWriter.RecordOperation("alice", "first", ""));
     awaitOperations(a, "alice first");

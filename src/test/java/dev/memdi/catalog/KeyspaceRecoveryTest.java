@@ -93,7 +93,7 @@ class KeyspaceRecoveryTest {
   }
 
   @Test
-  void aKeyspaceThatTheCopyLackedIsListedAgain() {
+  void aKeyspaceThatTheCacheLackedIsListedAgain() {
     CreatedKeyspace listed = keyspace("orders", FIRST);
     CreatedKeyspace lacking = keyspace("carts", FIRST + 2);
     ClusterCatalog rebuilt = rebuilt(listed);
@@ -134,7 +134,7 @@ class KeyspaceRecoveryTest {
   }
 
   @Test
-  void aKeyspaceThatWasDroppedBeforeTheCopyStaysSo() {
+  void aKeyspaceThatWasDroppedBeforeTheCacheStaysSo() {
     CreatedKeyspace dropped = keyspace("carts", FIRST);
     assertThat(next(rebuilt(keyspace("orders", FIRST + 2)), dropped)).isEmpty();
   }

@@ -7,11 +7,11 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
-import dev.memdi.catalog.entry.CatalogCopies;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.Departures;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.TestCatalogs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,7 @@ class RemovalStarterTest {
     TreeMap<Key, CatalogEntry> entries = new TreeMap<>();
     entries.put(ClusterCatalog.keyOfNode("b"), entry);
     starter.tell(new RemovalStarter.ViewChanged(view));
-    starter.tell(new RemovalStarter.CatalogChanged(CatalogCopies.of(2, entries)));
+    starter.tell(new RemovalStarter.CatalogChanged(TestCatalogs.of(2, entries)));
     starter.tell(new RemovalStarter.LeaderChanged(leads));
   }
 

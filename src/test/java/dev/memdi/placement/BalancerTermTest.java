@@ -8,10 +8,10 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Seats;
-import dev.memdi.catalog.entry.CatalogCopies;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.TestCatalogs;
 import dev.memdi.placement.core.DefaultPlacement;
 import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.RequestOrigin;
@@ -64,7 +64,7 @@ class BalancerTermTest {
 
   private ClusterCatalog catalog() {
     revision++;
-    return CatalogCopies.of(revision, entries);
+    return TestCatalogs.of(revision, entries);
   }
 
   private void join(String node) {
@@ -75,12 +75,12 @@ class BalancerTermTest {
   }
 
   private BalancerTerm begin() {
-    BalancerTerm.Aims aims =
-        new BalancerTerm.Aims(
+    BalancerTerm.Goals goals =
+        new BalancerTerm.Goals(
             any -> Keyspaces.single(1, Durability.MEMORY).inOrder(),
             copies,
             () -> DefaultPlacement.SETTINGS);
-    return new BalancerTerm("a", aims, clock, catalog);
+    return new BalancerTerm("a", goals, clock, catalog);
   }
 
   /** One round of reports from all living nodes, and what is written after it. */
@@ -114,31 +114,31 @@ class BalancerTermTest {
   private void rounds(BalancerTerm term, int count) {
     for (int i = 0; i < count; i++) {
       round(term);
-      if (!voters.equals(seats()) && !seats().isEmpty()) {
-        voters = new TreeSet<>(seats()); // the shard carries it out
+      if (!voters.equals(assigned()) && !assigned().isEmpty()) {
+        voters = new TreeSet<>(assigned()); // the shard carries it out
       }
     }
   }
 
-  private Set<String> seats() {
+  private Set<String> assigned() {
     return catalog.assignments().getOrDefault(0, Seats.ANYWHERE).nodes();
   }
 
   @Test
-  void theSeatsOfADeadNodeAreGivenToAnother() {
+  void theReplicasOfADeadNodeAreGivenToAnother() {
     living.forEach(this::join);
     BalancerTerm term = begin();
     rounds(term, 10);
-    assertThat(seats()).containsExactly("a", "b", "c");
+    assertThat(assigned()).containsExactly("a", "b", "c");
 
     join("d");
     living.add("d");
     rounds(term, 5);
-    assertThat(seats()).as("nothing is gained by a move").containsExactly("a", "b", "c");
+    assertThat(assigned()).as("nothing is gained by a move").containsExactly("a", "b", "c");
 
     living.remove("b");
     rounds(term, 10);
-    assertThat(seats()).containsExactly("a", "c", "d");
+    assertThat(assigned()).containsExactly("a", "c", "d");
     assertThat(catalog.operations(0))
         .extracting(operation -> operation.action() + " " + operation.target())
         .containsExactly("move-replica shard 0 from b to d: copies");
@@ -155,7 +155,7 @@ class BalancerTermTest {
     catalog = catalog();
 
     assertThat(round(term)).isPresent();
-    assertThat(seats()).containsExactly("a", "c", "d");
+    assertThat(assigned()).containsExactly("a", "c", "d");
     assertThat(NodeEntries.isDrained(entries.get(b))).isFalse();
     rounds(term, 5);
     assertThat(NodeEntries.isDrained(entries.get(b))).isTrue();
@@ -174,7 +174,7 @@ class BalancerTermTest {
     living.remove("b");
     rounds(next, 20);
 
-    assertThat(seats()).containsExactly("a", "c", "d");
+    assertThat(assigned()).containsExactly("a", "c", "d");
     assertThat(Long.parseLong(catalog.shards().get(0).field("since"))).isGreaterThan(decided);
   }
 
@@ -193,7 +193,7 @@ class BalancerTermTest {
     living.remove("b");
     rounds(term, 10);
 
-    assertThat(seats()).containsExactly("a", "c", "d");
+    assertThat(assigned()).containsExactly("a", "c", "d");
   }
 
   @Test
@@ -213,10 +213,10 @@ class BalancerTermTest {
             .with("since", Long.toString(clock.epochMillis())));
     catalog = catalog();
     rounds(term, 10);
-    assertThat(seats()).as("after 100 of 120 s").containsExactly("a", "b", "c");
+    assertThat(assigned()).as("after 100 of 120 s").containsExactly("a", "b", "c");
     rounds(term, 10);
 
-    assertThat(seats()).containsExactly("a", "c", "d");
+    assertThat(assigned()).containsExactly("a", "c", "d");
   }
 
   /** Nobody knows that their processes have ended, so the catalog still has them as members. */
@@ -237,11 +237,11 @@ class BalancerTermTest {
     join("f");
     BalancerTerm next = begin();
     rounds(next, 10);
-    assertThat(seats()).containsExactly("a", "c", "d", "e", "f");
+    assertThat(assigned()).containsExactly("a", "c", "d", "e", "f");
 
     living.add("b");
     rounds(next, 10);
-    assertThat(seats()).as("b is back").containsExactly("a", "b", "d", "e", "f");
+    assertThat(assigned()).as("b is back").containsExactly("a", "b", "d", "e", "f");
     assertThat(entries.get(Key.utf8("node/b")).field("silent")).isEmpty();
   }
 
@@ -261,7 +261,7 @@ class BalancerTermTest {
                 "detail",
                 "all replicas are where they should be"));
     assertThat(round(term)).as("it is written once").isEmpty();
-    assertThat(term.isAtWork()).isFalse();
+    assertThat(term.isBusy()).isFalse();
   }
 
   @Test

@@ -15,10 +15,10 @@ public final class SimulatedBalancer {
    * @param self the name of its node
    */
   public SimulatedBalancer(
-      String self, Keyspaces keyspaces, int copies, Clock clock, ClusterCatalog catalog) {
-    BalancerTerm.Aims aims =
-        new BalancerTerm.Aims(_ -> keyspaces.inOrder(), copies, () -> DefaultPlacement.SETTINGS);
-    term = new BalancerTerm(self, aims, clock, catalog);
+      String self, Keyspaces keyspaces, int replicas, Clock clock, ClusterCatalog catalog) {
+    BalancerTerm.Goals goals =
+        new BalancerTerm.Goals(_ -> keyspaces.inOrder(), replicas, () -> DefaultPlacement.SETTINGS);
+    term = new BalancerTerm(self, goals, clock, catalog);
   }
 
   public void heard(NodeDescription node) {

@@ -7,9 +7,9 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Seats;
 import dev.memdi.catalog.entry.AssignmentEntries;
-import dev.memdi.catalog.entry.CatalogCopies;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.TestCatalogs;
 import dev.memdi.metrics.SimulatedReports;
 import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.SimulatedBalancer;
@@ -63,7 +63,7 @@ final class Balancers {
   private final Coverage coverage;
   private final Map<String, SimulatedReports> reports = new TreeMap<>();
   private final Map<Integer, Space> sizes = new TreeMap<>();
-  private ClusterCatalog catalog = CatalogCopies.of(1, Map.of());
+  private ClusterCatalog catalog = TestCatalogs.of(1, Map.of());
   private Optional<Balancer> balancer = Optional.empty();
   private Optional<Balancer> deposed = Optional.empty();
   private long endsAt;
@@ -183,7 +183,7 @@ final class Balancers {
   }
 
   private void write(Operation.Write write) {
-    Optional<ClusterCatalog> changed = CatalogCopies.after(catalog, write);
+    Optional<ClusterCatalog> changed = TestCatalogs.after(catalog, write);
     if (changed.isEmpty()) {
       coverage.count("plan refused");
     } else if (!changed.get().assignments().equals(catalog.assignments())) {
@@ -213,7 +213,7 @@ final class Balancers {
       write(
           new Operation.Set(
               key,
-              CatalogCopies.joined(catalog.entry(key), node, clock(0).epochMillis()).toBytes(),
+              TestCatalogs.joined(catalog.entry(key), node, clock(0).epochMillis()).toBytes(),
               Expiry.NEVER,
               catalog.unchanged(key)));
     }

@@ -60,7 +60,7 @@ public final class CatalogAdministration implements CommandExecutor {
    * @param createsLeaderless whether all nodes can have created keyspaces without leaders
    */
   public record Parts(
-      CachedCatalog copy,
+      CachedCatalog cache,
       ActorRef<Generations.Command> generations,
       ActorRef<CatalogWriter.Command> writer,
       Router router,
@@ -73,7 +73,7 @@ public final class CatalogAdministration implements CommandExecutor {
   private final Parts parts;
 
   private final Clock clock;
-  private final RepeatedCommands orders;
+  private final RepeatedCommands repeats;
   private final Duration timeout;
 
   public CatalogAdministration(Administration administration, Parts parts) {
@@ -81,34 +81,34 @@ public final class CatalogAdministration implements CommandExecutor {
   }
 
   private CatalogAdministration(
-      Administration administration, Parts parts, RepeatedCommands orders, Duration timeout) {
+      Administration administration, Parts parts, RepeatedCommands repeats, Duration timeout) {
     this.administration = administration;
     this.parts = parts;
 
     this.clock = parts.clock();
-    this.orders = orders;
+    this.repeats = repeats;
     this.timeout = timeout;
   }
 
   @Override
   public Administration within(Duration other) {
-    return new CatalogAdministration(administration, parts, orders, other);
+    return new CatalogAdministration(administration, parts, repeats, other);
   }
 
   @Override
   public CompletionStage<Verdict> execute(AdminCommand command) {
     return switch (command) {
       case AdminCommand.DrainNode(String node) -> drains().drain(node);
-      case AdminCommand.CancelDrain(String node) -> drains().takeBack(node);
+      case AdminCommand.CancelDrain(String node) -> drains().cancel(node);
       case AdminCommand.RemoveNode(String node) ->
-          new NodeRemovals(administration, begin(), clock, orders).remove(node);
+          new NodeRemovals(administration, begin(), clock, repeats).remove(node);
       case AdminCommand.RemoveGoneNode gone -> removeGone(gone);
       case AdminCommand.MoveReplica(int shard, String from, String to) ->
           move((current, cluster) ->
               ReplicaMoves.move(current, cluster, shard, from, to, clock.epochMillis()));
       case AdminCommand.CancelMove(int shard) ->
           move((current, cluster) ->
-              ReplicaMoves.takeBack(current, cluster, shard, clock.epochMillis()));
+              ReplicaMoves.cancel(current, cluster, shard, clock.epochMillis()));
       case AdminCommand.ChangeSetting(String key, Optional<String> value) ->
           writeSetting(key, value);
       case AdminCommand.CreateKeyspace(Keyspace wanted) -> keyspaces().create(wanted);
@@ -175,7 +175,7 @@ public final class CatalogAdministration implements CommandExecutor {
 
   /** Begins an order: its time runs from now. */
   private CatalogClient begin() {
-    return new CatalogClient(parts.router(), parts.copy(), Deadline.after(timeout, clock));
+    return new CatalogClient(parts.router(), parts.cache(), Deadline.after(timeout, clock));
   }
 
   private KeyspaceChanges keyspaces() {
@@ -184,23 +184,23 @@ public final class CatalogAdministration implements CommandExecutor {
   }
 
   private NodeDrains drains() {
-    return new NodeDrains(administration::cluster, begin(), clock, orders);
+    return new NodeDrains(administration::cluster, begin(), clock, repeats);
   }
 
   @Override
   public CompletionStage<List<ClusterOperation>> operations(long from) {
-    return known().thenApply(copy -> copy.operations(from));
+    return known().thenApply(cached -> cached.operations(from));
   }
 
   /** This node's copy. A node that has just started has none yet, and reads the catalog itself. */
   private CompletionStage<ClusterCatalog> known() {
-    ClusterCatalog copy = parts.copy().get();
-    return copy.isKnown() ? CompletableFuture.completedFuture(copy) : begin().read("");
+    ClusterCatalog cached = parts.cache().get();
+    return cached.isKnown() ? CompletableFuture.completedFuture(cached) : begin().read("");
   }
 
   @Override
   public CompletionStage<CatalogState> catalogState() {
-    return askGenerations(Generations.TellState::new);
+    return askGenerations(Generations.GetState::new);
   }
 
   @Override
@@ -214,7 +214,7 @@ public final class CatalogAdministration implements CommandExecutor {
         .cluster()
         .thenCombine(
             administration.usage(),
-            (cluster, usage) -> PlacementView.of(parts.copy().get(), cluster, usage));
+            (cluster, usage) -> PlacementView.of(parts.cache().get(), cluster, usage));
   }
 
   /**
@@ -227,7 +227,7 @@ public final class CatalogAdministration implements CommandExecutor {
         .read(ClusterCatalog.SHARD)
         .thenCompose(this::openMoves)
         .exceptionallyCompose(failure ->
-            openMoves(parts.copy().get())
+            openMoves(parts.cache().get())
                 .thenCompose(moves ->
                     moves.isEmpty()
                         ? CompletableFuture.failedFuture(failure)
@@ -253,7 +253,7 @@ public final class CatalogAdministration implements CommandExecutor {
 
   @Override
   public void record(String user, String action, String target) {
-    if (orders.take(action, target)) {
+    if (repeats.take(action, target)) {
       parts.writer().tell(new CatalogWriter.RecordOperation(user, action, target));
     }
   }
@@ -280,11 +280,11 @@ public final class CatalogAdministration implements CommandExecutor {
 
   /** The other nodes hear of a removal only when nothing more can move away from the node. */
   private Status.Cluster withRemovals(Status.Cluster cluster) {
-    ClusterCatalog copy = parts.copy().get();
+    ClusterCatalog cached = parts.cache().get();
     return new Status.Cluster(
         cluster.nodes().stream()
             .map(node ->
-                node.state().equals("up") && NodeEntries.isLeaving(copy.node(node.id().name()))
+                node.state().equals("up") && NodeEntries.isLeaving(cached.node(node.id().name()))
                     ? new Status.Member(
                         node.id(), node.address(), node.http(), "removing", node.reachable())
                     : node)

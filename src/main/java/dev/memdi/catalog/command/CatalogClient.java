@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  *
  * @param router of the catalog's keyspace
  */
-record CatalogClient(Router router, CachedCatalog copy, Deadline deadline) {
+record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
   private static final int PAGE = 1_000;
 
   /**
@@ -60,7 +60,7 @@ record CatalogClient(Router router, CachedCatalog copy, Deadline deadline) {
    * begin. Fails if the catalog can't be read.
    */
   CompletionStage<ClusterCatalog> read(String prefix) {
-    ClusterCatalog cached = copy.get();
+    ClusterCatalog cached = cache.get();
     SortedMap<Key, ClusterCatalog.Stored> entries = new TreeMap<>(cached.entries());
     entries.keySet().removeAll(cached.startingWith(prefix).keySet());
     return scan(prefix, Optional.empty(), entries)
@@ -99,7 +99,7 @@ record CatalogClient(Router router, CachedCatalog copy, Deadline deadline) {
   /** For an order that can go on without the catalog after {@code most}. */
   CatalogClient upTo(Duration most) {
     return new CatalogClient(
-        router, copy, Deadline.after(deadline.leftUpTo(most), deadline.clock()));
+        router, cache, Deadline.after(deadline.leftUpTo(most), deadline.clock()));
   }
 
   /**
@@ -161,7 +161,8 @@ record CatalogClient(Router router, CachedCatalog copy, Deadline deadline) {
         .thenCompose(outcome ->
             switch (outcome) {
               case Outcome.Done(Result result, var _) ->
-                  copy.await(revision(result), deadline.left())
+                  cache
+                      .await(revision(result), deadline.left())
                       .thenCompose(_ -> whenDone.apply(result));
               case Outcome.Refused(Refusal.ConditionFailed _) -> onConflict.get();
               case Outcome.Refused(Refusal refusal) ->

@@ -36,8 +36,8 @@ import java.util.function.Supplier;
  */
 record KeyspaceChanges(
     Administration administration,
-    Supplier<CompletionStage<CatalogState>> copies,
-    CatalogClient router,
+    Supplier<CompletionStage<CatalogState>> catalogState,
+    CatalogClient client,
     ClusterSettings settings,
     BooleanSupplier createsLeaderless) {
   /** The start of the keys of all entries about keyspaces. */
@@ -106,7 +106,7 @@ record KeyspaceChanges(
     return created.thenCompose(verdict ->
         verdict instanceof Verdict.Accepted
             ? answer(verdict)
-            : new UnusedDataDrop(administration, router, settings.expect(), name).run(verdict));
+            : new UnusedDataDrop(administration, client, settings.expect(), name).run(verdict));
   }
 
   /** See {@link Administration#limitKeyspace}. */
@@ -130,7 +130,7 @@ record KeyspaceChanges(
   /** Fails if nobody can tell whether it was done. */
   private CompletionStage<Verdict> decide(
       Function<KeyspacePlan, CompletionStage<Plan>> planner, int attempts) {
-    return router.decide(
+    return client.decide(
         ENTRIES,
         catalog -> planner.apply(new KeyspacePlan(catalog, settings.keyspaces())),
         () ->
@@ -148,7 +148,7 @@ record KeyspaceChanges(
     // the keyspace exists, so the command must not fail because a node has just died
     Verdict late =
         new Verdict.Accepted(accepted.message() + "; not all nodes can use all of it yet");
-    return router
+    return client
         .read(ENTRIES)
         .thenCompose(catalog -> awaitKeyspace(catalog, name))
         .thenApply(usable -> usable ? accepted : late);
@@ -159,7 +159,7 @@ record KeyspaceChanges(
     if (created.isEmpty()) { // dropped since
       return CompletableFuture.completedFuture(true);
     }
-    Deadline deadline = router.deadline();
+    Deadline deadline = client.deadline();
     return deadline
         .poll(() -> isCachedEverywhere(catalog, name))
         .thenCompose(cached ->
@@ -178,11 +178,11 @@ record KeyspaceChanges(
         cached ->
             cached.generation() > catalog.generation()
                 || (cached.generation() == catalog.generation() && cached.revision() > written);
-    return copies
+    return catalogState
         .get()
         .thenApply(state -> state.copies().stream().allMatch(hasIt))
         .toCompletableFuture()
         .completeOnTimeout(
-            false, router.deadline().leftUpTo(NODES_ANSWER_IN).toMillis(), TimeUnit.MILLISECONDS);
+            false, client.deadline().leftUpTo(NODES_ANSWER_IN).toMillis(), TimeUnit.MILLISECONDS);
   }
 }

@@ -178,15 +178,15 @@ final class KeyspacePlan {
     }
     List<Operation.Change> changes = new ArrayList<>(withoutSettings(name));
     changes.add(new Operation.Delete(ClusterCatalog.keyOfKeyspace(name), Condition.PRESENT));
-    for (Key seats : seatsOf(found.get())) {
-      if (found.get().leaderless().isPresent() || catalog.entries().containsKey(seats)) {
-        changes.add(new Operation.Delete(seats, Condition.ALWAYS));
+    for (Key key : assignmentKeys(found.get())) {
+      if (found.get().leaderless().isPresent() || catalog.entries().containsKey(key)) {
+        changes.add(new Operation.Delete(key, Condition.ALWAYS));
       }
     }
     return Plan.accepted("keyspace %s is dropped".formatted(name), counted(present, changes));
   }
 
-  private static List<Key> seatsOf(CreatedKeyspace keyspace) {
+  private static List<Key> assignmentKeys(CreatedKeyspace keyspace) {
     return keyspace
         .leaderless()
         .map(LeaderlessKeyspace::id)

@@ -27,9 +27,9 @@ import java.util.function.Supplier;
  */
 record NodeDrains(
     Supplier<CompletionStage<Status.Cluster>> cluster,
-    CatalogClient router,
+    CatalogClient client,
     Clock clock,
-    RepeatedCommands orders) {
+    RepeatedCommands repeats) {
 
   /** Less than what requests usually wait. */
   private static final Duration BALANCER_ANSWERS_IN = Duration.ofSeconds(3);
@@ -40,13 +40,13 @@ record NodeDrains(
   }
 
   /** The node keeps the replicas that it still has, and stays if an operator was removing it. */
-  CompletionStage<Verdict> takeBack(String node) {
-    return change(node, (catalog, state) -> takeBack(node, catalog, state));
+  CompletionStage<Verdict> cancel(String node) {
+    return change(node, (catalog, state) -> cancel(node, catalog, state));
   }
 
   private CompletionStage<Verdict> change(
       String node, BiFunction<ClusterCatalog, Status.Cluster, CompletionStage<Verdict>> decision) {
-    return router
+    return client
         .read(ClusterCatalog.NODE)
         .thenCompose(catalog ->
             cluster
@@ -68,14 +68,14 @@ record NodeDrains(
             : "%d of %d shards still have %s".formatted(replicas, state.shards().size(), node);
     CatalogEntry before = catalog.node(node);
     if (NodeEntries.isDraining(before)) {
-      return answer(new Verdict.Accepted(message, PlacementView.obstacles(router.copy().get())));
+      return answer(new Verdict.Accepted(message, PlacementView.obstacles(client.cache().get())));
     }
-    return router.writeNode(
+    return client.writeNode(
         node,
         catalog,
         NodeEntries.draining(before, clock.epochMillis()),
         revision -> {
-          orders.add(new AdminCommand.DrainNode(node));
+          repeats.add(new AdminCommand.DrainNode(node));
           return replicas == 0
               ? answer(new Verdict.Accepted(message))
               : obstacles(revision)
@@ -84,7 +84,7 @@ record NodeDrains(
         () -> drain(node));
   }
 
-  private CompletionStage<Verdict> takeBack(
+  private CompletionStage<Verdict> cancel(
       String node, ClusterCatalog catalog, Status.Cluster state) {
     CatalogEntry before = catalog.node(node);
     if (!NodeEntries.isDraining(before)) {
@@ -96,18 +96,18 @@ record NodeDrains(
     if (!stays) {
       return impossible(node + " is leaving the cluster already");
     }
-    return router.writeNode(
+    return client.writeNode(
         node,
         catalog,
         NodeEntries.kept(before, clock.epochMillis()),
         _ -> answer(new Verdict.Accepted(node + " keeps its replicas, and may get others")),
-        () -> takeBack(node));
+        () -> cancel(node));
   }
 
   /** What the balancer can't move, as it writes after that revision; empty if it is late. */
   private CompletionStage<List<String>> obstacles(long revision) {
     CompletableFuture<List<String>> obstacles = new CompletableFuture<>();
-    router
+    client
         .router()
         .changes(
             0,
@@ -117,7 +117,7 @@ record NodeDrains(
                 obstacles.complete(PlacementView.obstacles(ClusterCatalog.NONE.after(changes))));
     return obstacles.completeOnTimeout(
         List.of(),
-        router.deadline().leftUpTo(BALANCER_ANSWERS_IN).toMillis(),
+        client.deadline().leftUpTo(BALANCER_ANSWERS_IN).toMillis(),
         TimeUnit.MILLISECONDS);
   }
 }

@@ -34,10 +34,12 @@ final class NodeHoldings {
               .map(replica -> replica.node().name())
               .collect(Collectors.toSet()));
     }
-    Map<Integer, Seats> seats = catalog.assignments();
+    Map<Integer, Seats> assignments = catalog.assignments();
     add(
         Keyspaces.SYSTEM_SHARD,
-        seats.getOrDefault(Keyspaces.SYSTEM_SHARD, Seats.ANYWHERE).nodes()); // nobody reports it
+        assignments
+            .getOrDefault(Keyspaces.SYSTEM_SHARD, Seats.ANYWHERE)
+            .nodes()); // nobody reports it
     Map<String, CatalogEntry> entries = catalog.nodes();
     entries.forEach((name, entry) -> {
       if (!NodeEntries.isGone(entry)) {

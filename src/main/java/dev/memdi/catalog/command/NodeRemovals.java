@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * @param administration removes nodes at once
  */
 record NodeRemovals(
-    Administration administration, CatalogClient router, Clock clock, RepeatedCommands orders) {
+    Administration administration, CatalogClient client, Clock clock, RepeatedCommands repeats) {
 
   /** In a cluster whose nodes are of a version without a catalog, each order waits for so long. */
   private static final Duration CATALOG_ANSWERS_IN = Duration.ofSeconds(3);
@@ -36,7 +36,7 @@ record NodeRemovals(
   private static final long BALANCER_SAYS_SO_MILLIS = 60_000;
 
   CompletionStage<Verdict> remove(String node) {
-    return router
+    return client
         .upTo(CATALOG_ANSWERS_IN)
         .read(ClusterCatalog.NODE)
         .handle((catalog, failure) ->
@@ -52,8 +52,8 @@ record NodeRemovals(
    * once: the replicas of others would not be copied before.
    */
   private CompletionStage<Verdict> withoutAnswer(String node, Status.Cluster state) {
-    boolean canMove = router.copy().get().isKnown() && NodeHoldings.isReachable(node, state);
-    if (canMove && !router.deadline().isNear()) {
+    boolean canMove = client.cache().get().isKnown() && NodeHoldings.isReachable(node, state);
+    if (canMove && !client.deadline().isNear()) {
       return Deadline.again(() -> remove(node));
     }
     return canMove
@@ -69,7 +69,7 @@ record NodeRemovals(
         .removeNode(node)
         .thenApply(verdict -> {
           if (verdict instanceof Verdict.Accepted) {
-            orders.add(new AdminCommand.RemoveNode(node));
+            repeats.add(new AdminCommand.RemoveNode(node));
           }
           return verdict;
         });
@@ -97,12 +97,12 @@ record NodeRemovals(
 
   private CompletionStage<Verdict> drain(
       String node, ClusterCatalog catalog, CatalogEntry before, NodeHoldings holdings) {
-    return router.writeNode(
+    return client.writeNode(
         node,
         catalog,
         NodeEntries.leaving(before, clock.epochMillis()),
         _ -> {
-          orders.add(new AdminCommand.RemoveNode(node));
+          repeats.add(new AdminCommand.RemoveNode(node));
           return answer(new Verdict.Accepted(holdings.progress(), holdings.obstacles()));
         },
         () -> remove(node));
@@ -117,11 +117,11 @@ record NodeRemovals(
           if (!(verdict instanceof Verdict.Accepted accepted)) {
             return forget(node, catalog, verdict);
           }
-          orders.add(new AdminCommand.RemoveNode(node));
+          repeats.add(new AdminCommand.RemoveNode(node));
           Verdict begun = new Verdict.Accepted(accepted.message(), holdings.obstacles());
           CatalogEntry leaving =
               NodeEntries.drained(NodeEntries.leaving(before, clock.epochMillis()));
-          return router
+          return client
               .writeNode(node, catalog, leaving, _ -> answer(begun), () -> remove(node))
               .handle((_, _) -> begun);
         });
@@ -136,7 +136,7 @@ record NodeRemovals(
     if (!(verdict instanceof Verdict.NotFound) || NodeEntries.isIn(before)) {
       return answer(verdict);
     }
-    return router.writeNode(
+    return client.writeNode(
         node,
         catalog,
         NodeEntries.left(before, Departures.Departure.REMOVED, clock.epochMillis()),
@@ -146,7 +146,7 @@ record NodeRemovals(
 
   /** What the balancer can't move away from that node. */
   private List<String> obstacles(String node) {
-    return PlacementView.obstacles(router.copy().get()).stream()
+    return PlacementView.obstacles(client.cache().get()).stream()
         .filter(obstacle -> obstacle.contains(" on " + node + ":"))
         .toList();
   }

@@ -95,20 +95,19 @@ final class ReplicaMoves {
     if (NodeEntries.isDraining(catalog.node(to))) {
       return Plan.impossible(to + " gets no replicas, because it is being drained");
     }
-    SortedSet<String> seats = new TreeSet<>(voters);
-    seats.remove(from);
-    seats.add(to);
+    SortedSet<String> assigned = new TreeSet<>(voters);
+    assigned.remove(from);
+    assigned.add(to);
     return plan(
         catalog,
         number,
-        seats,
+        assigned,
         voters,
         epochMillis,
         "shard %d moves from %s to %s".formatted(number, from, to));
   }
 
-  static Plan takeBack(
-      ClusterCatalog catalog, Status.Cluster cluster, int number, long epochMillis) {
+  static Plan cancel(ClusterCatalog catalog, Status.Cluster cluster, int number, long epochMillis) {
     CatalogEntry entry = catalog.entry(ClusterCatalog.keyOfShard(number));
     SortedSet<String> before = AssignmentEntries.before(entry);
     if (before.isEmpty()
@@ -127,14 +126,14 @@ final class ReplicaMoves {
   private static Plan plan(
       ClusterCatalog catalog,
       int number,
-      SortedSet<String> seats,
+      SortedSet<String> assigned,
       SortedSet<String> before,
       long epochMillis,
       String message) {
     Key key = ClusterCatalog.keyOfShard(number);
     CatalogEntry entry = catalog.entry(key);
     String lead = entry.field("lead");
-    Seats chosen = new Seats(seats, seats.contains(lead) ? lead : newcomer(seats, before));
+    Seats chosen = new Seats(assigned, assigned.contains(lead) ? lead : newcomer(assigned, before));
     return Plan.accepted(
         message,
         catalog.setIfUnchanged(
@@ -144,8 +143,11 @@ final class ReplicaMoves {
   }
 
   /** Who takes over for a leader that leaves, so that leaders stay as even as they were. */
-  private static String newcomer(SortedSet<String> seats, SortedSet<String> before) {
-    return seats.stream().filter(seat -> !before.contains(seat)).findFirst().orElse(seats.first());
+  private static String newcomer(SortedSet<String> assigned, SortedSet<String> before) {
+    return assigned.stream()
+        .filter(node -> !before.contains(node))
+        .findFirst()
+        .orElse(assigned.first());
   }
 
   private static SortedSet<String> voters(Status.Shard shard) {

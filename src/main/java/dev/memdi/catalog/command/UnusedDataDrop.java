@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  * @param expect the lowest number of nodes that the cluster has
  */
 record UnusedDataDrop(
-    Administration administration, CatalogClient router, int expect, String name) {
+    Administration administration, CatalogClient client, int expect, String name) {
   /**
    * @param otherwise the answer if no node has such data
    */
@@ -32,7 +32,7 @@ record UnusedDataDrop(
         .storedData()
         .thenCompose(stored ->
             StoredData.unusedAt(stored).containsKey(name)
-                ? router.read("").thenCompose(catalog -> begin(catalog, stored, otherwise))
+                ? client.read("").thenCompose(catalog -> begin(catalog, stored, otherwise))
                 : answer(otherwise));
   }
 
@@ -88,7 +88,7 @@ record UnusedDataDrop(
                 new Verdict.Accepted(
                     "the unused data of keyspace %s is deleted from all disks".formatted(name)));
           }
-          return router.deadline().isNear()
+          return client.deadline().isNear()
               ? CompletableFuture.failedFuture(
                   new IllegalStateException(
                       "%s may still have data of keyspace %s; drop it again"

@@ -19,7 +19,7 @@ public final class AssignmentEntries {
   /** The reason of seats that an operator chose. */
   public static final String OPERATOR = "operator";
 
-  private static final String SEATS = "seats";
+  private static final String ASSIGNED = "seats";
   private static final String WAS = "was";
   private static final String WHY = "why";
 
@@ -27,10 +27,10 @@ public final class AssignmentEntries {
 
   /** The entry with other seats. */
   public static CatalogEntry with(
-      CatalogEntry before, Seats seats, SortedSet<String> was, String why, long epochMillis) {
+      CatalogEntry before, Seats assignment, SortedSet<String> was, String why, long epochMillis) {
     return before
-        .with(SEATS, String.join(",", seats.nodes()))
-        .with("lead", seats.lead())
+        .with(ASSIGNED, String.join(",", assignment.nodes()))
+        .with("lead", assignment.lead())
         .with(WAS, String.join(",", was))
         .with(WHY, why)
         .with("since", Long.toString(epochMillis));
@@ -38,7 +38,7 @@ public final class AssignmentEntries {
 
   /** The seats, of which one leads in any case. */
   public static Seats assignment(CatalogEntry shard) {
-    SortedSet<String> nodes = new TreeSet<>(shard.list(SEATS));
+    SortedSet<String> nodes = new TreeSet<>(shard.list(ASSIGNED));
     String lead = shard.field("lead");
     return new Seats(nodes, nodes.isEmpty() || nodes.contains(lead) ? lead : nodes.first());
   }

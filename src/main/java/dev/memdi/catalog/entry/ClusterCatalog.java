@@ -109,9 +109,9 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
    * which nothing was decided are missing.
    */
   public Map<Integer, Seats> assignments() {
-    Map<Integer, Seats> seats = new TreeMap<>();
-    shards().forEach((shard, entry) -> seats.put(shard, AssignmentEntries.assignment(entry)));
-    return seats;
+    Map<Integer, Seats> assignments = new TreeMap<>();
+    shards().forEach((shard, entry) -> assignments.put(shard, AssignmentEntries.assignment(entry)));
+    return assignments;
   }
 
   /** The names of the nodes that an operator wants empty. */

@@ -38,7 +38,7 @@ public final class NodeEntries {
 
   /** The entry of a node that is in the cluster, after {@code before}. It may be draining still. */
   public static CatalogEntry joined(CatalogEntry before, NodeId node, long epochMillis) {
-    CatalogEntry entry = isDraining(before) ? before : withoutOrder(before).with(STATE, IN);
+    CatalogEntry entry = isDraining(before) ? before : withoutRemoval(before).with(STATE, IN);
     return entry
         .without(AWAY)
         .without(SILENT)
@@ -49,7 +49,7 @@ public final class NodeEntries {
   /** The entry of a node that is not in the cluster. */
   public static CatalogEntry left(CatalogEntry before, Departure departure, long epochMillis) {
     if (departure == Departure.REMOVED) {
-      return withoutOrder(before)
+      return withoutRemoval(before)
           .without(AWAY)
           .with(STATE, GONE)
           .with(SINCE, Long.toString(epochMillis));
@@ -66,7 +66,7 @@ public final class NodeEntries {
   /** The entry of a node that an operator wants empty. */
   public static CatalogEntry draining(CatalogEntry before, long epochMillis) {
     CatalogEntry entry =
-        withoutOrder(before).with(STATE, DRAINING).with(SINCE, Long.toString(epochMillis));
+        withoutRemoval(before).with(STATE, DRAINING).with(SINCE, Long.toString(epochMillis));
     return isIn(before) ? entry : entry.with(AWAY, isDown(before) ? DOWN : YES);
   }
 
@@ -94,13 +94,13 @@ public final class NodeEntries {
     return node.number(SILENT);
   }
 
-  private static CatalogEntry withoutOrder(CatalogEntry entry) {
+  private static CatalogEntry withoutRemoval(CatalogEntry entry) {
     return entry.without(LEAVES).without(DRAINED);
   }
 
   /** The entry of a draining node that an operator wants to keep its replicas after all. */
   public static CatalogEntry kept(CatalogEntry before, long epochMillis) {
-    return withoutOrder(before)
+    return withoutRemoval(before)
         .without(AWAY)
         .with(STATE, isIn(before) ? IN : isDown(before) ? DOWN : RESTARTING)
         .with(SINCE, Long.toString(epochMillis));
@@ -110,8 +110,8 @@ public final class NodeEntries {
    * The entry in a catalog that is rebuilt from an old copy. An operator may have taken back a
    * removal since, and a removed node can't return. A silent node may have been heard since.
    */
-  public static CatalogEntry ofRebuiltCatalog(CatalogEntry copied, long epochMillis) {
-    CatalogEntry heard = silentSince(copied, 0);
+  public static CatalogEntry ofRebuiltCatalog(CatalogEntry cached, long epochMillis) {
+    CatalogEntry heard = silentSince(cached, 0);
     return isLeaving(heard) ? kept(heard, epochMillis) : heard;
   }
 

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * </pre>
  */
 public final class PartitionEntries {
-  private static final String SEATS = "seats";
+  private static final String ASSIGNED = "seats";
   private static final String FORMER = "former";
   private static final String AFTER = "after";
 
@@ -36,9 +36,9 @@ public final class PartitionEntries {
   }
 
   public static CatalogEntry with(
-      CatalogEntry before, List<String> seats, List<String> former, Map<String, Long> after) {
+      CatalogEntry before, List<String> assigned, List<String> former, Map<String, Long> after) {
     return before
-        .with(SEATS, String.join(",", seats))
+        .with(ASSIGNED, String.join(",", assigned))
         .with(FORMER, String.join(",", former))
         .with(
             AFTER,
@@ -48,7 +48,7 @@ public final class PartitionEntries {
   }
 
   public static List<String> assigned(CatalogEntry partition) {
-    return partition.list(SEATS);
+    return partition.list(ASSIGNED);
   }
 
   public static List<String> former(CatalogEntry partition) {

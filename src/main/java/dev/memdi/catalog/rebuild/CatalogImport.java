@@ -26,11 +26,11 @@ public final class CatalogImport {
    * @param id tells this catalog from others
    */
   public static List<Operation.Write> writes(
-      ClusterCatalog copy, int generation, String id, long epochMillis) {
+      ClusterCatalog cached, int generation, String id, long epochMillis) {
     List<Operation.Write> writes = new ArrayList<>();
     List<Operation.Change> page = new ArrayList<>();
     int bytes = 0;
-    for (Map.Entry<Key, ClusterCatalog.Stored> stored : copy.entries().entrySet()) {
+    for (Map.Entry<Key, ClusterCatalog.Stored> stored : cached.entries().entrySet()) {
       Key key = stored.getKey();
       if (key.equals(ClusterCatalog.CLUSTER) || key.equals(ClusterCatalog.KEYSPACES)) {
         continue;
@@ -51,10 +51,12 @@ public final class CatalogImport {
     }
     page.add(
         Operation.Set.of(
-            ClusterCatalog.KEYSPACES, copy.keyspaces().ofRebuiltCatalog(id).toCounter().toBytes()));
+            ClusterCatalog.KEYSPACES,
+            cached.keyspaces().ofRebuiltCatalog(id).toCounter().toBytes()));
     writes.add(new Operation.Batch(List.of(), page));
     CatalogEntry cluster =
-        copy.entry(ClusterCatalog.CLUSTER)
+        cached
+            .entry(ClusterCatalog.CLUSTER)
             .with("id", id)
             .with(ClusterCatalog.GENERATION, Integer.toString(generation));
     writes.add(

@@ -48,21 +48,21 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
   /** This node has a whole copy of that generation, and serves requests to it. */
   record Followed(int generation) implements Command {}
 
-  private record Surveyed(CatalogStatusQuery.Findings findings) implements Command {}
+  private record Queried(CatalogStatusQuery.Findings findings) implements Command {}
 
-  private record Heard(GenerationMessage.Answer answer) implements Command {}
+  private record Answered(GenerationMessage.Answer answer) implements Command {}
 
   private record Written(Outcome outcome) implements Command {}
 
   private record WriteAgain() implements Command {}
 
-  private record TimeIsUp(Phase phase) implements Command {}
+  private record Timeout(Phase phase) implements Command {}
 
   private enum Phase {
-    SURVEY(Duration.ofSeconds(10)),
+    QUERY(Duration.ofSeconds(10)),
     PREPARE(Duration.ofSeconds(3)),
     READ(Duration.ofSeconds(5)),
-    FOUND(Duration.ofSeconds(10)),
+    BOOTSTRAP(Duration.ofSeconds(10)),
     FILL(Duration.ofSeconds(20)),
     FOLLOW(Duration.ofSeconds(15)); // a question to a replica that is just created waits for 7 s
 
@@ -77,12 +77,12 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final TimerScheduler<Command> timers;
-  private final CatalogStatusQuery.Surroundings around;
+  private final CatalogStatusQuery.Context around;
   private final Consumer<Verdict> whenDone;
   private final ActorRef<GenerationMessage.Answer> answers;
-  private final TreeMap<NodeId, GenerationMessage.Told> told = new TreeMap<>();
+  private final TreeMap<NodeId, GenerationMessage.State> states = new TreeMap<>();
   private final Deque<Operation.Write> writes = new ArrayDeque<>();
-  private Phase phase = Phase.SURVEY;
+  private Phase phase = Phase.QUERY;
   private Optional<RebuildPlan> plan = Optional.empty();
   private Optional<Router> router = Optional.empty();
   private List<String> silent = List.of();
@@ -91,21 +91,20 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
   private CatalogRebuild(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      CatalogStatusQuery.Surroundings around,
+      CatalogStatusQuery.Context around,
       Consumer<Verdict> whenDone) {
     super(context);
     this.timers = timers;
     this.around = around;
     this.whenDone = whenDone;
-    this.answers = context.messageAdapter(GenerationMessage.Answer.class, Heard::new);
-    begin(Phase.SURVEY);
+    this.answers = context.messageAdapter(GenerationMessage.Answer.class, Answered::new);
+    begin(Phase.QUERY);
     ActorRef<Command> self = context.getSelf();
     context.spawnAnonymous(
-        CatalogStatusQuery.create(around, findings -> self.tell(new Surveyed(findings))));
+        CatalogStatusQuery.create(around, findings -> self.tell(new Queried(findings))));
   }
 
-  static Behavior<Command> create(
-      CatalogStatusQuery.Surroundings around, Consumer<Verdict> whenDone) {
+  static Behavior<Command> create(CatalogStatusQuery.Context around, Consumer<Verdict> whenDone) {
     return Behaviors.withTimers(timers ->
         Behaviors.setup(context -> new CatalogRebuild(context, timers, around, whenDone)));
   }
@@ -117,13 +116,13 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
 
   private Behavior<Command> on(Command command) {
     return switch (command) {
-      case Surveyed(CatalogStatusQuery.Findings findings) -> surveyed(findings);
-      case Heard(GenerationMessage.Told answer) -> {
-        told.put(answer.node(), answer);
+      case Queried(CatalogStatusQuery.Findings findings) -> queried(findings);
+      case Answered(GenerationMessage.State answer) -> {
+        states.put(answer.node(), answer);
         yield goOn(false);
       }
-      case Heard(GenerationMessage.Copy(var content)) ->
-          phase == Phase.READ ? found(content) : this;
+      case Answered(GenerationMessage.Cache(var content)) ->
+          phase == Phase.READ ? bootstrap(content) : this;
       case Running(Generations.Started started) -> {
         if (plan.filter(made -> made.generation() == started.generation()).isPresent()) {
           router = Optional.of(started.router());
@@ -136,7 +135,7 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
       }
       case Written(Outcome outcome) -> written(outcome);
       case WriteAgain _ -> write();
-      case TimeIsUp(Phase late) -> late == phase ? goOn(true) : this;
+      case Timeout(Phase late) -> late == phase ? goOn(true) : this;
     };
   }
 
@@ -147,28 +146,28 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
 
   private void begin(Phase next) {
     phase = next;
-    timers.startSingleTimer(TimeIsUp.class, new TimeIsUp(next), next.lasts);
+    timers.startSingleTimer(Timeout.class, new Timeout(next), next.lasts);
   }
 
   /** Takes the next step if the answers for it are there, or if {@code late}. */
   private Behavior<Command> goOn(boolean late) {
     return switch (phase) {
-      case SURVEY -> late ? fail("this node does not answer itself: try again") : this;
+      case QUERY -> late ? fail("this node does not answer itself: try again") : this;
       case PREPARE -> {
-        long promised = told.values().stream().filter(this::hasPromised).count();
-        yield promised == told.size() || late ? prepared() : this;
+        long promised = states.values().stream().filter(this::hasPromised).count();
+        yield promised == states.size() || late ? prepared() : this;
       }
       case READ ->
           late ? fail("the node with the newest cached catalog does not answer any more") : this;
-      case FOUND -> {
-        boolean isFounded =
+      case BOOTSTRAP -> {
+        boolean isBootstrapped =
             RebuildPlan.isMajority(
                 around.view(),
-                told.values().stream()
+                states.values().stream()
                     .filter(node -> node.accepted() == generation())
-                    .map(GenerationMessage.Told::node)
+                    .map(GenerationMessage.State::node)
                     .toList());
-        yield isFounded && router.isPresent()
+        yield isBootstrapped && router.isPresent()
             ? fill()
             : late ? fail("not enough nodes take part in a new catalog: try again") : this;
       }
@@ -181,52 +180,53 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
     return plan.orElseThrow().generation();
   }
 
-  private boolean hasPromised(GenerationMessage.Told node) {
+  private boolean hasPromised(GenerationMessage.State node) {
     return node.promised() == generation() && node.accepted() < generation();
   }
 
-  private Behavior<Command> surveyed(CatalogStatusQuery.Findings findings) {
+  private Behavior<Command> queried(CatalogStatusQuery.Findings findings) {
     if (around.running().isEmpty()) {
       return fail("this node does not take part in the catalog yet: try again, or at another node");
     }
     if (findings.answers()) {
       return fail("the catalog has a leader, so there is nothing to rebuild");
     }
-    told.putAll(findings.told());
+    states.putAll(findings.states());
     silent = findings.silent();
-    Optional<String> obstacle = RebuildPlan.obstacle(around.view(), told.values(), around.expect());
+    Optional<String> obstacle =
+        RebuildPlan.obstacle(around.view(), states.values(), around.expect());
     if (obstacle.isPresent()) {
       return fail(obstacle.get());
     }
-    plan = Optional.of(RebuildPlan.of(told.values(), around.clock().epochMillis()));
+    plan = Optional.of(RebuildPlan.of(states.values(), around.clock().epochMillis()));
     begin(Phase.PREPARE);
     ask(answering(), node -> new GenerationMessage.Prepare(node, generation(), answers));
     return this;
   }
 
   private List<ClusterView.Node> answering() {
-    return around.reached().stream().filter(node -> told.containsKey(node.id())).toList();
+    return around.reached().stream().filter(node -> states.containsKey(node.id())).toList();
   }
 
   private Behavior<Command> prepared() {
-    int copied = plan.orElseThrow().source().copied();
-    if (told.values().stream().anyMatch(node -> node.copied() > copied)) {
+    int cachedGeneration = plan.orElseThrow().source().cachedGeneration();
+    if (states.values().stream().anyMatch(node -> node.cachedGeneration() > cachedGeneration)) {
       return fail("the catalog was just rebuilt by another command");
     }
-    told.values().removeIf(node -> !hasPromised(node));
-    if (told.size() < around.expect()
-        || !RebuildPlan.isMajority(around.view(), told.navigableKeySet())) {
+    states.values().removeIf(node -> !hasPromised(node));
+    if (states.size() < around.expect()
+        || !RebuildPlan.isMajority(around.view(), states.navigableKeySet())) {
       return fail("not enough nodes answer, or another command rebuilds the catalog: try again");
     }
     begin(Phase.READ);
     NodeId source = plan.orElseThrow().source().node();
     ask(
         around.reached().stream().filter(node -> node.id().equals(source)).toList(),
-        node -> new GenerationMessage.ReadCopy(answers));
+        node -> new GenerationMessage.ReadCache(answers));
     return this;
   }
 
-  private Behavior<Command> found(Bytes content) {
+  private Behavior<Command> bootstrap(Bytes content) {
     try {
       writes.addAll(
           CatalogImport.writes(
@@ -246,10 +246,10 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
             .limit(around.expect())
             .map(node -> new CreatedKeyspace.InitialVoter(node.id(), node.address()))
             .toList();
-    begin(Phase.FOUND);
+    begin(Phase.BOOTSTRAP);
     ask(
         answering(),
-        node -> new GenerationMessage.Found(node, generation(), initialVoters, answers));
+        node -> new GenerationMessage.Bootstrap(node, generation(), initialVoters, answers));
     return this;
   }
 
@@ -285,7 +285,7 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
   }
 
   private Behavior<Command> rebuilt() {
-    GenerationMessage.Told source = plan.orElseThrow().source();
+    GenerationMessage.State source = plan.orElseThrow().source();
     String without = silent.isEmpty() ? "" : "; no answer came from " + String.join(", ", silent);
     String from =
         source.revision() == 0

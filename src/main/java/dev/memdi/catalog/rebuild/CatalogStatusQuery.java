@@ -27,11 +27,11 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Command> {
   sealed interface Command {}
 
-  private record Heard(GenerationMessage.Answer answer) implements Command {}
+  private record Answered(GenerationMessage.Answer answer) implements Command {}
 
-  private record Looked(Outcome outcome) implements Command {}
+  private record CatalogRead(Outcome outcome) implements Command {}
 
-  private record TimeIsUp() implements Command {}
+  private record Timeout() implements Command {}
 
   /** How long a catalog that has a leader needs at most to answer. */
   private static final Duration CATALOG_ANSWERS_IN = Duration.ofSeconds(5);
@@ -44,7 +44,7 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
    * @param running this node's part in the catalog, if it takes part
    * @param nodes the {@link Generations} at an address
    */
-  record Surroundings(
+  record Context(
       NodeId self,
       ClusterView view,
       int expect,
@@ -60,16 +60,16 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
   /**
    * @param answers whether the catalog has a leader
    * @param generation the one that this node takes part in
-   * @param told by each node that answered
+   * @param states by each node that answered
    * @param silent the names of the others
    */
   record Findings(
       boolean answers,
       int generation,
-      SortedMap<NodeId, GenerationMessage.Told> told,
+      SortedMap<NodeId, GenerationMessage.State> states,
       List<String> silent) {
     Findings {
-      told = Collections.unmodifiableSortedMap(new TreeMap<>(told));
+      states = Collections.unmodifiableSortedMap(new TreeMap<>(states));
       silent = List.copyOf(silent);
     }
 
@@ -77,27 +77,28 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
       return new CatalogState(
           answers,
           generation,
-          told.values().stream()
+          states.values().stream()
               .sorted(RebuildPlan.NEWEST_FIRST)
-              .map(
-                  node -> new CatalogState.Copy(node.node().name(), node.copied(), node.revision()))
+              .map(node ->
+                  new CatalogState.Copy(
+                      node.node().name(), node.cachedGeneration(), node.revision()))
               .toList(),
           silent);
     }
   }
 
-  private final Surroundings around;
+  private final Context around;
   private final Consumer<Findings> whenDone;
-  private final TreeMap<NodeId, GenerationMessage.Told> told = new TreeMap<>();
+  private final TreeMap<NodeId, GenerationMessage.State> states = new TreeMap<>();
   private Optional<Boolean> answers = Optional.empty();
 
   private CatalogStatusQuery(
-      ActorContext<Command> context, Surroundings around, Consumer<Findings> whenDone) {
+      ActorContext<Command> context, Context around, Consumer<Findings> whenDone) {
     super(context);
     this.around = around;
     this.whenDone = whenDone;
     ActorRef<GenerationMessage.Answer> replies =
-        context.messageAdapter(GenerationMessage.Answer.class, Heard::new);
+        context.messageAdapter(GenerationMessage.Answer.class, Answered::new);
     for (ClusterView.Node node : around.reached()) {
       around.nodes().apply(node.address()).tell(new GenerationMessage.Ask(0, replies));
     }
@@ -108,9 +109,9 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
   }
 
   /** {@code whenDone} runs on this actor's thread. */
-  static Behavior<Command> create(Surroundings around, Consumer<Findings> whenDone) {
+  static Behavior<Command> create(Context around, Consumer<Findings> whenDone) {
     return Behaviors.withTimers(timers -> {
-      timers.startSingleTimer(new TimeIsUp(), LASTS);
+      timers.startSingleTimer(new Timeout(), LASTS);
       return Behaviors.setup(context -> new CatalogStatusQuery(context, around, whenDone));
     });
   }
@@ -120,7 +121,7 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
         .router()
         .submit(
             ClusterCatalog.request(new Operation.Get(ClusterCatalog.CLUSTER), CATALOG_ANSWERS_IN),
-            outcome -> self.tell(new Looked(outcome)));
+            outcome -> self.tell(new CatalogRead(outcome)));
   }
 
   @Override
@@ -131,20 +132,20 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
   private Behavior<Command> on(Command command) {
     boolean isLate = false;
     switch (command) {
-      case Heard(GenerationMessage.Told answer) -> told.put(answer.node(), answer);
-      case Heard _ -> {}
-      case Looked(Outcome outcome) -> answers = Optional.of(isUsable(outcome));
-      case TimeIsUp _ -> isLate = true;
+      case Answered(GenerationMessage.State answer) -> states.put(answer.node(), answer);
+      case Answered _ -> {}
+      case CatalogRead(Outcome outcome) -> answers = Optional.of(isUsable(outcome));
+      case Timeout _ -> isLate = true;
     }
-    if (!isLate && (told.size() < around.reached().size() || answers.isEmpty())) {
+    if (!isLate && (states.size() < around.reached().size() || answers.isEmpty())) {
       return this;
     }
     whenDone.accept(
         new Findings(
             answers.orElse(false),
             around.running().map(Generations.Started::generation).orElse(0),
-            told,
-            RebuildPlan.silent(around.view(), told.values())));
+            states,
+            RebuildPlan.silent(around.view(), states.values())));
     return Behaviors.stopped();
   }
 

@@ -47,7 +47,7 @@ record GenerationAnswers(NodeId self, ClusterView view, SortedMap<NodeId, Intege
    * How long a node waits after its start for more answers before it takes part in {@code
    * generation}. Empty if it must not, because another node takes part in a later one.
    */
-  Optional<Duration> patience(int generation) {
+  Optional<Duration> maxWait(int generation) {
     if (view.nodes().isEmpty()
         || accepted.values().stream().anyMatch(other -> other > generation)) {
       return Optional.empty();
@@ -64,12 +64,13 @@ record GenerationAnswers(NodeId self, ClusterView view, SortedMap<NodeId, Intege
    * The nodes that may know of a later generation, while this one does not take part yet, and those
    * that may lack the rebuilt catalog of which this one has a copy.
    */
-  List<ClusterView.Node> toAsk(int generation, boolean takesPart, int copied) {
+  List<ClusterView.Node> toAsk(int generation, boolean takesPart, int cachedGeneration) {
     return others().stream()
         .filter(node -> {
           Optional<Integer> known = Optional.ofNullable(accepted.get(node.id()));
           boolean isSettled = takesPart || known.filter(other -> other <= generation).isPresent();
-          boolean follows = copied == 0 || known.filter(other -> other >= copied).isPresent();
+          boolean follows =
+              cachedGeneration == 0 || known.filter(other -> other >= cachedGeneration).isPresent();
           return !(isSettled && follows);
         })
         .toList();

@@ -13,29 +13,29 @@ final class GenerationFile {
   private static final Logger LOG = LoggerFactory.getLogger(GenerationFile.class);
 
   private final Optional<CatalogFile> file;
-  private PersistedGeneration note;
+  private PersistedGeneration persisted;
 
   /**
    * @param file empty if the node has no disk
-   * @param note what it noted in its earlier runs
+   * @param persisted what it noted in its earlier runs
    */
-  GenerationFile(Optional<CatalogFile> file, PersistedGeneration note) {
+  GenerationFile(Optional<CatalogFile> file, PersistedGeneration persisted) {
     this.file = file;
-    this.note = note;
+    this.persisted = persisted;
   }
 
-  PersistedGeneration note() {
-    return note;
+  PersistedGeneration persisted() {
+    return persisted;
   }
 
   int number() {
-    return note.generation();
+    return persisted.generation();
   }
 
   /** Returns false if that can't be noted. Then the node stays in the earlier generation. */
   boolean moveTo(int later, List<CreatedKeyspace.InitialVoter> initialVoters) {
     try {
-      write(note.movedTo(later, initialVoters));
+      write(persisted.movedTo(later, initialVoters));
       LOG.info("the catalog was rebuilt: following generation {}", later);
       return true;
     } catch (IOException e) {
@@ -47,16 +47,17 @@ final class GenerationFile {
   /** Records that the node has deleted all earlier generations. */
   void forgetEarlier() {
     forget(
-        new PersistedGeneration(number(), List.of(), note.initialVoters()), "deleted generations");
+        new PersistedGeneration(number(), List.of(), persisted.initialVoters()),
+        "deleted generations");
   }
 
   /** Records that the node is in a cluster again, which may agree on other initial voters. */
   void forgetInitialVoters() {
-    forget(note.withoutInitialVoters(), "initial voters");
+    forget(persisted.withoutInitialVoters(), "initial voters");
   }
 
   private void forget(PersistedGeneration shorter, String what) {
-    if (!shorter.equals(note)) {
+    if (!shorter.equals(persisted)) {
       try {
         write(shorter);
       } catch (IOException e) {
@@ -69,6 +70,6 @@ final class GenerationFile {
     if (file.isPresent()) {
       file.get().write(next.toBytes());
     }
-    note = next;
+    persisted = next;
   }
 }

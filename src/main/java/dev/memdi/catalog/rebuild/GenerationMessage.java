@@ -27,29 +27,29 @@ sealed interface GenerationMessage {
   record Prepare(NodeId to, int generation, ActorRef<Answer> replyTo) implements Question {}
 
   /** The catalog is founded again, by these processes. */
-  record Found(
+  record Bootstrap(
       NodeId to,
       int generation,
       List<CreatedKeyspace.InitialVoter> initialVoters,
       ActorRef<Answer> replyTo)
       implements Question {
-    public Found {
+    public Bootstrap {
       initialVoters = List.copyOf(initialVoters);
     }
   }
 
-  record ReadCopy(ActorRef<Answer> replyTo) implements Question {}
+  record ReadCache(ActorRef<Answer> replyTo) implements Question {}
 
   /**
    * What a node knows.
    *
    * @param accepted the generation that it takes part in
    * @param promised it accepts none before this one
-   * @param copied the generation of its copy
+   * @param cachedGeneration the generation of its copy
    * @param revision that of the last change in its copy; 0 if it has none
    */
-  record Told(NodeId node, int accepted, int promised, int copied, long revision)
+  record State(NodeId node, int accepted, int promised, int cachedGeneration, long revision)
       implements Answer {}
 
-  record Copy(Bytes content) implements Answer {}
+  record Cache(Bytes content) implements Answer {}
 }

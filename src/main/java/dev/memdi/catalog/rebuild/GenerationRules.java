@@ -11,8 +11,8 @@ public class GenerationRules {
    * Whether a node that takes part in the generation {@code accepted} changes to the one that
    * another node follows. Generations are never left for an earlier one.
    */
-  public boolean mayFollow(int accepted, int told) {
-    return told > accepted;
+  public boolean mayFollow(int accepted, int other) {
+    return other > accepted;
   }
 
   /**
@@ -24,7 +24,7 @@ public class GenerationRules {
   }
 
   /** Whether a node helps to found a generation. */
-  public boolean mayFound(int accepted, int promised, int wanted) {
+  public boolean mayBootstrap(int accepted, int promised, int wanted) {
     return wanted > accepted && wanted >= promised;
   }
 

@@ -48,11 +48,11 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
           ViewChanged,
           CatalogChanged,
           Started,
-          TellState,
+          GetState,
           Rebuild,
-          Heard,
+          Answered,
           AskAgain,
-          LookAgain,
+          Recheck,
           RebuildOver {}
 
   public record ViewChanged(ClusterView view) implements Command {}
@@ -63,16 +63,16 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   public record Started(int generation, Router router) implements Command {}
 
   /** See {@code Administration.catalogState}; {@code whenDone} runs on an actor's thread. */
-  public record TellState(Consumer<CatalogState> whenDone) implements Command {}
+  public record GetState(Consumer<CatalogState> whenDone) implements Command {}
 
   /** See {@code Administration.rebuildCatalog}. */
   public record Rebuild(Consumer<Verdict> whenDone) implements Command {}
 
-  private record Heard(GenerationMessage.Answer answer) implements Command {}
+  private record Answered(GenerationMessage.Answer answer) implements Command {}
 
   private record AskAgain() implements Command {}
 
-  private record LookAgain() implements Command {}
+  private record Recheck() implements Command {}
 
   private record RebuildOver() implements Command {}
 
@@ -96,9 +96,9 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   private final ActorRef<GenerationMessage.Answer> replies;
   private final ActorLocator locator;
   private final MessageSender sender;
-  private final GenerationFile noted;
+  private final GenerationFile file;
   private int promised;
-  private ClusterCatalog copy;
+  private ClusterCatalog cached;
   private GenerationAnswers others;
   private boolean takesPart;
   private OptionalLong firstView = OptionalLong.empty(); // when this node saw others, or itself
@@ -110,27 +110,27 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Parts parts,
-      PersistedGeneration note,
-      ClusterCatalog copy) {
+      PersistedGeneration persisted,
+      ClusterCatalog cached) {
     super(context);
     this.timers = timers;
     this.parts = parts;
-    this.noted = new GenerationFile(parts.file(), note);
-    this.copy = copy;
+    this.file = new GenerationFile(parts.file(), persisted);
+    this.cached = cached;
     this.others = GenerationAnswers.none(parts.self());
-    this.replies = context.messageAdapter(GenerationMessage.Answer.class, Heard::new);
+    this.replies = context.messageAdapter(GenerationMessage.Answer.class, Answered::new);
     this.locator = new ActorLocator(context.getSystem());
     this.sender = new MessageSender(context.getSystem());
   }
 
   /**
-   * @param note what the node noted in its earlier runs
-   * @param copy the copy of the catalog that it had
+   * @param persisted what the node noted in its earlier runs
+   * @param cached the copy of the catalog that it had
    */
   public static Behavior<Command> create(
-      Parts parts, PersistedGeneration note, ClusterCatalog copy) {
-    return Behaviors.withTimers(
-        timers -> Behaviors.setup(context -> new Generations(context, timers, parts, note, copy)));
+      Parts parts, PersistedGeneration persisted, ClusterCatalog cached) {
+    return Behaviors.withTimers(timers ->
+        Behaviors.setup(context -> new Generations(context, timers, parts, persisted, cached)));
   }
 
   @Override
@@ -141,12 +141,12 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   private Behavior<Command> on(Command command) {
     switch (command) {
       case GenerationMessage.Question question -> answer(question);
-      case Heard(GenerationMessage.Told told) -> {
-        others = others.with(told.node(), told.accepted());
-        follow(told.copied());
+      case Answered(GenerationMessage.State other) -> {
+        others = others.with(other.node(), other.accepted());
+        follow(other.cachedGeneration());
         takePart();
       }
-      case Heard _ -> {}
+      case Answered _ -> {}
       case ViewChanged(ClusterView view) -> {
         others = others.in(view);
         pause = FIRST_PAUSE;
@@ -157,9 +157,9 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
         askOthers();
       }
       case CatalogChanged(ClusterCatalog changed) -> {
-        boolean isRebuilt = changed.generation() != copy.generation();
-        copy = changed;
-        rebuild.ifPresent(order -> order.tell(new CatalogRebuild.Followed(copy.generation())));
+        boolean isRebuilt = changed.generation() != cached.generation();
+        cached = changed;
+        rebuild.ifPresent(actor -> actor.tell(new CatalogRebuild.Followed(cached.generation())));
         if (isRebuilt) {
           pause = FIRST_PAUSE;
           askOthers();
@@ -171,13 +171,13 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
         }
         askOthers();
       }
-      case LookAgain _ -> takePart();
+      case Recheck _ -> takePart();
       case Started started -> started(started);
-      case TellState(Consumer<CatalogState> whenDone) ->
+      case GetState(Consumer<CatalogState> whenDone) ->
           getContext()
               .spawnAnonymous(
                   CatalogStatusQuery.create(
-                      surroundings(), findings -> whenDone.accept(findings.state())));
+                      queryContext(), findings -> whenDone.accept(findings.state())));
       case Rebuild(Consumer<Verdict> whenDone) -> rebuild(whenDone);
       case RebuildOver _ -> rebuild = Optional.empty();
     }
@@ -189,47 +189,51 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
     switch (question) {
       case GenerationMessage.Ask(int generation, var replyTo) -> {
         follow(generation);
-        replyTo.tell(told());
+        replyTo.tell(ownState());
       }
       case GenerationMessage.Prepare(NodeId to, int generation, var replyTo) -> {
         if (to.equals(parts.self())) {
-          if (rules.mayPromise(noted.number(), promised, generation)) {
+          if (rules.mayPromise(file.number(), promised, generation)) {
             promised = generation;
           }
-          replyTo.tell(told());
+          replyTo.tell(ownState());
         }
       }
-      case GenerationMessage.Found(NodeId to, int generation, var initialVoters, var replyTo) -> {
+      case GenerationMessage.Bootstrap(
+              NodeId to,
+              int generation,
+              var initialVoters,
+              var replyTo) -> {
         if (to.equals(parts.self())) {
-          if (rules.mayFound(noted.number(), promised, generation)) {
+          if (rules.mayBootstrap(file.number(), promised, generation)) {
             accept(generation, initialVoters);
           }
-          replyTo.tell(told());
+          replyTo.tell(ownState());
         }
       }
-      case GenerationMessage.ReadCopy(var replyTo) -> {
-        Bytes content = CatalogCodec.encode(copy);
-        sender.send(replyTo, new GenerationMessage.Copy(content), content.length());
+      case GenerationMessage.ReadCache(var replyTo) -> {
+        Bytes content = CatalogCodec.encode(cached);
+        sender.send(replyTo, new GenerationMessage.Cache(content), content.length());
       }
     }
   }
 
-  private GenerationMessage.Told told() {
-    return new GenerationMessage.Told(
-        parts.self(), noted.number(), promised, copy.generation(), copy.epoch());
+  private GenerationMessage.State ownState() {
+    return new GenerationMessage.State(
+        parts.self(), file.number(), promised, cached.generation(), cached.epoch());
   }
 
   /** Another node has a whole copy of that generation. */
   private void follow(int generation) {
-    if (parts.rules().mayFollow(noted.number(), generation)) {
+    if (parts.rules().mayFollow(file.number(), generation)) {
       accept(generation, List.of());
     }
   }
 
   private void accept(int generation, List<CreatedKeyspace.InitialVoter> initialVoters) {
-    if (noted.moveTo(generation, initialVoters)) { // if not, whoever told it tells it again
+    if (file.moveTo(generation, initialVoters)) { // if not, whoever told it tells it again
       takesPart = true;
-      parts.valid().accept(noted.note());
+      parts.valid().accept(file.persisted());
     }
   }
 
@@ -238,24 +242,24 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
     if (takesPart || firstView.isEmpty()) {
       return;
     }
-    Optional<Duration> patience =
-        parts.rules().asksFirst() ? others.patience(noted.number()) : Optional.of(Duration.ZERO);
+    Optional<Duration> maxWait =
+        parts.rules().asksFirst() ? others.maxWait(file.number()) : Optional.of(Duration.ZERO);
     long waited = parts.clock().nanos() - firstView.getAsLong();
-    Optional<Duration> left = patience.map(whole -> whole.minusNanos(waited));
+    Optional<Duration> left = maxWait.map(whole -> whole.minusNanos(waited));
     if (left.filter(Duration::isPositive).isPresent()) {
-      timers.startSingleTimer(LookAgain.class, new LookAgain(), left.get());
+      timers.startSingleTimer(Recheck.class, new Recheck(), left.get());
     } else if (left.isPresent()) {
       takesPart = true;
-      noted.forgetInitialVoters();
-      parts.valid().accept(noted.note().withoutInitialVoters());
+      file.forgetInitialVoters();
+      parts.valid().accept(file.persisted().withoutInitialVoters());
     }
   }
 
   /** Asks whoever may know of a later generation, and tells whoever may lack the present one. */
   private void askOthers() {
-    List<ClusterView.Node> missing = others.toAsk(noted.number(), takesPart, copy.generation());
+    List<ClusterView.Node> missing = others.toAsk(file.number(), takesPart, cached.generation());
     for (ClusterView.Node node : missing) {
-      at(node.address()).tell(new GenerationMessage.Ask(copy.generation(), replies));
+      at(node.address()).tell(new GenerationMessage.Ask(cached.generation(), replies));
     }
     if (missing.isEmpty()) {
       timers.cancel(AskAgain.class);
@@ -270,9 +274,9 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
 
   private void started(Started started) {
     running = Optional.of(started);
-    rebuild.ifPresent(order -> order.tell(new CatalogRebuild.Running(started)));
-    if (started.generation() == noted.number()) {
-      noted.forgetEarlier();
+    rebuild.ifPresent(actor -> actor.tell(new CatalogRebuild.Running(started)));
+    if (started.generation() == file.number()) {
+      file.forgetEarlier();
     }
   }
 
@@ -281,19 +285,19 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
       whenDone.accept(new Verdict.Impossible("this node is rebuilding the catalog already"));
       return;
     }
-    ActorRef<CatalogRebuild.Command> order =
-        getContext().spawnAnonymous(CatalogRebuild.create(surroundings(), whenDone));
-    getContext().watchWith(order, new RebuildOver());
-    rebuild = Optional.of(order);
+    ActorRef<CatalogRebuild.Command> actor =
+        getContext().spawnAnonymous(CatalogRebuild.create(queryContext(), whenDone));
+    getContext().watchWith(actor, new RebuildOver());
+    rebuild = Optional.of(actor);
   }
 
-  private CatalogStatusQuery.Surroundings surroundings() {
-    return new CatalogStatusQuery.Surroundings(
+  private CatalogStatusQuery.Context queryContext() {
+    return new CatalogStatusQuery.Context(
         parts.self(),
         others.view(),
         parts.expect(),
         parts.clock(),
-        running.filter(started -> started.generation() == noted.number()),
+        running.filter(started -> started.generation() == file.number()),
         this::at);
   }
 }

@@ -18,10 +18,10 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
 
   private static final String ASK = "a1";
   private static final String PREPARE = "p1";
-  private static final String FOUND = "f1";
-  private static final String READ_COPY = "r1";
-  private static final String TOLD = "t1";
-  private static final String COPY = "c1";
+  private static final String BOOTSTRAP = "f1";
+  private static final String READ_CACHE = "r1";
+  private static final String STATE = "t1";
+  private static final String CACHE = "c1";
 
   private final RefCodec refs;
 
@@ -35,10 +35,10 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
     return switch (message) {
       case GenerationMessage.Ask _ -> ASK;
       case GenerationMessage.Prepare _ -> PREPARE;
-      case GenerationMessage.Found _ -> FOUND;
-      case GenerationMessage.ReadCopy _ -> READ_COPY;
-      case GenerationMessage.Told _ -> TOLD;
-      case GenerationMessage.Copy _ -> COPY;
+      case GenerationMessage.Bootstrap _ -> BOOTSTRAP;
+      case GenerationMessage.ReadCache _ -> READ_CACHE;
+      case GenerationMessage.State _ -> STATE;
+      case GenerationMessage.Cache _ -> CACHE;
     };
   }
 
@@ -54,25 +54,25 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
         out.putVarint(prepare.generation());
         refs.write(prepare.replyTo(), out);
       }
-      case GenerationMessage.Found found -> {
-        StatusCodec.writeNodeId(found.to(), out);
-        out.putVarint(found.generation());
-        out.putVarint(found.initialVoters().size());
-        for (CreatedKeyspace.InitialVoter voter : found.initialVoters()) {
+      case GenerationMessage.Bootstrap bootstrap -> {
+        StatusCodec.writeNodeId(bootstrap.to(), out);
+        out.putVarint(bootstrap.generation());
+        out.putVarint(bootstrap.initialVoters().size());
+        for (CreatedKeyspace.InitialVoter voter : bootstrap.initialVoters()) {
           StatusCodec.writeNodeId(voter.id(), out);
           out.putText(voter.address());
         }
-        refs.write(found.replyTo(), out);
+        refs.write(bootstrap.replyTo(), out);
       }
-      case GenerationMessage.ReadCopy read -> refs.write(read.replyTo(), out);
-      case GenerationMessage.Told told -> {
-        StatusCodec.writeNodeId(told.node(), out);
-        out.putVarint(told.accepted());
-        out.putVarint(told.promised());
-        out.putVarint(told.copied());
-        out.putVarint(told.revision());
+      case GenerationMessage.ReadCache read -> refs.write(read.replyTo(), out);
+      case GenerationMessage.State state -> {
+        StatusCodec.writeNodeId(state.node(), out);
+        out.putVarint(state.accepted());
+        out.putVarint(state.promised());
+        out.putVarint(state.cachedGeneration());
+        out.putVarint(state.revision());
       }
-      case GenerationMessage.Copy copy -> out.putBytes(copy.content());
+      case GenerationMessage.Cache cached -> out.putBytes(cached.content());
     }
   }
 
@@ -82,18 +82,18 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
       case ASK -> new GenerationMessage.Ask(generation(in), refs.read(in));
       case PREPARE ->
           new GenerationMessage.Prepare(StatusCodec.readNodeId(in), generation(in), refs.read(in));
-      case FOUND ->
-          new GenerationMessage.Found(
+      case BOOTSTRAP ->
+          new GenerationMessage.Bootstrap(
               StatusCodec.readNodeId(in), generation(in), initialVoters(in), refs.read(in));
-      case READ_COPY -> new GenerationMessage.ReadCopy(refs.read(in));
-      case TOLD ->
-          new GenerationMessage.Told(
+      case READ_CACHE -> new GenerationMessage.ReadCache(refs.read(in));
+      case STATE ->
+          new GenerationMessage.State(
               StatusCodec.readNodeId(in),
               generation(in),
               generation(in),
               generation(in),
               in.takeUpTo(Long.MAX_VALUE, "revision"));
-      case COPY -> new GenerationMessage.Copy(in.takeBytes());
+      case CACHE -> new GenerationMessage.Cache(in.takeBytes());
       default -> throw unknown(name);
     };
   }

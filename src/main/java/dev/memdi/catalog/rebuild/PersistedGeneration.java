@@ -57,13 +57,13 @@ public record PersistedGeneration(
    * Reads what the node noted in its earlier runs. If that is damaged, the node takes part in the
    * generation of its copy.
    */
-  public static PersistedGeneration read(CatalogFile file, ClusterCatalog copy) {
+  public static PersistedGeneration read(CatalogFile file, ClusterCatalog cached) {
     try {
       Bytes content = file.read();
       return content.isEmpty() ? FIRST : parse(CatalogEntry.parse(content));
     } catch (IOException | IllegalArgumentException e) {
       LOG.error("the note of the catalog's generation is damaged: {}", e.getMessage());
-      return new PersistedGeneration(copy.generation(), List.of(), List.of());
+      return new PersistedGeneration(cached.generation(), List.of(), List.of());
     }
   }
 

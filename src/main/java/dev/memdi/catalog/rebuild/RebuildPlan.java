@@ -17,45 +17,48 @@ import java.util.stream.Collectors;
  * @param generation that of the new catalog, higher than any that a node has heard of
  * @param source the node with the newest copy
  */
-record RebuildPlan(int generation, GenerationMessage.Told source) {
+record RebuildPlan(int generation, GenerationMessage.State source) {
   /** 2026-01-01 in seconds since 1970. */
   private static final long FIRST_SECOND = 1_767_225_600;
 
   private static final int HIGHEST = Integer.MAX_VALUE - Keyspaces.SYSTEM_SHARD - 1;
 
   /** The newest copy comes first. */
-  static final Comparator<GenerationMessage.Told> NEWEST_FIRST =
-      Comparator.comparingInt(GenerationMessage.Told::copied)
-          .thenComparingLong(GenerationMessage.Told::revision)
+  static final Comparator<GenerationMessage.State> NEWEST_FIRST =
+      Comparator.comparingInt(GenerationMessage.State::cachedGeneration)
+          .thenComparingLong(GenerationMessage.State::revision)
           .reversed()
-          .thenComparing(GenerationMessage.Told::node);
+          .thenComparing(GenerationMessage.State::node);
 
   /**
    * Numbers are seconds since the first of them. So if operators rebuild the catalogs of two parts
    * of a cluster, the later order is the valid one when the parts meet.
    */
-  static RebuildPlan of(Collection<GenerationMessage.Told> told, long epochMillis) {
+  static RebuildPlan of(Collection<GenerationMessage.State> states, long epochMillis) {
     int highest =
-        told.stream().mapToInt(node -> Math.max(node.accepted(), node.promised())).max().orElse(0);
+        states.stream()
+            .mapToInt(node -> Math.max(node.accepted(), node.promised()))
+            .max()
+            .orElse(0);
     long second = epochMillis / 1000 - FIRST_SECOND;
     return new RebuildPlan(
         (int) Math.min(HIGHEST, Math.max(highest + 1L, second)),
-        told.stream().min(NEWEST_FIRST).orElseThrow());
+        states.stream().min(NEWEST_FIRST).orElseThrow());
   }
 
   /** Why a lost catalog can't be rebuilt now, if it can't. */
   static Optional<String> obstacle(
-      ClusterView view, Collection<GenerationMessage.Told> told, int expect) {
-    if (!isMajority(view, told.stream().map(GenerationMessage.Told::node).toList())) {
+      ClusterView view, Collection<GenerationMessage.State> states, int expect) {
+    if (!isMajority(view, states.stream().map(GenerationMessage.State::node).toList())) {
       return Optional.of(
           "no majority of the nodes answers, and the others may have a catalog; silent: %s. Remove"
-                  .formatted(String.join(", ", silent(view, told)))
+                  .formatted(String.join(", ", silent(view, states)))
               + " those that are gone for good");
     }
-    return told.size() < expect
+    return states.size() < expect
         ? Optional.of(
             "%d nodes have to answer (memdi.cluster.expect), not %d: start others in place of those"
-                    .formatted(expect, told.size())
+                    .formatted(expect, states.size())
                 + " that are lost")
         : Optional.empty();
   }
@@ -65,9 +68,9 @@ record RebuildPlan(int generation, GenerationMessage.Told source) {
     return names(nodes).size() > names(ids(view)).size() / 2;
   }
 
-  static List<String> silent(ClusterView view, Collection<GenerationMessage.Told> told) {
+  static List<String> silent(ClusterView view, Collection<GenerationMessage.State> states) {
     Set<String> silent = names(ids(view));
-    silent.removeAll(names(told.stream().map(GenerationMessage.Told::node).toList()));
+    silent.removeAll(names(states.stream().map(GenerationMessage.State::node).toList()));
     return List.copyOf(silent);
   }
 

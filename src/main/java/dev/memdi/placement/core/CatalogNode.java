@@ -33,7 +33,7 @@ public record CatalogNode(
     }
 
     /** Whether its seats go to others, although it may be alive. */
-    boolean givesSeatsAway() {
+    boolean givesReplicasAway() {
       return this != IN && !isAway();
     }
   }

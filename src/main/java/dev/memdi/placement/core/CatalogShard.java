@@ -3,13 +3,13 @@ package dev.memdi.placement.core;
 /**
  * A shard of the catalog.
  *
- * @param copies how many replicas there should be; if it falls, the seats that there are stay
+ * @param replicas how many replicas there should be; if it falls, the seats that there are stay
  * @param onDisk whether a node that restarts still has its replica
  */
-public record CatalogShard(int number, int copies, boolean onDisk, ShardAssignment seats) {
+public record CatalogShard(int number, int replicas, boolean onDisk, ShardAssignment assignment) {
   public CatalogShard {
-    if (copies < 1) {
-      throw new IllegalArgumentException("shard %d with %d copies".formatted(number, copies));
+    if (replicas < 1) {
+      throw new IllegalArgumentException("shard %d with %d copies".formatted(number, replicas));
     }
   }
 }

@@ -8,7 +8,7 @@ public sealed interface Decision {
    * The catalog gets {@code after} in place of {@code before}. It must refuse if the shard has
    * other seats by then, because they are another balancer's.
    */
-  record NewSeats(int shard, ShardAssignment before, ShardAssignment after) implements Decision {}
+  record Reassign(int shard, ShardAssignment before, ShardAssignment after) implements Decision {}
 
   /**
    * Nothing more can move away from a node that is draining. The catalog notes it. If an operator

@@ -47,8 +47,8 @@ record DrainEnd(Situation situation, List<Obstacle> obstacles) {
   /** Only its leader knows whether a shard with seats has removed the old replica. */
   private static boolean isWithout(PlacedShard shard, String node) {
     return shard.report().isEmpty()
-        ? shard.seats().isEmpty()
-        : !shard.seats().contains(node) && !shard.isVoter(node);
+        ? shard.assigned().isEmpty()
+        : !shard.assigned().contains(node) && !shard.isVoter(node);
   }
 
   /** Whether the shard can't get a replica elsewhere, and has others. */
@@ -60,13 +60,13 @@ record DrainEnd(Situation situation, List<Obstacle> obstacles) {
         || isOneExpected(shard)) {
       return false;
     }
-    if (shard.seats().isEmpty()) { // its leader adds any node that is there
+    if (shard.assigned().isEmpty()) { // its leader adds any node that is there
       return !situation.hasNodeWithout(shard);
     }
     return obstacles.stream()
         .filter(obstacle -> obstacle.shard() == shard.number())
-        .filter(
-            obstacle -> obstacle.node().equals(node.name()) || !shard.seats().contains(node.name()))
+        .filter(obstacle ->
+            obstacle.node().equals(node.name()) || !shard.assigned().contains(node.name()))
         .anyMatch(obstacle ->
             obstacle.cause() == Cause.NO_OTHER_NODE || obstacle.cause() == Cause.NO_ROOM);
   }
@@ -74,7 +74,7 @@ record DrainEnd(Situation situation, List<Obstacle> obstacles) {
   /** Whether a node may take the replica when it is back, or when it has been in for a while. */
   private boolean isOneExpected(PlacedShard shard) {
     return situation.nodes.values().stream()
-        .filter(other -> !shard.seats().contains(other.name()) && !shard.isVoter(other.name()))
+        .filter(other -> !shard.assigned().contains(other.name()) && !shard.isVoter(other.name()))
         .anyMatch(other -> other.isNew() || isBackSoon(other.node));
   }
 

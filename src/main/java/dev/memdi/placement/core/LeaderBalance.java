@@ -1,7 +1,7 @@
 package dev.memdi.placement.core;
 
 import dev.memdi.placement.core.CatalogNode.State;
-import dev.memdi.placement.core.Decision.NewSeats;
+import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +43,7 @@ final class LeaderBalance {
     this.situation = situation;
     long sum = 0;
     for (PlacedShard shard : situation.shards) {
-      PlacedNode leader = situation.nodes.get(shard.placement().lead());
+      PlacedNode leader = situation.nodes.get(shard.assignment().lead());
       sum += loadOf(shard);
       if (leader != null) {
         leader.lead(loadOf(shard));
@@ -56,23 +56,23 @@ final class LeaderBalance {
     this.mean = (double) sum / Math.max(1, situation.nodes.size());
   }
 
-  static Optional<NewSeats> next(Situation situation) {
+  static Optional<Reassign> next(Situation situation) {
     return new LeaderBalance(situation).next();
   }
 
-  private Optional<NewSeats> next() {
-    Optional<NewSeats> best = Optional.empty();
+  private Optional<Reassign> next() {
+    Optional<Reassign> best = Optional.empty();
     double bestGain = 0;
     for (PlacedShard shard : situation.shards) {
-      PlacedNode giver = situation.nodes.get(shard.placement().lead());
+      PlacedNode giver = situation.nodes.get(shard.assignment().lead());
       if (giver == null
           || !shard.leader().equals(giver.name()) // it is away, or somebody has chosen another
           || !shard.isLeaderRested()
           || !isOriginKnown(shard)) {
         continue;
       }
-      for (String seat : shard.seats()) {
-        PlacedNode receiver = situation.nodes.get(seat);
+      for (String name : shard.assigned()) {
+        PlacedNode receiver = situation.nodes.get(name);
         if (receiver == null || receiver == giver || !mayLead(shard, receiver)) {
           continue;
         }
@@ -92,13 +92,13 @@ final class LeaderBalance {
     return best;
   }
 
-  private NewSeats change(PlacedShard shard, PlacedNode receiver) {
-    ShardAssignment before = shard.placement();
+  private Reassign change(PlacedShard shard, PlacedNode receiver) {
+    ShardAssignment before = shard.assignment();
     Reason why = draw(shard, receiver) > 0 ? Reason.REQUESTS : Reason.LEADERS;
-    return new NewSeats(
+    return new Reassign(
         shard.number(),
         before,
-        before.changed(before.seats(), receiver.name(), why, situation.now));
+        before.changed(before.nodes(), receiver.name(), why, situation.now));
   }
 
   private boolean mayLead(PlacedShard shard, PlacedNode node) {
@@ -128,8 +128,8 @@ final class LeaderBalance {
     }
     int percent = report.origin().percent();
     boolean isDrawn =
-        shard.placement().lead().equals(node.name())
-            ? (shard.placement().why() == Reason.REQUESTS || edges.contains(node.name()))
+        shard.assignment().lead().equals(node.name())
+            ? (shard.assignment().why() == Reason.REQUESTS || edges.contains(node.name()))
                 && situation.rules.keepsLeader(percent)
             : isFromElsewhere(shard, report);
     return isDrawn ? DRAW * mean : 0;
@@ -137,7 +137,7 @@ final class LeaderBalance {
 
   /** Whether most requests come through one node that does not lead the shard. */
   private static boolean isFromElsewhere(PlacedShard shard, ShardReport report) {
-    return !report.origin().node().equals(shard.placement().lead())
+    return !report.origin().node().equals(shard.assignment().lead())
         && report.origin().percent() >= CLEAR_MAJORITY
         && report.load() >= LEAST_FOLLOWED;
   }

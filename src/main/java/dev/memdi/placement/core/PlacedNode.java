@@ -21,10 +21,10 @@ final class PlacedNode {
   private final Space reported;
 
   /** What the shards with a seat here take. */
-  private Space seated = Space.NONE;
+  private Space assignedSpace = Space.NONE;
 
   private Space arriving = Space.NONE;
-  private int seats;
+  private int assignedShards;
   private int receiving;
   private int sending;
   private long load;
@@ -70,9 +70,9 @@ final class PlacedNode {
     return silentMillis >= settings.overdueMillis();
   }
 
-  void seat(Space size) {
-    seated = seated.plus(size);
-    seats++;
+  void assign(Space size) {
+    assignedSpace = assignedSpace.plus(size);
+    assignedShards++;
   }
 
   void expect(Space size) {
@@ -92,8 +92,8 @@ final class PlacedNode {
     return load;
   }
 
-  boolean hasSeats() {
-    return seats > 0;
+  boolean isAssigned() {
+    return assignedShards > 0;
   }
 
   /** Whether it can have further seats at all. */
@@ -118,21 +118,22 @@ final class PlacedNode {
 
   /** The part of its capacity that its seats take: moves under way count as done. */
   double fill() {
-    return seated.fillOf(node.capacity());
+    return assignedSpace.fillOf(node.capacity());
   }
 
   double fillWith(Space more) {
-    return seated.plus(more).fillOf(node.capacity());
+    return assignedSpace.plus(more).fillOf(node.capacity());
   }
 
   double fillWithout(Space less) {
     return new Space(
-            Math.max(0, seated.memory() - less.memory()), Math.max(0, seated.disk() - less.disk()))
+            Math.max(0, assignedSpace.memory() - less.memory()),
+            Math.max(0, assignedSpace.disk() - less.disk()))
         .fillOf(node.capacity());
   }
 
   boolean hasRoomFor(Space more) {
-    Space occupied = rules.occupied(seated, reported, arriving).plus(more);
+    Space occupied = rules.occupied(assignedSpace, reported, arriving).plus(more);
     return occupied.fillOf(node.capacity()) < rules.fullestReceiver();
   }
 }

@@ -26,12 +26,12 @@ record PlacedShard(
     return shard.number();
   }
 
-  ShardAssignment placement() {
-    return shard.seats();
+  ShardAssignment assignment() {
+    return shard.assignment();
   }
 
-  List<String> seats() {
-    return shard.seats().seats();
+  List<String> assigned() {
+    return shard.assignment().nodes();
   }
 
   boolean isVoter(String node) {
@@ -58,15 +58,15 @@ record PlacedShard(
   /** Whether every seat is a voter that answers, and there are no other voters. */
   boolean isWhole() {
     return report.isPresent()
-        && seats().size() >= shard.copies()
-        && report.get().voters().size() == seats().size()
-        && seats().stream().allMatch(this::isAnsweringVoter);
+        && assigned().size() >= shard.replicas()
+        && report.get().voters().size() == assigned().size()
+        && assigned().stream().allMatch(this::isAnsweringVoter);
   }
 
   /** Whether an empty seat has got no nearer to a voter. A late report speaks of earlier seats. */
   private boolean hasIdled(long millis) {
     return report.isPresent()
-        && Math.min(report.get().idleMillis(), now - placement().since()) >= millis;
+        && Math.min(report.get().idleMillis(), now - assignment().since()) >= millis;
   }
 
   boolean isStalled() {
@@ -80,30 +80,30 @@ record PlacedShard(
     }
     boolean all = true;
     boolean returning = true;
-    for (String seat : seats()) {
-      if (!isVoter(seat)) {
+    for (String node : assigned()) {
+      if (!isVoter(node)) {
         all = false;
-        returning &= placement().was().contains(seat);
+        returning &= assignment().was().contains(node);
       }
     }
     if (all) {
       return Optional.empty();
     }
-    return Optional.of(returning ? Reason.COPIES : placement().why());
+    return Optional.of(returning ? Reason.COPIES : assignment().why());
   }
 
   /** Whether a move to that node was taken back within the last hour. */
   boolean hasStalledOn(String node) {
-    ShardAssignment placement = placement();
-    return placement.why() == Reason.STALLED
-        && placement.was().contains(node)
-        && !placement.seats().contains(node)
-        && now - placement.since() < RETRY_MILLIS;
+    ShardAssignment assignment = assignment();
+    return assignment.why() == Reason.STALLED
+        && assignment.was().contains(node)
+        && !assignment.nodes().contains(node)
+        && now - assignment.since() < RETRY_MILLIS;
   }
 
   /** Whether its leader may change for the sake of load. */
   boolean isLeaderRested() {
-    return placement().why() == Reason.ADOPTED || hasRested();
+    return assignment().why() == Reason.ADOPTED || hasRested();
   }
 
   /**
@@ -111,7 +111,7 @@ record PlacedShard(
    * may need several moves until its replicas are in different zones, and does not rest before.
    */
   boolean isRestedFor(Reason reason) {
-    Reason last = placement().why();
+    Reason last = assignment().why();
     return last.isOfLeader()
         || (last == Reason.ZONES && reason == Reason.ZONES)
         || isLeaderRested();
@@ -122,7 +122,7 @@ record PlacedShard(
    * is not tried again for an hour.
    */
   private boolean hasRested() {
-    long rest = placement().why() == Reason.STALLED ? RETRY_MILLIS : REST_MILLIS;
-    return now - placement().since() >= rest;
+    long rest = assignment().why() == Reason.STALLED ? RETRY_MILLIS : REST_MILLIS;
+    return now - assignment().since() >= rest;
   }
 }

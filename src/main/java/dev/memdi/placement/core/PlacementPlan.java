@@ -2,7 +2,7 @@ package dev.memdi.placement.core;
 
 import dev.memdi.placement.core.Decision.Cause;
 import dev.memdi.placement.core.Decision.Hold;
-import dev.memdi.placement.core.Decision.NewSeats;
+import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,21 +27,21 @@ public final class PlacementPlan {
   static Decision next(
       PlacementRules rules, PlacementCatalog catalog, PlacementReports reports, long now) {
     Situation situation = new Situation(rules, catalog, reports, now);
-    Optional<Decision> hold = Alarm.of(situation, reports);
+    Optional<Decision> hold = HoldConditions.of(situation, reports);
     if (hold.isPresent()) {
       return hold.get();
     }
-    Optional<NewSeats> adopted = adopted(situation, reports);
+    Optional<Reassign> adopted = adopted(situation, reports);
     if (adopted.isPresent()) {
       return adopted.get();
     }
     List<Obstacle> obstacles = new ArrayList<>();
-    Replacements copies = Replacements.ofCopies(situation);
-    obstacles.addAll(copies.obstacles());
-    if (copies.first().isPresent()) {
-      return copies.first().get();
+    Replacements missing = Replacements.ofMissing(situation);
+    obstacles.addAll(missing.obstacles());
+    if (missing.first().isPresent()) {
+      return missing.first().get();
     }
-    if (copies.isWaiting() || situation.underWay.contains(Reason.COPIES)) {
+    if (missing.isWaiting() || situation.underWay.contains(Reason.COPIES)) {
       return moving("missing replicas are being restored", obstacles);
     }
     Replacements drains = Replacements.ofDrains(situation);
@@ -70,7 +70,7 @@ public final class PlacementPlan {
       if (reason == Reason.SPACE && !wanted) {
         continue;
       }
-      Optional<NewSeats> move = space.next(reason);
+      Optional<Reassign> move = space.next(reason);
       if (move.isPresent()) {
         return move.get();
       }
@@ -78,9 +78,9 @@ public final class PlacementPlan {
         return moving("replicas are being moved", obstacles);
       }
     }
-    obstacles.addAll(FullNodeObstacles.ofZones(situation));
-    obstacles.addAll(FullNodeObstacles.ofFullNodes(situation));
-    Optional<NewSeats> leader = wanted ? LeaderBalance.next(situation) : Optional.empty();
+    obstacles.addAll(BalanceObstacles.ofZones(situation));
+    obstacles.addAll(BalanceObstacles.ofFullNodes(situation));
+    Optional<Reassign> leader = wanted ? LeaderBalance.next(situation) : Optional.empty();
     if (leader.isPresent()) {
       return leader.get();
     }
@@ -94,7 +94,7 @@ public final class PlacementPlan {
    * adds any node. A node that is gone gets none. One that reports, but is not in the catalog yet,
    * is awaited.
    */
-  private static Optional<NewSeats> adopted(Situation situation, PlacementReports reports) {
+  private static Optional<Reassign> adopted(Situation situation, PlacementReports reports) {
     for (PlacedShard shard : situation.shards) {
       List<String> voters =
           shard.report().stream()
@@ -107,14 +107,14 @@ public final class PlacementPlan {
           voters.stream()
               .filter(voter -> !known.contains(voter))
               .anyMatch(voter -> reports.hasHeard(voter, situation.settings, situation.now));
-      if (shard.seats().isEmpty()
-          && voters.size() >= shard.shard().copies()
+      if (shard.assigned().isEmpty()
+          && voters.size() >= shard.shard().replicas()
           && !known.isEmpty()
           && !isNodeAwaited) {
-        ShardAssignment before = shard.placement();
+        ShardAssignment before = shard.assignment();
         String lead = known.get(shard.number() % known.size()); // as without seats
         return Optional.of(
-            new NewSeats(
+            new Reassign(
                 shard.number(),
                 before,
                 before.changed(known, lead, Reason.ADOPTED, situation.now)));

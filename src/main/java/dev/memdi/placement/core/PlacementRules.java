@@ -11,8 +11,8 @@ public interface PlacementRules {
   PlacementRules SOUND = new PlacementRules() {};
 
   /** Moves under way count as done: a node takes the space of its seats, not of its replicas. */
-  default List<String> holders(ShardAssignment seats, List<String> voters) {
-    return seats.seats();
+  default List<String> holders(ShardAssignment assignment, List<String> voters) {
+    return assignment.nodes();
   }
 
   /** A node takes in one replica at a time, so that each copy ends soon. */
@@ -55,7 +55,7 @@ public interface PlacementRules {
   }
 
   /** A node loses its seat only to another node that can take it. */
-  default boolean keepsSeatWithoutSuccessor() {
+  default boolean staysAssignedWithoutSuccessor() {
     return true;
   }
 
@@ -76,8 +76,8 @@ public interface PlacementRules {
    * What counts against a node's capacity: its seats, or what it reports to hold if that is more. A
    * node that returns may hold replicas that it has no seats for.
    */
-  default Space occupied(Space seated, Space reported, Space arriving) {
-    return seated.max(reported.plus(arriving));
+  default Space occupied(Space assignedSpace, Space reported, Space arriving) {
+    return assignedSpace.max(reported.plus(arriving));
   }
 
   /**

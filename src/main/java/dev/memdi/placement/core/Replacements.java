@@ -1,6 +1,6 @@
 package dev.memdi.placement.core;
 
-import dev.memdi.placement.core.Decision.NewSeats;
+import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.Obstacle.Cause;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
@@ -20,16 +20,16 @@ final class Replacements {
   private final Situation situation;
   private final Reason reason;
   private final List<Obstacle> obstacles = new ArrayList<>();
-  private Optional<NewSeats> first = Optional.empty();
+  private Optional<Reassign> first = Optional.empty();
   private boolean waiting;
 
   /**
    * A seat to fill.
    *
-   * @param seats the shard's seats by then
+   * @param assigned the shard's seats by then
    * @param leaving the node that has the seat, or empty
    */
-  private record Need(PlacedShard shard, List<String> seats, String leaving, long alive) {}
+  private record Need(PlacedShard shard, List<String> assigned, String leaving, long alive) {}
 
   private Replacements(Situation situation, Reason reason) {
     this.situation = situation;
@@ -37,7 +37,7 @@ final class Replacements {
   }
 
   /** The copies that are missing or on dead nodes, of the shards with the fewest copies first. */
-  static Replacements ofCopies(Situation situation) {
+  static Replacements ofMissing(Situation situation) {
     Replacements result = new Replacements(situation, Reason.COPIES);
     List<Need> needs = new ArrayList<>();
     for (PlacedShard shard : situation.shards) {
@@ -52,20 +52,20 @@ final class Replacements {
   static Replacements ofDrains(Situation situation) {
     Replacements result = new Replacements(situation, Reason.DRAIN);
     for (PlacedShard shard : situation.shards) {
-      List<String> seats = shard.seats();
-      for (String seat : shard.seats()) {
-        if (situation.answers(seat) && result.isLeaving(seat)) {
-          seats = result.drain(new Need(shard, seats, seat, 0));
+      List<String> assigned = shard.assigned();
+      for (String name : shard.assigned()) {
+        if (situation.answers(name) && result.isLeaving(name)) {
+          assigned = result.drain(new Need(shard, assigned, name, 0));
         }
       }
-      if (seats.isEmpty() && !situation.hasNodeWithout(shard)) {
+      if (assigned.isEmpty() && !situation.hasNodeWithout(shard)) {
         result.keepVoters(shard);
       }
     }
     return result;
   }
 
-  Optional<NewSeats> first() {
+  Optional<Reassign> first() {
     return first;
   }
 
@@ -79,24 +79,25 @@ final class Replacements {
   }
 
   private Need need(PlacedShard shard, String leaving) {
-    long alive = shard.seats().stream().filter(shard::isAnsweringVoter).count();
-    return new Need(shard, shard.seats(), leaving, alive);
+    long alive = shard.assigned().stream().filter(shard::isAnsweringVoter).count();
+    return new Need(shard, shard.assigned(), leaving, alive);
   }
 
   /** The seat that has to be filled, if there is one: empty text for one that nobody has. */
   private Optional<String> missing(PlacedShard shard) {
-    for (String seat : shard.seats()) {
-      if (isLost(shard, seat) || (shard.isStalled() && !shard.isVoter(seat))) {
-        return Optional.of(seat);
+    for (String name : shard.assigned()) {
+      if (isLost(shard, name) || (shard.isStalled() && !shard.isVoter(name))) {
+        return Optional.of(name);
       }
     }
-    boolean isShort = !shard.seats().isEmpty() && shard.seats().size() < shard.shard().copies();
+    boolean isShort =
+        !shard.assigned().isEmpty() && shard.assigned().size() < shard.shard().replicas();
     return isShort ? Optional.of("") : Optional.empty();
   }
 
   private boolean isLeaving(String name) {
     PlacedNode node = situation.nodes.get(name);
-    return node != null && node.node.state().givesSeatsAway();
+    return node != null && node.node.state().givesReplicasAway();
   }
 
   /** Whether neither the balancer nor the shard's leader has heard the node for long enough. */
@@ -139,7 +140,7 @@ final class Replacements {
     } else {
       report(need, shard.report().isEmpty() ? Cause.NO_LEADER : Cause.MEMBER_SILENT);
     }
-    return need.seats;
+    return need.assigned;
   }
 
   /** Returns the shard's seats after that. */
@@ -147,13 +148,13 @@ final class Replacements {
     PlacedShard shard = need.shard;
     if (shard.report().isEmpty()) {
       report(need, Cause.NO_LEADER);
-      return need.seats;
+      return need.assigned;
     }
     Optional<PlacedNode> best = Optional.empty();
     Comparator<PlacedNode> order = order(need);
     Cause cause = Cause.NO_OTHER_NODE;
     for (PlacedNode node : situation.nodes.values()) {
-      if (!node.isOpen() || need.seats.contains(node.name())) {
+      if (!node.isOpen() || need.assigned.contains(node.name())) {
         continue;
       }
       if (shard.hasStalledOn(node.name())) {
@@ -166,11 +167,11 @@ final class Replacements {
     }
     if (best.isPresent()) {
       give(need, best.get());
-      return ShardAssignment.replace(need.seats, need.leaving, best.get().name());
+      return ShardAssignment.replace(need.assigned, need.leaving, best.get().name());
     }
     report(need, cause);
     giveUp(need);
-    return need.seats;
+    return need.assigned;
   }
 
   /**
@@ -179,7 +180,7 @@ final class Replacements {
    */
   private Comparator<PlacedNode> order(Need need) {
     PlacedShard shard = need.shard;
-    List<String> rest = need.seats.stream().filter(s -> !s.equals(need.leaving)).toList();
+    List<String> rest = need.assigned.stream().filter(s -> !s.equals(need.leaving)).toList();
     return Comparator.comparing((PlacedNode node) -> !shard.isVoter(node.name()))
         .thenComparingInt(node -> situation.inZone(node.node.zone(), rest))
         .thenComparing(node -> !situation.canCopy(shard, node))
@@ -187,28 +188,28 @@ final class Replacements {
   }
 
   private void give(Need need, PlacedNode node) {
-    boolean hasCopy = need.shard.isVoter(node.name());
-    if (first.isEmpty() && (hasCopy || situation.canCopy(need.shard, node))) {
-      Reason why = hasCopy && need.shard.isStalled() ? Reason.STALLED : reason;
+    boolean hasReplica = need.shard.isVoter(node.name());
+    if (first.isEmpty() && (hasReplica || situation.canCopy(need.shard, node))) {
+      Reason why = hasReplica && need.shard.isStalled() ? Reason.STALLED : reason;
       first = Optional.of(situation.move(need.shard, need.leaving, node.name(), why));
     } else {
       waiting = true;
     }
-    if (!hasCopy) {
-      node.seat(need.shard.size()); // the next seat has to find room besides this one
+    if (!hasReplica) {
+      node.assign(need.shard.size()); // the next seat has to find room besides this one
     }
   }
 
   private void giveUp(Need need) {
-    ShardAssignment before = need.shard.placement();
-    if (situation.rules.keepsSeatWithoutSuccessor() || before.seats().size() < 2) {
+    ShardAssignment before = need.shard.assignment();
+    if (situation.rules.staysAssignedWithoutSuccessor() || before.nodes().size() < 2) {
       return;
     }
-    List<String> rest = before.seats().stream().filter(s -> !s.equals(need.leaving)).toList();
+    List<String> rest = before.nodes().stream().filter(s -> !s.equals(need.leaving)).toList();
     first =
         first.or(() ->
             Optional.of(
-                new NewSeats(
+                new Reassign(
                     need.shard.number(),
                     before,
                     before.changed(rest, rest.getFirst(), reason, situation.now))));

@@ -6,14 +6,14 @@ import java.util.List;
 /**
  * What the catalog stores about a shard: the names of the nodes that should hold its replicas.
  *
- * @param seats the nodes with a seat; empty until the first plan adopts the shard's voters
+ * @param nodes the nodes with a seat; empty until the first plan adopts the shard's voters
  * @param lead the node that should lead the shard; empty without seats
  * @param was the seats before the last change
  * @param why the reason of the last change
  * @param since when it was decided
  */
 public record ShardAssignment(
-    List<String> seats, String lead, List<String> was, Reason why, long since) {
+    List<String> nodes, String lead, List<String> was, Reason why, long since) {
   /** Why seats were changed, the most urgent first. */
   public enum Reason {
     /** A copy was missing. */
@@ -44,13 +44,13 @@ public record ShardAssignment(
   }
 
   public ShardAssignment {
-    seats = List.copyOf(seats);
+    nodes = List.copyOf(nodes);
     was = List.copyOf(was);
-    if (seats.stream().distinct().count() != seats.size()) {
-      throw new IllegalArgumentException("two seats on one node: " + seats);
+    if (nodes.stream().distinct().count() != nodes.size()) {
+      throw new IllegalArgumentException("two seats on one node: " + nodes);
     }
-    if (seats.isEmpty() ? !lead.isEmpty() : !seats.contains(lead)) {
-      throw new IllegalArgumentException("%s has no seat among %s".formatted(lead, seats));
+    if (nodes.isEmpty() ? !lead.isEmpty() : !nodes.contains(lead)) {
+      throw new IllegalArgumentException("%s has no seat among %s".formatted(lead, nodes));
     }
   }
 
@@ -60,8 +60,8 @@ public record ShardAssignment(
   }
 
   /** The seats without {@code leaving}, if that has one, and with {@code joining}. */
-  static List<String> replace(List<String> seats, String leaving, String joining) {
-    List<String> changed = new ArrayList<>(seats);
+  static List<String> replace(List<String> nodes, String leaving, String joining) {
+    List<String> changed = new ArrayList<>(nodes);
     changed.remove(leaving);
     changed.add(joining);
     changed.sort(null);
@@ -69,6 +69,6 @@ public record ShardAssignment(
   }
 
   ShardAssignment changed(List<String> next, String nextLead, Reason reason, long now) {
-    return new ShardAssignment(next, nextLead, seats, reason, now);
+    return new ShardAssignment(next, nextLead, nodes, reason, now);
   }
 }

@@ -80,16 +80,16 @@ final class Situation {
     Optional<Reason> copying = placed.underWay();
     copying.ifPresent(underWay::add);
     List<String> voters = heard.map(one -> one.report.voters()).orElse(List.of());
-    for (String holder : rules.holders(shard.seats(), voters)) {
+    for (String holder : rules.holders(shard.assignment(), voters)) {
       PlacedNode node = nodes.get(holder);
       if (node != null) {
-        node.seat(placed.size());
+        node.assign(placed.size());
       }
     }
     if (copying.isPresent()) {
-      placed.seats().stream()
-          .filter(seat -> !placed.isVoter(seat))
-          .forEach(seat -> copy(placed, seat));
+      placed.assigned().stream()
+          .filter(name -> !placed.isVoter(name))
+          .forEach(name -> copy(placed, name));
     }
   }
 
@@ -136,13 +136,13 @@ final class Situation {
    * empty. A leader that leaves is followed by the newcomer if it is alive, so that leaders stay as
    * even as they were. A dead one is followed by the node that leads already.
    */
-  Decision.NewSeats move(PlacedShard shard, String from, String to, Reason why) {
-    ShardAssignment before = shard.placement();
-    List<String> seats = ShardAssignment.replace(before.seats(), from, to);
+  Decision.Reassign move(PlacedShard shard, String from, String to, Reason why) {
+    ShardAssignment before = shard.assignment();
+    List<String> assigned = ShardAssignment.replace(before.nodes(), from, to);
     String lead = before.lead();
-    if (!seats.contains(lead)) {
-      lead = !answers(from) && seats.contains(shard.leader()) ? shard.leader() : to;
+    if (!assigned.contains(lead)) {
+      lead = !answers(from) && assigned.contains(shard.leader()) ? shard.leader() : to;
     }
-    return new Decision.NewSeats(shard.number(), before, before.changed(seats, lead, why, now));
+    return new Decision.Reassign(shard.number(), before, before.changed(assigned, lead, why, now));
   }
 }

@@ -1,6 +1,6 @@
 package dev.memdi.placement.core;
 
-import dev.memdi.placement.core.Decision.NewSeats;
+import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +20,7 @@ final class SpaceBalance {
   private final List<PlacedNode> receivers;
 
   private final Space largestCapacity;
-  private Optional<NewSeats> best = Optional.empty();
+  private Optional<Reassign> best = Optional.empty();
   private double bestGain;
 
   SpaceBalance(Situation situation) {
@@ -43,7 +43,7 @@ final class SpaceBalance {
   }
 
   /** The best move for that reason, which is ZONES, FULL or SPACE. */
-  Optional<NewSeats> next(Reason reason) {
+  Optional<Reassign> next(Reason reason) {
     best = Optional.empty();
     bestGain = 0;
     if (receivers.isEmpty()) {
@@ -51,8 +51,8 @@ final class SpaceBalance {
     }
     for (PlacedShard shard : situation.shards) {
       boolean mayMove = false;
-      for (String seat : shard.seats()) {
-        PlacedNode giver = situation.nodes.get(seat);
+      for (String name : shard.assigned()) {
+        PlacedNode giver = situation.nodes.get(name);
         if (giver == null || !mayGive(reason, shard, giver)) {
           continue;
         }
@@ -70,7 +70,7 @@ final class SpaceBalance {
     return switch (reason) {
       case FULL -> giver.fill() > NEARLY_FULL;
       case SPACE -> mayGain(shard, giver, receivers.getFirst());
-      default -> situation.inZone(giver.node.zone(), shard.seats()) > 1;
+      default -> situation.inZone(giver.node.zone(), shard.assigned()) > 1;
     };
   }
 
@@ -86,24 +86,24 @@ final class SpaceBalance {
   }
 
   private void consider(PlacedShard shard, PlacedNode giver, Reason reason) {
-    int besideGiver = situation.inZone(giver.node.zone(), shard.seats()) - 1;
+    int besideGiver = situation.inZone(giver.node.zone(), shard.assigned()) - 1;
     for (PlacedNode receiver : receivers) {
       if (reason == Reason.SPACE && !mayGain(shard, giver, receiver)) {
         return; // and so are all after it
       }
-      if (shard.seats().contains(receiver.name())) {
+      if (shard.assigned().contains(receiver.name())) {
         continue;
       }
       boolean sameZone = receiver.node.zone().equals(giver.node.zone());
       int besideReceiver =
-          sameZone ? besideGiver : situation.inZone(receiver.node.zone(), shard.seats());
+          sameZone ? besideGiver : situation.inZone(receiver.node.zone(), shard.assigned());
       double gain =
           switch (reason) {
             case ZONES -> situation.rules.gainOfZones(besideGiver, besideReceiver);
             case FULL ->
                 !sameZone && givesMajority(shard, besideGiver, besideReceiver)
                     ? 0
-                    : shard.seats().size() + besideGiver - besideReceiver - receiver.fill();
+                    : shard.assigned().size() + besideGiver - besideReceiver - receiver.fill();
             default -> besideReceiver > besideGiver ? 0 : gainOfSpace(shard, giver, receiver);
           };
       if (gain > bestGain && receiver.hasRoomFor(shard.size())) {
@@ -118,7 +118,7 @@ final class SpaceBalance {
 
   /** Whether one zone holds a majority of the replicas after a move to it, and none did before. */
   static boolean givesMajority(PlacedShard shard, int besideGiver, int besideReceiver) {
-    int majority = shard.seats().size() / 2 + 1;
+    int majority = shard.assigned().size() / 2 + 1;
     return besideReceiver + 1 == majority && besideGiver + 1 < majority;
   }
 

@@ -67,9 +67,9 @@ class CatalogAdministrationTest {
   }
 
   @Test
-  void everyOrderWaitsForTheCatalogsLeaderUntilItsTimeout() {
+  void everyCommandWaitsForTheCatalogsLeaderUntilItsTimeout() {
     Administration patient = administration(CatalogClients.AHEAD).within(Duration.ofSeconds(60));
-    List<Supplier<CompletionStage<?>>> orders =
+    List<Supplier<CompletionStage<?>>> commands =
         List.of(
             () -> patient.changeSetting("memdi.requests.timeout", Optional.of("9s")),
             () -> patient.moveReplica(0, "a", "b"),
@@ -79,8 +79,8 @@ class CatalogAdministrationTest {
             () -> patient.dropKeyspace("none"),
             patient::moves);
 
-    for (Supplier<CompletionStage<?>> order : orders) {
-      order.get().toCompletableFuture().join();
+    for (Supplier<CompletionStage<?>> command : commands) {
+      command.get().toCompletableFuture().join();
       assertThat(router.lastTimeout()).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(60));
     }
   }
@@ -97,7 +97,7 @@ class CatalogAdministrationTest {
 
   /** Whoever waits for the end of a move has to see it begin. */
   @Test
-  void aMoveIsListedAndTakenBackAlsoWhereTheCopyLacksIt() {
+  void aMoveIsListedAndCancelledAlsoWhereTheCacheLacksIt() {
     Administration late = administration(CatalogClients.AHEAD);
 
     assertThat(late.moveReplica(0, "a", "b").toCompletableFuture().join())
@@ -111,7 +111,7 @@ class CatalogAdministrationTest {
   }
 
   @Test
-  void anOrderIsRefusedWhileTheCatalogCanNotBeRead() {
+  void aCommandIsRefusedWhileTheCatalogCanNotBeRead() {
     Administration administration = administration(CatalogClients.AHEAD);
     router.refuseReads();
 
@@ -121,7 +121,7 @@ class CatalogAdministrationTest {
   }
 
   @Test
-  void movesAreThoseOfTheCopyWhileTheCatalogCanNotBeRead() {
+  void movesAreThoseOfTheCacheWhileTheCatalogCanNotBeRead() {
     Key shard = ClusterCatalog.keyOfShard(0);
     CatalogEntry entry = CatalogEntry.EMPTY.with("seats", "b");
     var stored = new ClusterCatalog.Stored(entry, new Revision(1));
@@ -135,7 +135,7 @@ class CatalogAdministrationTest {
   }
 
   @Test
-  void aNodeThatHasNoCopyYetReadsTheCatalogItself() {
+  void aNodeThatHasNoCacheYetReadsTheCatalogItself() {
     Administration administration =
         administration(ClusterCatalog.NONE).within(Duration.ofMillis(1));
 

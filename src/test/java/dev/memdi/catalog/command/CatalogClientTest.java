@@ -41,41 +41,41 @@ class CatalogClientTest {
   }
 
   @Test
-  void orderIsAnsweredWhenThisNodesCopyHasIt() {
-    CatalogClient orders = CatalogClients.of(router, catalog(1), Duration.ofHours(1));
+  void commandIsAnsweredWhenThisNodesCacheHasIt() {
+    CatalogClient client = CatalogClients.of(router, catalog(1), Duration.ofHours(1));
 
-    write(orders, SET).thenAccept(answers::add);
+    write(client, SET).thenAccept(answers::add);
     assertThat(answers).isEmpty();
-    assertThat(orders.read("")).isCompleted();
+    assertThat(client.read("")).isCompleted();
     long revision =
-        orders.read("").toCompletableFuture().join().entries().get(KEY).revision().index();
+        client.read("").toCompletableFuture().join().entries().get(KEY).revision().index();
 
-    orders.copy().changed(catalog(revision));
+    client.cache().changed(catalog(revision));
     assertThat(answers).isEmpty();
-    orders.copy().changed(catalog(revision + 1));
+    client.cache().changed(catalog(revision + 1));
     assertThat(answers).hasSize(1);
 
-    write(orders, Operation.Delete.of(Key.utf8("none"))).thenAccept(answers::add);
+    write(client, Operation.Delete.of(Key.utf8("none"))).thenAccept(answers::add);
     assertThat(answers).as("nothing has changed").hasSize(2);
   }
 
   @Test
-  void orderIsAnsweredAlsoIfTheCopyDoesNotFollow() throws Exception {
-    CatalogClient orders = CatalogClients.of(router, catalog(1), Duration.ofMillis(1));
+  void commandIsAnsweredAlsoIfTheCacheDoesNotFollow() throws Exception {
+    CatalogClient client = CatalogClients.of(router, catalog(1), Duration.ofMillis(1));
 
-    assertThat(write(orders, SET).get(30, TimeUnit.SECONDS)).isEqualTo(DONE);
+    assertThat(write(client, SET).get(30, TimeUnit.SECONDS)).isEqualTo(DONE);
   }
 
   @Test
-  void orderWaitsUntilTheNodeHasTheRebuiltCatalog() throws Exception {
+  void commandWaitsUntilTheNodeHasTheRebuiltCatalog() throws Exception {
     CreatedRouter changing = new CreatedRouter(router);
     changing.changed(Keyspaces.single(1, Durability.MEMORY).system());
     changing.drop();
-    CatalogClient orders = CatalogClients.of(changing, CatalogClients.AHEAD, Duration.ofHours(1));
+    CatalogClient client = CatalogClients.of(changing, CatalogClients.AHEAD, Duration.ofHours(1));
 
-    CompletableFuture<ClusterCatalog> read = orders.read("").toCompletableFuture();
-    CompletableFuture<Verdict> written = write(orders, SET);
-    write(orders, new Operation.Delete(KEY, new Condition.AtRevision(new Revision(1))))
+    CompletableFuture<ClusterCatalog> read = client.read("").toCompletableFuture();
+    CompletableFuture<Verdict> written = write(client, SET);
+    write(client, new Operation.Delete(KEY, new Condition.AtRevision(new Revision(1))))
         .thenAccept(answers::add);
 
     assertThat(read).isNotDone();

@@ -53,15 +53,16 @@ class KeyspaceChangesTest {
   private final OneShardRouter router = new OneShardRouter();
   private final FourNodes cluster = new FourNodes();
 
-  private volatile Supplier<CompletionStage<CatalogState>> copies = () -> copyOfB(Long.MAX_VALUE);
+  private volatile Supplier<CompletionStage<CatalogState>> catalogState =
+      () -> cacheOfB(Long.MAX_VALUE);
   private Duration timeout = Duration.ofMinutes(1);
   private boolean newest = true; // whether all nodes have this release
 
-  private KeyspaceChanges orders(String durability) {
-    return orders(durability, "{name=default}");
+  private KeyspaceChanges changes(String durability) {
+    return changes(durability, "{name=default}");
   }
 
-  private KeyspaceChanges orders(String durability, String keyspaces) {
+  private KeyspaceChanges changes(String durability, String keyspaces) {
     ClusterSettings settings =
         Settings.from(
                 ConfigFactory.parseString(
@@ -76,14 +77,14 @@ class KeyspaceChangesTest {
             .cluster();
     return new KeyspaceChanges(
         cluster,
-        () -> copies.get(),
+        () -> catalogState.get(),
         CatalogClients.of(router, CatalogClients.ahead(catalog().entries()), timeout),
         settings,
         () -> newest);
   }
 
-  private KeyspaceChanges orders() {
-    return orders("sync");
+  private KeyspaceChanges changes() {
+    return changes("sync");
   }
 
   private static Keyspace wanted(String name, int shards, Durability durability) {
@@ -102,11 +103,11 @@ class KeyspaceChangesTest {
   }
 
   private Verdict create(Keyspace wanted) {
-    return orders().create(wanted).toCompletableFuture().join();
+    return changes().create(wanted).toCompletableFuture().join();
   }
 
   private Verdict drop(String name) {
-    return orders().drop(name).toCompletableFuture().join();
+    return changes().drop(name).toCompletableFuture().join();
   }
 
   private Outcome submit(Operation operation) {
@@ -138,7 +139,7 @@ class KeyspaceChangesTest {
   }
 
   @Test
-  void theNodesWithTheFewestReplicasFoundAKeyspace() {
+  void theNodesWithTheFewestReplicasBootstrapAKeyspace() {
     assertThat(create(wanted("cache", 4)))
         .isEqualTo(new Verdict.Accepted("keyspace cache is created"));
 
@@ -193,7 +194,7 @@ class KeyspaceChangesTest {
     assertThat(cluster.dropped).isEmpty();
   }
 
-  private static CompletionStage<CatalogState> copyOfB(long revision) {
+  private static CompletionStage<CatalogState> cacheOfB(long revision) {
     return CompletableFuture.completedFuture(
         new CatalogState(
             true,
@@ -210,22 +211,22 @@ class KeyspaceChangesTest {
 
   @Test
   void aCreationIsNotAcceptedWhileANodeLacksTheKeyspace() {
-    copies = () -> copyOfB(revisionOf("carts"));
+    catalogState = () -> cacheOfB(revisionOf("carts"));
 
-    CompletableFuture<Verdict> verdict = orders().create(CARTS).toCompletableFuture();
+    CompletableFuture<Verdict> verdict = changes().create(CARTS).toCompletableFuture();
     assertThat(verdict).isNotDone();
-    assertThat(orders().create(CARTS)).as("a repeated order").isNotDone();
-    copies = () -> copyOfB(revisionOf("carts") + 1);
+    assertThat(changes().create(CARTS)).as("a repeated order").isNotDone();
+    catalogState = () -> cacheOfB(revisionOf("carts") + 1);
 
     assertThat(verdict.join()).isEqualTo(new Verdict.Accepted("keyspace carts is created"));
   }
 
   @Test
   void aCreationWarnsAtItsTimeoutIfAReachableNodeIsSilent() {
-    copies = CompletableFuture::new;
+    catalogState = CompletableFuture::new;
     timeout = Duration.ofMillis(1);
 
-    assertThat(orders("sync").create(wanted("cache", 4)))
+    assertThat(changes("sync").create(wanted("cache", 4)))
         .succeedsWithin(Duration.ofSeconds(30))
         .isEqualTo(
             new Verdict.Accepted("keyspace cache is created; not all nodes can use all of it yet"));
@@ -241,7 +242,7 @@ class KeyspaceChangesTest {
   }
 
   @Test
-  void aNodeThatAnOperatorEmptiesFoundsNothingIfThereAreOthers() {
+  void aNodeThatAnOperatorEmptiesBootstrapsNothingIfThereAreOthers() {
     submit(
         Operation.Set.of(
             ClusterCatalog.keyOfNode("b"),
@@ -257,7 +258,7 @@ class KeyspaceChangesTest {
   }
 
   @Test
-  void nodesInDifferentZonesFoundAKeyspaceIfThereAreEnough() {
+  void nodesInDifferentZonesBootstrapAKeyspaceIfThereAreEnough() {
     zone("a", "3");
     zone("b", "1");
     zone("c", "1");
@@ -327,14 +328,14 @@ class KeyspaceChangesTest {
     create(wanted("carts", 1));
 
     Verdict dropped =
-        orders("sync", "{name=default},{name=carts}").drop("carts").toCompletableFuture().join();
+        changes("sync", "{name=default},{name=carts}").drop("carts").toCompletableFuture().join();
 
     assertThat(dropped).isEqualTo(new Verdict.Accepted("keyspace carts is dropped"));
     assertThat(catalog().keyspaces().inOrder()).isEmpty();
   }
 
   @Test
-  void ofTwoOrdersAtOnceTheSecondDecidesAgain() {
+  void ofTwoCommandsAtOnceTheSecondDecidesAgain() {
     cluster.beforeAnswer =
         () -> {
           cluster.beforeAnswer = () -> {};
@@ -355,7 +356,7 @@ class KeyspaceChangesTest {
   }
 
   @Test
-  void anOrderThatCanNotBeCarriedOutSaysWhy() {
+  void aCommandThatCanNotBeCarriedOutSaysWhy() {
     create(wanted("cache", 2));
 
     isImpossible("exists already with other settings", create(wanted("cache", 3)));
@@ -364,13 +365,13 @@ class KeyspaceChangesTest {
     isImpossible("would have 1025 shards; the maximum is 1024", create(wanted("big", 1015)));
     isImpossible(
         "can only be in memory",
-        orders("memory").create(wanted("safe", 2)).toCompletableFuture().join());
+        changes("memory").create(wanted("safe", 2)).toCompletableFuture().join());
     cluster.answering = 1;
     isImpossible("needs 2 nodes that answer", create(wanted("late", 2)));
   }
 
   @Test
-  void whatOnlyAProgramCanOrderIsCheckedToo() {
+  void whatOnlyAProgramCanCommandIsCheckedToo() {
     isImpossible("belongs to memdi itself", create(wanted(Keyspace.SYSTEM, 1)));
     isImpossible("belongs to memdi itself", create(wanted(Keyspace.REFEREE, 2)));
     isImpossible("create it as a LeaderlessKeyspace", create(CARTS.view()));
@@ -386,15 +387,15 @@ class KeyspaceChangesTest {
                 Ack.QUORUM,
                 Consistency.ONE)));
     isImpossible(
-        "can only be in memory", orders("memory").create(CARTS).toCompletableFuture().join());
+        "can only be in memory", changes("memory").create(CARTS).toCompletableFuture().join());
     assertThat(catalog().keyspaces()).isEqualTo(CreatedKeyspaces.NONE);
   }
 
   @Test
-  void anOrderWithoutAnAnswerIsNotCalledRefused() {
+  void aCommandWithoutAnAnswerIsNotCalledRefused() {
     router.loseAnswers(1);
 
-    assertThat(orders().create(wanted("cache", 2)).toCompletableFuture())
+    assertThat(changes().create(wanted("cache", 2)).toCompletableFuture())
         .isCompletedExceptionally();
   }
 
@@ -418,7 +419,7 @@ class KeyspaceChangesTest {
           3);
 
   private Verdict create(LeaderlessKeyspace wanted) {
-    return orders().create(wanted).toCompletableFuture().join();
+    return changes().create(wanted).toCompletableFuture().join();
   }
 
   @Test
@@ -435,7 +436,7 @@ class KeyspaceChangesTest {
     isImpossible("exists already with other settings", create(wanted("carts", 1)));
     isImpossible(
         "has no leaders, and so no quota",
-        orders().limit("carts", new Quota(1, 0, 0)).toCompletableFuture().join());
+        changes().limit("carts", new Quota(1, 0, 0)).toCompletableFuture().join());
 
     assertThat(drop("carts")).isEqualTo(new Verdict.Accepted("keyspace carts is dropped"));
     create(CARTS);

@@ -89,7 +89,7 @@ class MoveProgressTest {
   }
 
   @Test
-  void copiesOfOtherShardsAndToOtherNodesDoNotCount() {
+  void snapshotsOfOtherShardsAndToOtherNodesDoNotCount() {
     learnerLacks(1000);
     usage = copies(new ReplicaCopy(2, "d", 450, 1000, 70), new ReplicaCopy(3, "e", 450, 1000, 70));
 

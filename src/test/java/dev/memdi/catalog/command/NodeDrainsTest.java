@@ -39,13 +39,13 @@ class NodeDrainsTest {
       };
 
   private final OneShardRouter router = new OneShardRouter();
-  private final RepeatedCommands orders = new RepeatedCommands();
+  private final RepeatedCommands repeats = new RepeatedCommands();
   private final NodeDrains drains =
       new NodeDrains(
           () -> CompletableFuture.completedFuture(cluster()),
           CatalogClients.of(router, CatalogClients.AHEAD, Duration.ofMinutes(1)),
           FIVE,
-          orders);
+          repeats);
 
   private Outcome submit(Operation operation) {
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
@@ -72,7 +72,7 @@ class NodeDrainsTest {
   }
 
   @Test
-  void theAnswerHasWhatTheBalancerSaysAfterTheOrder() {
+  void theAnswerHasWhatTheBalancerSaysAfterTheCommand() {
     write("node/a", "state=in\nzone=east\n");
     write("balancer", "obstacles=of before\n");
 
@@ -97,31 +97,31 @@ class NodeDrainsTest {
   }
 
   @Test
-  void anOrderIsTakenBack() {
+  void aCommandIsCancelled() {
     write("node/b", "state=in\n");
-    assertThat(result(drains.takeBack("b"))).isEqualTo(new Verdict.NotFound("b is not draining"));
+    assertThat(result(drains.cancel("b"))).isEqualTo(new Verdict.NotFound("b is not draining"));
     result(drains.drain("b"));
 
-    assertThat(result(drains.takeBack("b"))).isInstanceOf(Verdict.Accepted.class);
+    assertThat(result(drains.cancel("b"))).isInstanceOf(Verdict.Accepted.class);
     assertThat(read("node/b")).isEqualTo("since=5\nstate=in\n");
   }
 
   @Test
-  void aRepeatedOrderIsRecordedOnce() {
+  void aRepeatedCommandIsRecordedOnce() {
     write("node/b", "state=in\n");
     result(drains.drain("b"));
-    assertThat(orders.take("drain-node", "b")).isTrue();
+    assertThat(repeats.take("drain-node", "b")).isTrue();
 
     result(drains.drain("b"));
-    assertThat(orders.take("drain-node", "b")).isFalse();
-    assertThat(orders.take("move-replica", "b")).as("other orders are new each time").isTrue();
+    assertThat(repeats.take("drain-node", "b")).isFalse();
+    assertThat(repeats.take("move-replica", "b")).as("other orders are new each time").isTrue();
   }
 
   @Test
-  void aRemovalIsTakenBackWhileTheNodeDrains() {
+  void aRemovalIsCancelledWhileTheNodeDrains() {
     write("node/b", "leaves=yes\nstate=draining\n");
 
-    assertThat(result(drains.takeBack("b"))).isInstanceOf(Verdict.Accepted.class);
+    assertThat(result(drains.cancel("b"))).isInstanceOf(Verdict.Accepted.class);
     assertThat(read("node/b")).isEqualTo("since=5\nstate=in\n");
   }
 
@@ -129,7 +129,7 @@ class NodeDrainsTest {
   void aNodeThatIsLeavingIsNotKept() {
     write("node/c", "leaves=yes\nstate=draining\ndrained=yes\n");
 
-    assertThat(result(drains.takeBack("c")))
+    assertThat(result(drains.cancel("c")))
         .isEqualTo(new Verdict.Impossible("c is leaving the cluster already"));
   }
 
@@ -140,7 +140,7 @@ class NodeDrainsTest {
     result(drains.drain("b"));
     assertThat(NodeEntries.isIn(CatalogEntry.parse(Bytes.utf8(read("node/b"))))).isFalse();
 
-    result(drains.takeBack("b"));
+    result(drains.cancel("b"));
     assertThat(read("node/b")).isEqualTo("since=5\nstate=restarting\n");
   }
 

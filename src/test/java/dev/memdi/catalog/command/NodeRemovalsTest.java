@@ -13,10 +13,10 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Status;
-import dev.memdi.catalog.entry.CatalogCopies;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.TestCatalogs;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import java.time.Duration;
@@ -37,7 +37,7 @@ class NodeRemovalsTest {
   private final Set<String> nodes = new TreeSet<>(Set.of("a", "b", "c"));
   private final Set<String> silent = new TreeSet<>();
   private final List<String> removedAtOnce = new ArrayList<>();
-  private final RepeatedCommands orders = new RepeatedCommands();
+  private final RepeatedCommands repeats = new RepeatedCommands();
   private Verdict answer = new Verdict.Accepted("1 of 1 shards still have a");
   private ClusterCatalog copy = new ClusterCatalog(1, new TreeMap<>());
 
@@ -115,13 +115,13 @@ class NodeRemovalsTest {
   }
 
   private Verdict remove() {
-    return order().join();
+    return command().join();
   }
 
-  private CompletableFuture<Verdict> order() {
+  private CompletableFuture<Verdict> command() {
     ClusterCatalog seen = copy.isKnown() ? CatalogClients.ahead(copy.entries()) : copy;
     return new NodeRemovals(
-            new Cluster(), CatalogClients.of(router, seen, timeout), new MachineClock(), orders)
+            new Cluster(), CatalogClients.of(router, seen, timeout), new MachineClock(), repeats)
         .remove("a")
         .toCompletableFuture();
   }
@@ -222,21 +222,21 @@ class NodeRemovalsTest {
   }
 
   @Test
-  void aRepeatedOrderTellsWhatCanNotMoveAndIsRecordedOnce() {
+  void aRepeatedCommandTellsWhatCanNotMoveAndIsRecordedOnce() {
     join("a", "b", "c", "d");
     remove();
-    assertThat(orders.take("remove-node", "a")).isTrue();
+    assertThat(repeats.take("remove-node", "a")).isTrue();
     String full = "shard 0 keeps its replica on a: no other node has enough room";
     TreeMap<Key, CatalogEntry> entries = new TreeMap<>();
     entries.put(
         Key.utf8(PlacementView.BALANCER),
         CatalogEntry.parse(
             Bytes.utf8("obstacles=" + full + ";shard 1 keeps its replica on b: x\n")));
-    copy = CatalogCopies.of(2, entries);
+    copy = TestCatalogs.of(2, entries);
 
     assertThat(remove())
         .isEqualTo(new Verdict.Accepted("1 of 1 shards still have a", List.of(full)));
-    assertThat(orders.take("remove-node", "a")).isFalse();
+    assertThat(repeats.take("remove-node", "a")).isFalse();
   }
 
   @Test
@@ -244,7 +244,7 @@ class NodeRemovalsTest {
     join("a", "b", "c", "d");
     router.refuseReads();
 
-    CompletableFuture<Verdict> verdict = order();
+    CompletableFuture<Verdict> verdict = command();
     assertThat(verdict).isNotDone();
     router.answerReads();
 

@@ -9,10 +9,10 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
-import dev.memdi.catalog.entry.CatalogCopies;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.TestCatalogs;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Orders to move replicas of shard 0, which is on the first three of four nodes. */
 class ReplicaMovesTest {
   private ClusterCatalog catalog =
-      CatalogCopies.of(
+      TestCatalogs.of(
           1,
           Stream.of("a", "b", "c", "d")
               .collect(
@@ -106,14 +106,14 @@ class ReplicaMovesTest {
   }
 
   @Test
-  void aMoveThatIsTakenBackLeavesTheReplicasWhereTheyAre() {
+  void aMoveThatIsCancelledLeavesTheReplicasWhereTheyAre() {
     accepted(move("b", "d"));
 
-    accepted(ReplicaMoves.takeBack(catalog, cluster, 0, 6));
+    accepted(ReplicaMoves.cancel(catalog, cluster, 0, 6));
 
     assertThat(catalog.assignments())
         .isEqualTo(Map.of(0, new Seats(new TreeSet<>(List.of("a", "b", "c")), "b")));
-    assertThat(ReplicaMoves.takeBack(catalog, cluster, 0, 6).verdict())
+    assertThat(ReplicaMoves.cancel(catalog, cluster, 0, 6).verdict())
         .isEqualTo(new Verdict.NotFound("shard 0 is not moving"));
   }
 

@@ -78,7 +78,7 @@ class NodeEntriesTest {
 
   /** Others get the replicas of a node that died sooner than those of one that was stopped. */
   @Test
-  void aNodeThatIsAwayWhenItsDrainIsTakenBackIsWhatItWasBefore() {
+  void aNodeThatIsAwayWhenItsDrainIsCancelledIsWhatItWasBefore() {
     CatalogEntry in = NodeEntries.joined(CatalogEntry.EMPTY, FIRST, 1);
     CatalogEntry draining = NodeEntries.draining(in, 2);
 

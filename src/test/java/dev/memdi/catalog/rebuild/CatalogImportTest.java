@@ -42,7 +42,7 @@ class CatalogImportTest {
     return new ClusterCatalog(1, entries);
   }
 
-  private static ClusterCatalog copy(int settings) {
+  private static ClusterCatalog cached(int settings) {
     TreeMap<Key, ClusterCatalog.Stored> entries = new TreeMap<>();
     CatalogEntry value = CatalogEntry.EMPTY.with("value", "x".repeat(1_000));
     for (int i = 0; i < settings; i++) {
@@ -58,7 +58,7 @@ class CatalogImportTest {
 
   @Test
   void itCanBeUsedOnlyWhenAllElseIsWritten() {
-    List<Operation.Write> writes = CatalogImport.writes(copy(200), GENERATION, "a/2", 1);
+    List<Operation.Write> writes = CatalogImport.writes(cached(200), GENERATION, "a/2", 1);
     assertThat(writes).hasSizeGreaterThan(3);
 
     List<Operation.Write> cutShort = new ArrayList<>(writes);
@@ -95,7 +95,7 @@ class CatalogImportTest {
 
   /** It may have been taken back after the copy was made, and a removed node can't return. */
   @Test
-  void noNodeIsRemovedByAnOrderBeforeTheRebuild() {
+  void noNodeIsRemovedByACommandBeforeTheRebuild() {
     CatalogEntry in = NodeEntries.joined(CatalogEntry.EMPTY, new NodeId("d", 7), 1_000);
     CatalogEntry removed = NodeEntries.drained(NodeEntries.leaving(in, 2_000));
     CatalogEntry drained = NodeEntries.drained(NodeEntries.draining(in, 2_000));
@@ -125,7 +125,7 @@ class CatalogImportTest {
   }
 
   @Test
-  void withoutAnyCopyTheNewCatalogIsEmpty() {
+  void withoutAnyCacheTheNewCatalogIsEmpty() {
     ClusterCatalog rebuilt =
         written(CatalogImport.writes(ClusterCatalog.NONE, GENERATION, "a/2", 1));
     assertThat(rebuilt.entries())

@@ -30,13 +30,13 @@ class GenerationAnswersTest {
   @Test
   void silentNodesGetAMomentOnlyIfAMajorityHasAnswered() {
     GenerationAnswers five = in("a", "b", "c", "d", "e").with(id("b"), MINE);
-    assertThat(five.patience(MINE)).contains(Duration.ofSeconds(5));
+    assertThat(five.maxWait(MINE)).contains(Duration.ofSeconds(5));
 
     GenerationAnswers majority = five.with(id("c"), MINE);
-    assertThat(majority.patience(MINE)).contains(Duration.ofSeconds(1));
+    assertThat(majority.maxWait(MINE)).contains(Duration.ofSeconds(1));
 
     GenerationAnswers all = majority.with(id("d"), 0).with(id("e"), MINE);
-    assertThat(all.patience(MINE)).contains(Duration.ZERO);
+    assertThat(all.maxWait(MINE)).contains(Duration.ZERO);
   }
 
   @Test
@@ -50,21 +50,24 @@ class GenerationAnswersTest {
                 node("c", false),
                 node("d", false),
                 node("e", false)));
-    assertThat(answers.in(split).patience(MINE)).contains(Duration.ZERO);
-    assertThat(answers.in(split).in(answers.view()).patience(MINE))
+    assertThat(answers.in(split).maxWait(MINE)).contains(Duration.ZERO);
+    assertThat(answers.in(split).in(answers.view()).maxWait(MINE))
         .as("the answer of a node that was away since is forgotten")
         .contains(Duration.ofSeconds(5));
   }
 
   @Test
   void noNodeTakesPartWhileAnotherKnowsALaterGenerationOrBeforeItSeesTheCluster() {
-    assertThat(in("a", "b", "c").with(id("b"), MINE + 1).patience(MINE)).isEmpty();
-    assertThat(GenerationAnswers.none(id("a")).patience(MINE)).isEmpty();
-    assertThat(in("a").patience(MINE)).contains(Duration.ZERO);
+    assertThat(in("a", "b", "c").with(id("b"), MINE + 1).maxWait(MINE)).isEmpty();
+    assertThat(GenerationAnswers.none(id("a")).maxWait(MINE)).isEmpty();
+    assertThat(in("a").maxWait(MINE)).contains(Duration.ZERO);
   }
 
-  private static List<String> asked(GenerationAnswers answers, boolean takesPart, int copied) {
-    return answers.toAsk(MINE, takesPart, copied).stream().map(node -> node.id().name()).toList();
+  private static List<String> asked(
+      GenerationAnswers answers, boolean takesPart, int cachedGeneration) {
+    return answers.toAsk(MINE, takesPart, cachedGeneration).stream()
+        .map(node -> node.id().name())
+        .toList();
   }
 
   @Test

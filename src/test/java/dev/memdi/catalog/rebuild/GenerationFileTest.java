@@ -33,7 +33,7 @@ class GenerationFileTest {
 
   /** When power fails before they have founded the catalog, only the notes know of them. */
   @Test
-  void foundersAreNotedUntilTheNodeIsInAClusterAgain() {
+  void initialVotersArePersistedUntilTheNodeIsInAClusterAgain() {
     MemoryFile file = new MemoryFile();
     new GenerationFile(Optional.of(file), PersistedGeneration.FIRST).moveTo(2, INITIAL_VOTERS);
 

@@ -40,11 +40,11 @@ class GenerationsSerializerTest {
     return List.of(
         new GenerationMessage.Ask(0, replyTo),
         new GenerationMessage.Prepare(NODE, Integer.MAX_VALUE, replyTo),
-        new GenerationMessage.Found(
+        new GenerationMessage.Bootstrap(
             NODE, 7, List.of(new CreatedKeyspace.InitialVoter(NODE, "n1:25521")), replyTo),
-        new GenerationMessage.ReadCopy(replyTo),
-        new GenerationMessage.Told(NODE, 7, 9, 7, 1L << 40),
-        new GenerationMessage.Copy(Bytes.utf8("catalog")));
+        new GenerationMessage.ReadCache(replyTo),
+        new GenerationMessage.State(NODE, 7, 9, 7, 1L << 40),
+        new GenerationMessage.Cache(Bytes.utf8("catalog")));
   }
 
   private static SerializerWithStringManifest serializer(GenerationMessage message) {
@@ -69,11 +69,11 @@ class GenerationsSerializerTest {
 
   @Test
   void theBytesAreAsEver() {
-    GenerationMessage told = new GenerationMessage.Told(NODE, 1, 2, 3, 4);
-    SerializerWithStringManifest serializer = serializer(told);
-    assertThat(HexFormat.of().formatHex(serializer.toBinary(told)))
+    GenerationMessage states = new GenerationMessage.State(NODE, 1, 2, 3, 4);
+    SerializerWithStringManifest serializer = serializer(states);
+    assertThat(HexFormat.of().formatHex(serializer.toBinary(states)))
         .isEqualTo("026e310000000000005f3a01020304");
-    assertThat(serializer.manifest(told)).isEqualTo("t1");
+    assertThat(serializer.manifest(states)).isEqualTo("t1");
     assertThat(serializer.identifier()).isEqualTo(4112);
     assertThatThrownBy(() -> serializer.fromBinary(new byte[0], "x9"))
         .isInstanceOf(NotSerializableException.class);

@@ -8,7 +8,7 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
-import dev.memdi.catalog.rebuild.GenerationMessage.Told;
+import dev.memdi.catalog.rebuild.GenerationMessage.State;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,8 +21,8 @@ class RebuildPlanTest {
     return new NodeId(node, 1);
   }
 
-  private static Told told(String node, int copied, long revision) {
-    return new Told(id(node), copied, 0, copied, revision);
+  private static State state(String node, int cachedGeneration, long revision) {
+    return new State(id(node), cachedGeneration, 0, cachedGeneration, revision);
   }
 
   private static ClusterView view(String... nodes) {
@@ -33,32 +33,32 @@ class RebuildPlanTest {
   }
 
   @Test
-  void theNewestCopyIsOfTheLatestGenerationAndThenOfTheHighestRevision() {
-    Told newest = told("c", 7, 20);
+  void theNewestCacheIsOfTheLatestGenerationAndThenOfTheHighestRevision() {
+    State newest = state("c", 7, 20);
     assertThat(
             RebuildPlan.of(
-                    List.of(told("a", 0, 500), told("b", 7, 19), newest, told("d", 7, 20)),
+                    List.of(state("a", 0, 500), state("b", 7, 19), newest, state("d", 7, 20)),
                     LONG_AGO)
                 .source())
         .isEqualTo(newest);
   }
 
   @Test
-  void itsGenerationIsLaterThanAnyAndThanThatOfAnEarlierOrder() {
-    Told promised = new Told(id("b"), 3, 9, 3, 1);
-    assertThat(RebuildPlan.of(List.of(told("a", 7, 1), promised), LONG_AGO).generation())
+  void itsGenerationIsLaterThanAnyAndThanThatOfAnEarlierCommand() {
+    State promised = new State(id("b"), 3, 9, 3, 1);
+    assertThat(RebuildPlan.of(List.of(state("a", 7, 1), promised), LONG_AGO).generation())
         .isEqualTo(10);
 
     long millis = 1_800_000_000_000L;
-    int earlier = RebuildPlan.of(List.of(told("a", 0, 1)), millis).generation();
-    int later = RebuildPlan.of(List.of(told("b", 0, 1)), millis + 1_000).generation();
+    int earlier = RebuildPlan.of(List.of(state("a", 0, 1)), millis).generation();
+    int later = RebuildPlan.of(List.of(state("b", 0, 1)), millis + 1_000).generation();
     assertThat(later).isGreaterThan(earlier);
   }
 
   @Test
   void theKeyspaceOfARebuiltCatalogHasLeaders() {
     long millis = 1_800_000_000_000L;
-    int generation = RebuildPlan.of(List.of(told("a", 0, 1)), millis).generation();
+    int generation = RebuildPlan.of(List.of(state("a", 0, 1)), millis).generation();
     Keyspace rebuilt = Keyspaces.single(1, Durability.MEMORY).system(generation);
     assertThat(rebuilt.isLeaderless()).isFalse();
     assertThat(rebuilt.refuseMode(Consistency.LINEARIZABLE)).isEmpty();
@@ -67,7 +67,7 @@ class RebuildPlanTest {
   @Test
   void aMinorityCanNotRebuildIt() {
     ClusterView five = view("a", "b", "c", "d", "e");
-    List<Told> two = List.of(told("a", 0, 1), told("b", 0, 1));
+    List<State> two = List.of(state("a", 0, 1), state("b", 0, 1));
     assertThat(RebuildPlan.obstacle(five, two, 1).orElse("")).contains("silent: c, d, e");
     assertThat(RebuildPlan.obstacle(view("a", "b", "c"), two, 3).orElse(""))
         .contains("3 nodes have to answer");

@@ -96,27 +96,27 @@ enum ArrangedPlacement {
     world.changeBalancer();
     world.run(60);
     int shard = world.decisions.getFirst().shard();
-    world.kill(world.decisions.getFirst().after().seats().getLast());
+    world.kill(world.decisions.getFirst().after().nodes().getLast());
     world.run(600);
-    new Order(world).move(shard, world.seats(shard).getFirst(), node(0));
+    new OperatorMove(world).move(shard, world.assigned(shard).getFirst(), node(0));
     world.run(600);
     world.runToRest();
   }),
 
-  A_SECOND_ORDER_REPLACES_A_MOVE(bug -> {
+  A_SECOND_COMMAND_REPLACES_A_MOVE(bug -> {
     PlacementSimulation world = rested(cluster(1, bug, 6, 1, 12, GIB, true));
-    new Order(world).move(0, node(0), node(4));
+    new OperatorMove(world).move(0, node(0), node(4));
     world.run(5);
     world.kill(node(4));
-    new Order(world).move(0, node(4), node(5));
+    new OperatorMove(world).move(0, node(4), node(5));
     world.runToRest();
     FinalChecks.check(world);
   }),
 
   REPLICAS_ARE_MOVED_INTO_ONE_ZONE(bug -> {
     PlacementSimulation world = rested(cluster(1, bug, 6, 3, 2, GIB, true, 0.1));
-    new Order(world).move(0, node(1), node(3));
-    new Order(world).move(1, node(3), node(1));
+    new OperatorMove(world).move(0, node(1), node(3));
+    new OperatorMove(world).move(1, node(3), node(1));
     world.runToRest();
     FinalChecks.check(world);
   }),
@@ -135,10 +135,10 @@ enum ArrangedPlacement {
     FinalChecks.check(world);
   }),
 
-  A_NODE_DRAINS_WITH_SHARDS_THAT_HAVE_TOO_FEW_VOTERS_FOR_SEATS(bug -> {
+  A_NODE_DRAINS_WITH_SHARDS_THAT_HAVE_TOO_FEW_VOTERS_FOR_AN_ASSIGNMENT(bug -> {
     PlacementSimulation world = cluster(1, bug, 3, 1, 8, GIB, false);
     world.catalogShards.replaceAll(
-        (number, entry) -> new CatalogShard(number, 5, entry.onDisk(), entry.seats()));
+        (number, entry) -> new CatalogShard(number, 5, entry.onDisk(), entry.assignment()));
     rested(world);
     world.set(node(1), State.DRAINING);
     world.runToRest();
@@ -160,7 +160,7 @@ enum ArrangedPlacement {
     world.kill(node(1));
     world.run(120);
     world.catalogShards.values().stream()
-        .filter(shard -> shard.seats().lead().equals(node(0)))
+        .filter(shard -> shard.assignment().lead().equals(node(0)))
         .forEach(shard -> world.shards.get(shard.number()).load = 50_000);
     world.runToRest();
   }),

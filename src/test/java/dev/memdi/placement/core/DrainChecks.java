@@ -32,7 +32,7 @@ final class DrainChecks {
         && world.now - node.changedAt > SETTLED_MILLIS
         && world.catalogNodes.get(node.name).state() == State.IN
         && !shard.voters.contains(node.name)
-        && !world.seats(shard.number).contains(node.name)
+        && !world.assigned(shard.number).contains(node.name)
         && node.used() + 2 * shard.size < 0.5 * node.capacity.memory();
   }
 }

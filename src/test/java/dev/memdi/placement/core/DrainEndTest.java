@@ -43,11 +43,11 @@ class DrainEndTest extends PlannedCluster {
   }
 
   @Test
-  void removedNodeStaysWithTheOnlyCopy() {
+  void removedNodeStaysWithTheOnlyReplica() {
     leaving("a");
     node("b", "", State.DRAINED, NOW);
     shard(0, true, "a");
-    shards.put(0, new CatalogShard(0, 1, true, shards.get(0).seats()));
+    shards.put(0, new CatalogShard(0, 1, true, shards.get(0).assignment()));
 
     assertHolds(next(), Cause.BLOCKED);
   }

@@ -20,19 +20,19 @@ final class FinalChecks {
             .limit(20)
             .toList();
     for (ModelShard shard : world.shards.values()) {
-      List<String> seats = world.seats(shard.number);
-      for (String seat : seats.isEmpty() ? shard.voters : seats) {
-        State state = world.catalogNodes.get(seat).state();
-        boolean leaving = state.givesSeatsAway();
+      List<String> assigned = world.assigned(shard.number);
+      for (String assignee : assigned.isEmpty() ? shard.voters : assigned) {
+        State state = world.catalogNodes.get(assignee).state();
+        boolean leaving = state.givesReplicasAway();
         boolean explained =
             hold.obstacles().stream()
-                .anyMatch(o -> o.shard() == shard.number && o.node().equals(seat));
+                .anyMatch(o -> o.shard() == shard.number && o.node().equals(assignee));
         PlacementCheck.A_DRAIN_ENDS_OR_GIVES_ITS_REASONS.that(
-            !leaving || explained, "shard %d is still on %s: %s", shard.number, seat, hold);
+            !leaving || explained, "shard %d is still on %s: %s", shard.number, assignee, hold);
       }
       // A receiver that died leaves the move open if no other node can take the seat.
       boolean carriedOut =
-          seats.isEmpty() || (shard.learner.isEmpty() && seats.containsAll(shard.voters));
+          assigned.isEmpty() || (shard.learner.isEmpty() && assigned.containsAll(shard.voters));
       PlacementCheck.EACH_MOVE_ENDS.that(
           carriedOut || hold.obstacles().stream().anyMatch(o -> o.shard() == shard.number),
           "shard %d has the voters %s and the learner %s: %s",
@@ -49,23 +49,25 @@ final class FinalChecks {
 
   /** Whether nothing keeps the balancer from moving a shard. */
   private static boolean maySpread(PlacementSimulation world, ModelShard shard) {
-    boolean waits = world.catalogShards.get(shard.number).seats().why() == Reason.STALLED;
-    return !waits && world.seats(shard.number).stream().allMatch(seat -> isIn(world, seat));
+    boolean waits = world.catalogShards.get(shard.number).assignment().why() == Reason.STALLED;
+    return !waits
+        && world.assigned(shard.number).stream().allMatch(assignee -> isIn(world, assignee));
   }
 
   /** No zone has a majority of a shard's seats while a node that has room could change that. */
   private static void isSpread(
       PlacementSimulation world, ModelShard shard, List<ModelNode> emptiest, Hold hold) {
-    List<String> seats = world.seats(shard.number);
+    List<String> assigned = world.assigned(shard.number);
     Map<String, Long> zones =
-        seats.stream()
-            .collect(Collectors.groupingBy(seat -> zone(world, seat), Collectors.counting()));
+        assigned.stream()
+            .collect(
+                Collectors.groupingBy(assignee -> zone(world, assignee), Collectors.counting()));
     long most = zones.values().stream().mapToLong(Long::longValue).max().orElse(0);
     for (ModelNode node : emptiest) {
       boolean helps = zones.getOrDefault(zone(world, node.name), 0L) + 1 < most;
-      boolean canTake = isIn(world, node.name) && !seats.contains(node.name);
+      boolean canTake = isIn(world, node.name) && !assigned.contains(node.name);
       PlacementCheck.NO_ZONE_HAS_A_MAJORITY_AT_REST.that(
-          2 * most <= seats.size() || !helps || !canTake || fill(node, shard.size) > 0.75,
+          2 * most <= assigned.size() || !helps || !canTake || fill(node, shard.size) > 0.75,
           "shard %d has %s, and could go to %s: %s",
           shard.number,
           zones,
@@ -80,12 +82,12 @@ final class FinalChecks {
    */
   private static void isBalanced(
       PlacementSimulation world, ModelShard shard, List<ModelNode> emptiest, Hold hold) {
-    List<String> seats = world.seats(shard.number);
-    for (String giver : seats) {
+    List<String> assigned = world.assigned(shard.number);
+    for (String giver : assigned) {
       double before = fill(world.nodes.get(giver), 0);
       for (ModelNode receiver : emptiest) {
         boolean sameZone = zone(world, giver).equals(zone(world, receiver.name));
-        if (!seats.contains(receiver.name) && isIn(world, receiver.name) && sameZone) {
+        if (!assigned.contains(receiver.name) && isIn(world, receiver.name) && sameZone) {
           double after = fill(receiver, shard.size + (40L << 20));
           PlacementCheck.EACH_RUN_ENDS_BALANCED.that(
               before - after < 0.06 * before || after > 0.75,

@@ -3,7 +3,7 @@ package dev.memdi.placement.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.placement.core.Decision.Cause;
-import dev.memdi.placement.core.Decision.NewSeats;
+import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class LeaderBalanceTest extends PlannedCluster {
   void theNodeThatMostRequestsComeThroughLeads() {
     requests(1, 1_000, "c", 67);
 
-    NewSeats change = (NewSeats) next();
+    Reassign change = (Reassign) next();
 
     assertThat(change.after().why().isOfLeader()).isTrue();
     assertThat(change.shard()).isEqualTo(1);
@@ -42,14 +42,14 @@ class LeaderBalanceTest extends PlannedCluster {
   }
 
   @Test
-  void nobodyFollowsLessThanTwoThirds() {
+  void noLeaderFollowsLessThanTwoThirds() {
     requests(1, 1_000, "c", 66);
 
     assertHolds(next(), Cause.BALANCED);
   }
 
   @Test
-  void nobodyFollowsAFewRequests() {
+  void noLeaderFollowsAFewRequests() {
     for (int i = 0; i < 3; i++) {
       requests(i, 9, "c", 100);
     }
@@ -62,7 +62,7 @@ class LeaderBalanceTest extends PlannedCluster {
     for (int i = 0; i < 3; i++) {
       requests(i, 1_000, "c", 100);
     }
-    NewSeats first = (NewSeats) next();
+    Reassign first = (Reassign) next();
     shards.put(first.shard(), new CatalogShard(first.shard(), 3, true, first.after()));
 
     assertThat(first.after().lead()).isEqualTo("c");
@@ -72,12 +72,12 @@ class LeaderBalanceTest extends PlannedCluster {
   /** Clients that know the leaders ask them, wherever they are. */
   @Test
   void requestsThatFollowLeadersHoldNone() {
-    shards.put(1, new CatalogShard(1, 3, true, shards.get(0).seats())); // a leads two
+    shards.put(1, new CatalogShard(1, 3, true, shards.get(0).assignment())); // a leads two
     requests(0, 1_000, "a", 100);
     requests(1, 1_000, "a", 100);
     requests(2, 1_000, "c", 100);
 
-    NewSeats change = (NewSeats) next();
+    Reassign change = (Reassign) next();
 
     assertThat(change.after().lead()).isEqualTo("b");
     assertThat(change.after().why()).isEqualTo(Reason.LEADERS);
@@ -88,7 +88,7 @@ class LeaderBalanceTest extends PlannedCluster {
     silence("a", 60);
     requests(0, 1_000, "b", 100); // which was elected
 
-    assertThat(next()).isNotInstanceOf(NewSeats.class);
+    assertThat(next()).isNotInstanceOf(Reassign.class);
   }
 
   @Test
@@ -96,15 +96,15 @@ class LeaderBalanceTest extends PlannedCluster {
     for (int i = 0; i < 3; i++) {
       requests(i, i == 0 ? 0 : 1_000, "", 0);
     }
-    shards.put(1, new CatalogShard(1, 3, true, shards.get(2).seats())); // c leads two
+    shards.put(1, new CatalogShard(1, 3, true, shards.get(2).assignment())); // c leads two
     assertHolds(next(), Cause.BALANCED);
 
     requests(1, 1_000, "a", 0);
-    assertThat(next()).isInstanceOf(NewSeats.class);
+    assertThat(next()).isInstanceOf(Reassign.class);
   }
 
   @Test
-  void nobodyFollowsIfBalancingIsOff() {
+  void noLeaderFollowsIfBalancingIsOff() {
     settings =
         new PlacementSettings(
             settings.replaceInMemoryAfter(),

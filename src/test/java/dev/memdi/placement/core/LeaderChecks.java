@@ -23,7 +23,7 @@ final class LeaderChecks {
     for (ModelShard shard : world.shards.values()) {
       String leader = shard.leader.orElseThrow();
       double own = load(shard) / mean;
-      for (String other : world.seats(shard.number)) {
+      for (String other : world.assigned(shard.number)) {
         double more = loads.get(leader) - loads.get(other) - own;
         PlacementCheck.NO_NODE_LEADS_TOO_MUCH.that(
             more < 1.75, "shard %d stays on %s: %s", shard.number, leader, loads);

@@ -1,6 +1,6 @@
 package dev.memdi.placement.core;
 
-import dev.memdi.placement.core.Decision.NewSeats;
+import dev.memdi.placement.core.Decision.Reassign;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,10 +9,10 @@ final class ModelBalancer {
   private final PlacementSimulation simulation;
   private PlacementReports reports;
 
-  private Optional<NewSeats> lastChange = Optional.empty();
+  private Optional<Reassign> lastChange = Optional.empty();
 
   /** What it has decided and not written yet when it is deposed, and when that arrives. */
-  private Optional<NewSeats> lateChange = Optional.empty();
+  private Optional<Reassign> lateChange = Optional.empty();
 
   private long lateAt;
 
@@ -37,7 +37,7 @@ final class ModelBalancer {
 
   void act() {
     last = plan();
-    if (last instanceof NewSeats change) {
+    if (last instanceof Reassign change) {
       lastChange = Optional.of(change);
       simulation.write(change);
     } else if (last instanceof Decision.Drained drained) {
@@ -47,7 +47,7 @@ final class ModelBalancer {
 
   /** Another node is the balancer now, and this one does not know it yet. */
   void depose(int delaySeconds) {
-    lateChange = plan() instanceof NewSeats change ? Optional.of(change) : Optional.empty();
+    lateChange = plan() instanceof Reassign change ? Optional.of(change) : Optional.empty();
     lateAt = simulation.now + 1_000L * delaySeconds;
   }
 

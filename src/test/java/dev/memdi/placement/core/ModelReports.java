@@ -46,7 +46,8 @@ final class ModelReports {
     List<ShardReport> leads = new ArrayList<>();
     for (int shard : node.leads) {
       double noisy = node.exaggerates * (1 + noise * (2 * world.random.nextDouble() - 1));
-      leads.add(world.shards.get(shard).report(world.nodes, world.seats(shard), noisy, world.now));
+      leads.add(
+          world.shards.get(shard).report(world.nodes, world.assigned(shard), noisy, world.now));
     }
     long at = world.now + 1_000L * world.random.nextInt(delay);
     onTheWay

@@ -73,26 +73,26 @@ final class ModelShard {
   }
 
   /** Takes the next step towards the seats; returns whether there was one. */
-  boolean step(Map<String, ModelNode> nodes, List<String> seats, PlacementBug bug, long now) {
+  boolean step(Map<String, ModelNode> nodes, List<String> assigned, PlacementBug bug, long now) {
     for (String voter : voters) {
       if (blank.contains(voter) && nodes.get(voter).alive && canGoOnWithout(nodes, voter)) {
         return remove(nodes, voter, now);
       }
     }
     if (learner.isPresent()) {
-      if (bug.dismissesLearners() && !seats.contains(learner.get())) {
+      if (bug.dismissesLearners() && !assigned.contains(learner.get())) {
         nodes.get(learner.get()).held.remove(number);
         learner = Optional.empty();
         return true;
       }
     } else {
-      for (String seat : seats) {
-        ModelNode node = nodes.get(seat);
-        if (!voters.contains(seat) && node.alive) {
+      for (String assignee : assigned) {
+        ModelNode node = nodes.get(assignee);
+        if (!voters.contains(assignee) && node.alive) {
           if (node.held.remove(number) != null) {
             return true; // it had an old replica, and has to be blank first
           }
-          learner = Optional.of(seat);
+          learner = Optional.of(assignee);
           copied = 0;
           gainedAt = now;
           return true;
@@ -102,8 +102,8 @@ final class ModelShard {
     boolean caughtUp = learner.isPresent() && copied >= size && nodes.get(learner.get()).alive;
     for (String voter : voters) {
       boolean dead = !isLiving(nodes, voter);
-      boolean replaced = caughtUp || voters.size() > seats.size() || !bug.removesLast();
-      if (!seats.contains(voter) && dead && replaced && canGoOnWithout(nodes, voter)) {
+      boolean replaced = caughtUp || voters.size() > assigned.size() || !bug.removesLast();
+      if (!assigned.contains(voter) && dead && replaced && canGoOnWithout(nodes, voter)) {
         return remove(nodes, voter, now);
       }
     }
@@ -112,9 +112,9 @@ final class ModelShard {
       learner = Optional.empty();
       return true;
     }
-    boolean complete = seats.stream().allMatch(s -> voters.contains(s) && isLiving(nodes, s));
+    boolean complete = assigned.stream().allMatch(s -> voters.contains(s) && isLiving(nodes, s));
     for (String voter : voters) {
-      if (!seats.contains(voter) && (complete || !bug.removesLast())) {
+      if (!assigned.contains(voter) && (complete || !bug.removesLast())) {
         return remove(nodes, voter, now);
       }
     }
@@ -127,7 +127,7 @@ final class ModelShard {
     voters.remove(voter);
     blank.remove(voter);
     long after = living(nodes);
-    PlacementCheck.A_MOVE_NEVER_COSTS_A_LIVING_COPY.that(
+    PlacementCheck.A_MOVE_NEVER_COSTS_A_LIVING_REPLICA.that(
         after >= Math.min(before, copies),
         "shard %d has %d of %d copies without %s, and had %d",
         number,
@@ -145,7 +145,7 @@ final class ModelShard {
 
   /** What its leader reports. */
   ShardReport report(
-      Map<String, ModelNode> nodes, List<String> seats, double exaggeration, long now) {
+      Map<String, ModelNode> nodes, List<String> assigned, double exaggeration, long now) {
     List<String> answering = new ArrayList<>();
     for (String voter : voters) {
       if (isLiving(nodes, voter)) {
@@ -160,7 +160,7 @@ final class ModelShard {
         (long) (load * exaggeration),
         voters,
         answering,
-        voters.containsAll(seats) ? 0 : now - gainedAt,
+        voters.containsAll(assigned) ? 0 : now - gainedAt,
         new RequestOrigin(edge.isEmpty() ? leader.orElseThrow() : edge, percent));
   }
 }

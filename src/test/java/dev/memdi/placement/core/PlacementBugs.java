@@ -10,7 +10,7 @@ final class PlacementBugs {
           "does not count moves under way",
           new PlacementRules() {
             @Override
-            public List<String> holders(ShardAssignment seats, List<String> voters) {
+            public List<String> holders(ShardAssignment assigned, List<String> voters) {
               return voters;
             }
 
@@ -45,12 +45,12 @@ final class PlacementBugs {
             }
           });
 
-  static final PlacementBug GIVES_UP_DEAD_SEATS =
+  static final PlacementBug GIVES_UP_DEAD_REPLICAS =
       PlacementBug.of(
           "takes out dead voters one by one until the last decides alone",
           new PlacementRules() {
             @Override
-            public boolean keepsSeatWithoutSuccessor() {
+            public boolean staysAssignedWithoutSuccessor() {
               return false;
             }
           });
@@ -75,8 +75,8 @@ final class PlacementBugs {
           "takes a node that returns for empty",
           new PlacementRules() {
             @Override
-            public Space occupied(Space seated, Space reported, Space arriving) {
-              return seated;
+            public Space occupied(Space assignedSpace, Space reported, Space arriving) {
+              return assignedSpace;
             }
           });
 
@@ -146,7 +146,7 @@ final class PlacementBugs {
             }
           });
 
-  static final PlacementBug TAKES_BACK_LEADERS =
+  static final PlacementBug REVERTS_LEADERS =
       PlacementBug.of(
           "takes back leaders that have followed requests",
           new PlacementRules() {
@@ -183,7 +183,7 @@ final class PlacementBugs {
         COUNTS_NO_MOVES,
         SWAPS_FULL_AND_EMPTY,
         KNOWS_ONLY_PERCENT,
-        GIVES_UP_DEAD_SEATS,
+        GIVES_UP_DEAD_REPLICAS,
         PLANS_BLIND,
         TAKES_RETURNED_FOR_EMPTY,
         REMOVES_FIRST,
@@ -194,7 +194,7 @@ final class PlacementBugs {
         SAYS_NOTHING,
         FORGETS_ZONES,
         PREFERS_THE_DEAD,
-        TAKES_BACK_LEADERS,
+        REVERTS_LEADERS,
         LETS_GO_AT_ONCE,
         NEVER_LETS_GO);
   }

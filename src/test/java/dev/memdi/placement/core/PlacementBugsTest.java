@@ -44,9 +44,9 @@ class PlacementBugsTest {
             ArrangedPlacement.THERE_IS_NEXT_TO_NO_DATA,
             PlacementCheck.WHAT_IS_AT_REST_STAYS_AT_REST),
         new Caught(
-            PlacementBugs.GIVES_UP_DEAD_SEATS,
+            PlacementBugs.GIVES_UP_DEAD_REPLICAS,
             ArrangedPlacement.ONE_OF_THREE_NODES_DIES,
-            PlacementCheck.A_SHARD_KEEPS_ALL_ITS_SEATS),
+            PlacementCheck.A_SHARD_KEEPS_ALL_ITS_ASSIGNED_NODES),
         new Caught(
             PlacementBugs.PLANS_BLIND,
             ArrangedPlacement.THE_BALANCER_CHANGES_WHILE_REPORTS_ARE_LATE,
@@ -58,14 +58,14 @@ class PlacementBugsTest {
         new Caught(
             PlacementBugs.REMOVES_FIRST,
             ArrangedPlacement.A_FOURTH_NODE_JOINS,
-            PlacementCheck.A_MOVE_NEVER_COSTS_A_LIVING_COPY),
+            PlacementCheck.A_MOVE_NEVER_COSTS_A_LIVING_REPLICA),
         new Caught(
             PlacementBugs.OBEYS_THE_DEPOSED,
             ArrangedPlacement.A_DEPOSED_BALANCER_REPEATS_ITS_LAST_CHANGE,
             PlacementCheck.EACH_RUN_COMES_TO_REST),
         new Caught(
             PlacementBugs.KEEPS_OLD_LEARNERS,
-            ArrangedPlacement.A_SECOND_ORDER_REPLACES_A_MOVE,
+            ArrangedPlacement.A_SECOND_COMMAND_REPLACES_A_MOVE,
             PlacementCheck.EACH_MOVE_ENDS));
   }
 
@@ -92,7 +92,7 @@ class PlacementBugsTest {
             ArrangedPlacement.LOAD_CHANGES_WHILE_A_NODE_IS_DOWN,
             PlacementCheck.LEADERSHIP_GOES_TO_LIVING_NODES),
         new Caught(
-            PlacementBugs.TAKES_BACK_LEADERS,
+            PlacementBugs.REVERTS_LEADERS,
             ArrangedPlacement.ALL_REQUESTS_COME_THROUGH_ONE_NODE,
             PlacementCheck.EACH_RUN_COMES_TO_REST),
         new Caught(

@@ -39,7 +39,7 @@ final class PlacementFaults {
     heal();
     for (int i = 0; i < 5 && successions == 0; i++) {
       PlacementScenario.join(world, 1, zones);
-      new Order(world).give();
+      new OperatorMove(world).give();
       pass(600, 1);
     }
     PlacementCheck.THE_BALANCER_CHANGES_DURING_MOVES.that(
@@ -51,7 +51,8 @@ final class PlacementFaults {
    * would be tried again after an hour.
    */
   void changeBalancerAtRest() {
-    if (world.catalogShards.values().stream().anyMatch(s -> s.seats().why() == Reason.STALLED)) {
+    if (world.catalogShards.values().stream()
+        .anyMatch(s -> s.assignment().why() == Reason.STALLED)) {
       return;
     }
     int changes = world.decisions.size();
@@ -88,7 +89,7 @@ final class PlacementFaults {
       case 6 -> any().ifPresent(n -> world.nodes.get(n).exaggerates = 4 * random.nextDouble());
       case 7 -> zoneFails();
       case 8 -> any().ifPresent(node -> world.nodes.get(node).takesNothing = true);
-      case 9 -> new Order(world).give();
+      case 9 -> new OperatorMove(world).give();
       case 10 -> requestsMove();
       default -> {
         if (world.shards.size() > 3) {

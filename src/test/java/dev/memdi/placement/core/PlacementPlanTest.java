@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.Cause;
 import dev.memdi.placement.core.Decision.Hold;
-import dev.memdi.placement.core.Decision.NewSeats;
+import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** When the balancer moves replicas and leaders, and when it holds. */
 class PlacementPlanTest extends PlannedCluster {
   @Test
-  void shardWithoutSeatsGetsThoseOfItsVoters() {
+  void shardWithoutAssignmentAdoptsItsVoters() {
     nodes("a", "b", "c");
     shard(0, true, "a", "b", "c");
     shards.put(0, new CatalogShard(0, 3, true, ShardAssignment.undecided(0)));
@@ -22,7 +22,7 @@ class PlacementPlanTest extends PlannedCluster {
   }
 
   @Test
-  void voterOnANodeThatIsGoneGetsNoSeat() {
+  void voterOnANodeThatIsGoneIsNotAssigned() {
     nodes("a", "b", "c", "d");
     shard(0, true, "a", "b", "c");
     shards.put(0, new CatalogShard(0, 3, true, ShardAssignment.undecided(0)));
@@ -50,10 +50,10 @@ class PlacementPlanTest extends PlannedCluster {
     node("d", "3", State.IN, 0);
     shard(0, true, "a", "b", "c");
 
-    NewSeats change = (NewSeats) next();
+    Reassign change = (Reassign) next();
 
     assertThat(change.after().why()).isEqualTo(Reason.ZONES);
-    assertThat(change.after().seats()).contains("c", "d");
+    assertThat(change.after().nodes()).contains("c", "d");
   }
 
   @Test
@@ -63,7 +63,7 @@ class PlacementPlanTest extends PlannedCluster {
       shard(i, true, "a", "b", "c");
     }
 
-    assertThat(((NewSeats) next()).after().why()).isEqualTo(Reason.FULL);
+    assertThat(((Reassign) next()).after().why()).isEqualTo(Reason.FULL);
   }
 
   @Test
@@ -97,7 +97,7 @@ class PlacementPlanTest extends PlannedCluster {
     }
     assertMove(next(), 0, Reason.SPACE, "b", "c", "d");
 
-    allSeatsChanged(Reason.SPACE, 599);
+    allAssignmentsChanged(Reason.SPACE, 599);
     assertHolds(next(), Cause.BALANCED);
   }
 
@@ -107,25 +107,25 @@ class PlacementPlanTest extends PlannedCluster {
     for (int i = 0; i < 4; i++) {
       shard(i, true, "a", "b", "c");
     }
-    allSeatsChanged(Reason.LEADERS, 1);
+    allAssignmentsChanged(Reason.LEADERS, 1);
 
     assertMove(next(), 0, Reason.SPACE, "b", "c", "d");
   }
 
-  private void allSeatsChanged(Reason why, long secondsAgo) {
+  private void allAssignmentsChanged(Reason why, long secondsAgo) {
     shards.replaceAll((number, shard) -> {
-      ShardAssignment seats = shard.seats();
+      ShardAssignment assigned = shard.assignment();
       long since = NOW - 1_000 * secondsAgo;
       return new CatalogShard(
           number,
           3,
           true,
-          new ShardAssignment(seats.seats(), seats.lead(), seats.was(), why, since));
+          new ShardAssignment(assigned.nodes(), assigned.lead(), assigned.was(), why, since));
     });
   }
 
   @Test
-  void nodeTakesNoSeatsInItsFirstHalfMinute() {
+  void nodeTakesNoReplicasInItsFirstHalfMinute() {
     nodes("a", "b", "c");
     node("d", "", State.IN, NOW - 29_000);
     for (int i = 0; i < 4; i++) {
@@ -181,7 +181,7 @@ class PlacementPlanTest extends PlannedCluster {
     assertThat(((Hold) decision).detail()).isEqualTo("2 of 6 nodes fell silent within a minute");
 
     node("d", "", State.REPLACED, NOW - 1_000_000);
-    assertThat(next()).as("an operator says that d is gone").isInstanceOf(NewSeats.class);
+    assertThat(next()).as("an operator says that d is gone").isInstanceOf(Reassign.class);
   }
 
   @Test
@@ -210,10 +210,10 @@ class PlacementPlanTest extends PlannedCluster {
       shard(i, true, "a", "b", "c");
     }
 
-    NewSeats change = (NewSeats) next();
+    Reassign change = (Reassign) next();
 
     assertThat(change.after().why().isOfLeader()).isTrue();
     assertThat(change.after().lead()).isNotEqualTo("a");
-    assertThat(change.after().seats()).isEqualTo(change.before().seats());
+    assertThat(change.after().nodes()).isEqualTo(change.before().nodes());
   }
 }

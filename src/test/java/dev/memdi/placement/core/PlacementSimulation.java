@@ -1,7 +1,7 @@
 package dev.memdi.placement.core;
 
 import dev.memdi.placement.core.CatalogNode.State;
-import dev.memdi.placement.core.Decision.NewSeats;
+import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ final class PlacementSimulation {
   final Map<Integer, ModelShard> shards = new TreeMap<>();
   final Map<String, CatalogNode> catalogNodes = new TreeMap<>();
   final Map<Integer, CatalogShard> catalogShards = new TreeMap<>();
-  final List<NewSeats> decisions = new ArrayList<>();
+  final List<Reassign> decisions = new ArrayList<>();
 
   final ModelReports reports = new ModelReports(this);
 
@@ -79,7 +79,7 @@ final class PlacementSimulation {
       String lead = shards.get(number).leader.orElseThrow();
       return new CatalogShard(
           number,
-          entry.copies(),
+          entry.replicas(),
           entry.onDisk(),
           new ShardAssignment(voters, lead, List.of(), Reason.ADOPTED, 0));
     });
@@ -121,7 +121,7 @@ final class PlacementSimulation {
     node.hasLeftovers = true;
     node.changedAt = now;
     CatalogNode entry = catalogNodes.get(name);
-    if (!entry.state().givesSeatsAway() || entry.state() == State.REPLACED) {
+    if (!entry.state().givesReplicasAway() || entry.state() == State.REPLACED) {
       set(name, State.IN);
     }
     shards.values().forEach(this::wake);
@@ -165,8 +165,8 @@ final class PlacementSimulation {
     busy.put(shard.number, shard);
   }
 
-  List<String> seats(int shard) {
-    return catalogShards.get(shard).seats().seats();
+  List<String> assigned(int shard) {
+    return catalogShards.get(shard).assignment().nodes();
   }
 
   PlacementCatalog catalog() {
@@ -209,7 +209,8 @@ final class PlacementSimulation {
 
   /** Whether a shard has not carried out yet what the catalog says. */
   boolean isMoving() {
-    return busy.values().stream().anyMatch(shard -> !shard.voters.containsAll(seats(shard.number)));
+    return busy.values().stream()
+        .anyMatch(shard -> !shard.voters.containsAll(assigned(shard.number)));
   }
 
   /** Runs until nothing has changed for longer than a shard rests; returns how long it took. */
@@ -226,16 +227,16 @@ final class PlacementSimulation {
   }
 
   private void step(ModelShard shard) {
-    ShardAssignment placement = catalogShards.get(shard.number).seats();
+    ShardAssignment placement = catalogShards.get(shard.number).assignment();
     shard.elect(nodes, placement.lead());
-    List<String> seats = placement.seats();
+    List<String> assigned = placement.nodes();
     boolean stepped =
-        shard.leader.isPresent() && !seats.isEmpty() && shard.step(nodes, seats, bug, now);
+        shard.leader.isPresent() && !assigned.isEmpty() && shard.step(nodes, assigned, bug, now);
     boolean whole =
-        shard.learner.isEmpty() && shard.voters.size() == seats.size() && shard.blank.isEmpty();
+        shard.learner.isEmpty() && shard.voters.size() == assigned.size() && shard.blank.isEmpty();
     if (stepped) {
       changedAt = now;
-    } else if (whole && shard.voters.containsAll(seats)) {
+    } else if (whole && shard.voters.containsAll(assigned)) {
       busy.remove(shard.number);
     }
   }
@@ -275,16 +276,16 @@ final class PlacementSimulation {
   }
 
   /** The catalog takes a change if the seats are still those that the balancer read. */
-  void write(NewSeats change) {
+  void write(Reassign change) {
     CatalogShard entry = catalogShards.get(change.shard());
-    if (entry == null || (bug.conditionalWrites() && !entry.seats().equals(change.before()))) {
+    if (entry == null || (bug.conditionalWrites() && !entry.assignment().equals(change.before()))) {
       return;
     }
-    SeatChecks.check(this, entry, change);
+    AssignmentChecks.check(this, entry, change);
     ModelShard shard = shards.get(change.shard());
     catalogShards.put(
         change.shard(),
-        new CatalogShard(entry.number(), entry.copies(), entry.onDisk(), change.after()));
+        new CatalogShard(entry.number(), entry.replicas(), entry.onDisk(), change.after()));
     shard.gainedAt = now;
     changedAt = now;
     if (change.after().why() != Reason.ADOPTED) {

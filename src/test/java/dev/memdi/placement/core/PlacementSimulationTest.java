@@ -20,7 +20,7 @@ class PlacementSimulationTest {
   /** The least that can be copied is what the new nodes hold in the end. */
   @ParameterizedTest(name = "{0} to {1} nodes with {2} shards")
   @CsvSource({"3, 4, 8, 1.1", "3, 5, 8, 1.1", "9, 10, 64, 1.1"})
-  void newNodesFillWithoutNeedlessCopies(int from, int to, int shards, double most) {
+  void newNodesFillWithoutNeedlessMoves(int from, int to, int shards, double most) {
     for (long seed = FIRST; seed < FIRST + 5; seed++) {
       PlacementSimulation world =
           PlacementScenario.cluster(
@@ -96,7 +96,7 @@ class PlacementSimulationTest {
   }
 
   private static void print(
-      PlacementSimulation world, String what, long seconds, double leastCopies) {
+      PlacementSimulation world, String what, long seconds, double leastReplicas) {
     if (Boolean.getBoolean("placement.print")) {
       System.out.printf(
           Locale.ROOT,
@@ -104,7 +104,7 @@ class PlacementSimulationTest {
           what,
           world.decisions.stream().filter(change -> !change.after().why().isOfLeader()).count(),
           copies(world),
-          leastCopies,
+          leastReplicas,
           seconds,
           FinalChecks.spread(world));
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.Cause;
 import dev.memdi.placement.core.Decision.Hold;
-import dev.memdi.placement.core.Decision.NewSeats;
+import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,10 +37,10 @@ class PlannedCluster {
     nodes.put(name, new CatalogNode(name, zone, new Space(10 * SIZE, 0), state, since, 0));
   }
 
-  void shard(int number, boolean onDisk, String... seats) {
-    List<String> names = List.of(seats);
+  void shard(int number, boolean onDisk, String... assigned) {
+    List<String> names = List.of(assigned);
     ShardAssignment placement =
-        new ShardAssignment(names, seats[number % 3], names, Reason.SPACE, 0);
+        new ShardAssignment(names, assigned[number % 3], names, Reason.SPACE, 0);
     shards.put(number, new CatalogShard(number, 3, onDisk, placement));
     tell(number, names, 0);
   }
@@ -79,7 +79,7 @@ class PlannedCluster {
 
   /** The one that the catalog names, if it answers. */
   private String leaderOf(ShardReport report) {
-    String lead = shards.get(report.shard()).seats().lead();
+    String lead = shards.get(report.shard()).assignment().lead();
     List<String> answering = report.answering();
     return answering.isEmpty() || answering.contains(lead) ? lead : answering.getFirst();
   }
@@ -94,10 +94,10 @@ class PlannedCluster {
     Situation situation = new Situation(PlacementRules.SOUND, catalog(), reports(), NOW);
     Situation undrained = new Situation(PlacementRules.SOUND, catalog(), reports(), NOW);
     return Stream.of(
-            Replacements.ofCopies(situation).obstacles(),
+            Replacements.ofMissing(situation).obstacles(),
             Replacements.ofDrains(situation).obstacles(),
-            FullNodeObstacles.ofZones(situation),
-            FullNodeObstacles.ofFullNodes(undrained))
+            BalanceObstacles.ofZones(situation),
+            BalanceObstacles.ofFullNodes(undrained))
         .flatMap(List::stream)
         .toList();
   }
@@ -106,12 +106,12 @@ class PlannedCluster {
     return PlacementPlan.next(catalog(), reports(), NOW);
   }
 
-  static void assertMove(Decision decision, int shard, Reason why, String... seats) {
-    assertThat(decision).isInstanceOf(NewSeats.class);
-    NewSeats change = (NewSeats) decision;
+  static void assertMove(Decision decision, int shard, Reason why, String... assigned) {
+    assertThat(decision).isInstanceOf(Reassign.class);
+    Reassign change = (Reassign) decision;
     assertThat(change.shard()).isEqualTo(shard);
     assertThat(change.after().why()).isEqualTo(why);
-    assertThat(change.after().seats()).containsExactly(seats);
+    assertThat(change.after().nodes()).containsExactly(assigned);
   }
 
   static void assertHolds(Decision decision, Cause cause) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.Cause;
-import dev.memdi.placement.core.Decision.NewSeats;
+import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -46,7 +46,7 @@ class ReplacementsTest extends PlannedCluster {
   }
 
   @Test
-  void restartingNodeKeepsItsSeatsForTwoMinutesInMemory() {
+  void restartingNodeStaysAssignedForTwoMinutesInMemory() {
     nodes("a", "b", "d");
     node("c", "", State.RESTARTING, NOW - 119_000);
     shard(0, false, "a", "b", "c");
@@ -103,7 +103,7 @@ class ReplacementsTest extends PlannedCluster {
   }
 
   @Test
-  void replacedNodeLosesItsSeatsAtOnce() {
+  void replacedNodeIsUnassignedAtOnce() {
     nodes("a", "b", "d");
     node("c", "", State.REPLACED, NOW);
     shard(0, true, "a", "b", "c");
@@ -113,7 +113,7 @@ class ReplacementsTest extends PlannedCluster {
   }
 
   @Test
-  void deadReceiverIsFollowedByTheNodeThatStillHasTheCopy() {
+  void deadReceiverIsFollowedByTheNodeThatStillHasTheReplica() {
     nodes("a", "b", "c", "d", "e");
     shard(0, false, "a", "b", "d");
     tell(0, List.of("a", "b", "c"), 60);
@@ -123,7 +123,7 @@ class ReplacementsTest extends PlannedCluster {
   }
 
   @Test
-  void moveThatGetsNoFurtherIsTakenBackAndNotTriedAgain() {
+  void moveThatGetsNoFurtherIsCancelledAndNotTriedAgain() {
     nodes("a", "b", "c", "d");
     shard(0, true, "a", "b", "d");
     tell(0, List.of("a", "b", "c"), 599);
@@ -133,9 +133,9 @@ class ReplacementsTest extends PlannedCluster {
     Decision back = next();
     assertMove(back, 0, Reason.STALLED, "a", "b", "c");
 
-    ShardAssignment after = ((NewSeats) back).after();
+    ShardAssignment after = ((Reassign) back).after();
     ShardAssignment longAgo =
-        new ShardAssignment(after.seats(), after.lead(), after.was(), after.why(), NOW - 3_599_000);
+        new ShardAssignment(after.nodes(), after.lead(), after.was(), after.why(), NOW - 3_599_000);
     shards.put(0, new CatalogShard(0, 3, true, longAgo));
     tell(0, List.of("a", "b", "c"), 0);
     assertHolds(next(), Cause.BALANCED);
@@ -145,7 +145,7 @@ class ReplacementsTest extends PlannedCluster {
   }
 
   @Test
-  void shardWithTheFewestCopiesComesFirst() {
+  void shardWithTheFewestReplicasComesFirst() {
     nodes("a", "b", "c", "d", "e", "f", "g", "h");
     shard(0, false, "a", "b", "c");
     shard(1, false, "c", "d", "e");
@@ -163,11 +163,11 @@ class ReplacementsTest extends PlannedCluster {
             0,
             RequestOrigin.UNKNOWN));
 
-    assertThat(((NewSeats) next()).shard()).isEqualTo(1);
+    assertThat(((Reassign) next()).shard()).isEqualTo(1);
   }
 
   @Test
-  void newSeatGoesToTheZoneWithoutAReplica() {
+  void newReplicaGoesToTheZoneWithoutAReplica() {
     node("a", "1", State.IN, 0);
     node("b", "2", State.IN, 0);
     node("c", "3", State.IN, 0);
@@ -210,7 +210,7 @@ class ReplacementsTest extends PlannedCluster {
   }
 
   @Test
-  void drainOfAShardWithTooFewVotersForSeatsIsExplained() {
+  void drainOfAShardWithTooFewVotersForAnAssignmentIsExplained() {
     nodes("b", "c");
     node("a", "", State.DRAINING, NOW);
     shard(0, true, "a", "b", "c");

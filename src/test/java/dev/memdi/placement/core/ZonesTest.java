@@ -31,9 +31,9 @@ class ZonesTest extends PlannedCluster {
   }
 
   private void changed(Reason why) {
-    ShardAssignment seats = shards.get(0).seats();
+    ShardAssignment assigned = shards.get(0).assignment();
     ShardAssignment after =
-        new ShardAssignment(seats.seats(), seats.lead(), List.of(), why, NOW - 1_000);
+        new ShardAssignment(assigned.nodes(), assigned.lead(), List.of(), why, NOW - 1_000);
     shards.put(0, new CatalogShard(0, 3, true, after));
   }
 

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds reasons to move nothing at all: too few reports, or too many silent nodes at once. */
-final class Alarm {
+final class HoldConditions {
   private static final long AT_ONCE_MILLIS = 60_000;
 
-  private Alarm() {}
+  private HoldConditions() {}
 
   static Optional<Decision> of(Situation situation, PlacementReports reports) {
     return unheard(situation, reports).or(() -> fallenSilent(situation));
@@ -37,7 +37,7 @@ final class Alarm {
   private static Optional<Decision> fallenSilent(Situation situation) {
     List<PlacedNode> holders =
         situation.nodes.values().stream()
-            .filter(node -> node.hasSeats() && node.node.state() != State.REPLACED)
+            .filter(node -> node.isAssigned() && node.node.state() != State.REPLACED)
             .toList();
     if (holders.stream().noneMatch(PlacedNode::isOverdue)) {
       return Optional.empty();

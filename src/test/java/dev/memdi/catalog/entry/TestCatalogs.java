@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Catalogs for the tests of other packages. */
-public final class CatalogCopies {
-  private CatalogCopies() {}
+public final class TestCatalogs {
+  private TestCatalogs() {}
 
   /** A catalog whose entries were all written at its last revision. */
   public static ClusterCatalog of(long epoch, Map<Key, CatalogEntry> entries) {

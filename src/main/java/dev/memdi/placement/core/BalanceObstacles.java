@@ -8,13 +8,13 @@ import java.util.List;
  * Explains why replicas can't be spread over zones, or can't leave a nearly full node. A move that
  * only has to wait, such as that of a shard that was just moved, is no obstacle.
  */
-final class FullNodeObstacles {
+final class BalanceObstacles {
   private final Situation situation;
 
   /** The nodes that can take a replica of some size. */
   private final List<PlacedNode> receivers;
 
-  private FullNodeObstacles(Situation situation) {
+  private BalanceObstacles(Situation situation) {
     this.situation = situation;
     this.receivers =
         situation.nodes.values().stream()
@@ -24,7 +24,7 @@ final class FullNodeObstacles {
 
   /** One obstacle for each node that stays nearly full because none of its replicas can move. */
   static List<Obstacle> ofFullNodes(Situation situation) {
-    FullNodeObstacles full = new FullNodeObstacles(situation);
+    BalanceObstacles full = new BalanceObstacles(situation);
     List<Obstacle> obstacles = new ArrayList<>();
     for (PlacedNode node : situation.nodes.values()) {
       if (node.isOpen() && node.fill() > SpaceBalance.NEARLY_FULL) {
@@ -36,7 +36,7 @@ final class FullNodeObstacles {
 
   private List<Obstacle> on(PlacedNode giver) {
     List<PlacedShard> shards =
-        situation.shards.stream().filter(shard -> shard.seats().contains(giver.name())).toList();
+        situation.shards.stream().filter(shard -> shard.assigned().contains(giver.name())).toList();
     if (shards.stream().anyMatch(shard -> hasOtherPlace(shard, giver))) {
       return List.of();
     }
@@ -51,7 +51,7 @@ final class FullNodeObstacles {
   }
 
   private static boolean canTake(PlacedShard shard, PlacedNode node) {
-    return !shard.seats().contains(node.name()) && node.hasRoomFor(shard.size());
+    return !shard.assigned().contains(node.name()) && node.hasRoomFor(shard.size());
   }
 
   private boolean isBadForZones(PlacedShard shard, PlacedNode giver, PlacedNode receiver) {
@@ -59,7 +59,9 @@ final class FullNodeObstacles {
     String to = receiver.node.zone();
     return !from.equals(to)
         && SpaceBalance.givesMajority(
-            shard, situation.inZone(from, shard.seats()) - 1, situation.inZone(to, shard.seats()));
+            shard,
+            situation.inZone(from, shard.assigned()) - 1,
+            situation.inZone(to, shard.assigned()));
   }
 
   private Cause cause(List<PlacedShard> shards) {
@@ -71,7 +73,7 @@ final class FullNodeObstacles {
 
   private boolean isOneWithout(PlacedShard shard) {
     return situation.nodes.values().stream()
-        .anyMatch(node -> node.isOpen() && !shard.seats().contains(node.name()));
+        .anyMatch(node -> node.isOpen() && !shard.assigned().contains(node.name()));
   }
 
   /** One obstacle for each shard whose replicas share a zone because no other zone has room. */
@@ -81,10 +83,10 @@ final class FullNodeObstacles {
       return obstacles;
     }
     for (PlacedShard shard : situation.shards) {
-      for (String seat : shard.seats()) {
-        PlacedNode giver = situation.nodes.get(seat);
+      for (String name : shard.assigned()) {
+        PlacedNode giver = situation.nodes.get(name);
         if (giver != null && isHeldUp(situation, shard, giver)) {
-          obstacles.addAll(situation.rules.reported(shard.number(), seat, Cause.ZONES_FULL));
+          obstacles.addAll(situation.rules.reported(shard.number(), name, Cause.ZONES_FULL));
           break;
         }
       }
@@ -94,7 +96,7 @@ final class FullNodeObstacles {
 
   /** Whether nodes in better zones could take the replica if one of them had room. */
   private static boolean isHeldUp(Situation situation, PlacedShard shard, PlacedNode giver) {
-    int besideGiver = situation.inZone(giver.node.zone(), shard.seats()) - 1;
+    int besideGiver = situation.inZone(giver.node.zone(), shard.assigned()) - 1;
     if (besideGiver == 0) {
       return false;
     }
@@ -102,8 +104,8 @@ final class FullNodeObstacles {
     for (PlacedNode node : situation.nodes.values()) {
       if (node.isOpen()
           && !node.node.zone().equals(giver.node.zone())
-          && situation.inZone(node.node.zone(), shard.seats()) < besideGiver
-          && !shard.seats().contains(node.name())) {
+          && situation.inZone(node.node.zone(), shard.assigned()) < besideGiver
+          && !shard.assigned().contains(node.name())) {
         if (node.hasRoomFor(shard.size())) {
           return false;
         }

@@ -1,18 +1,18 @@
 package dev.memdi.placement.core;
 
 import dev.memdi.placement.core.CatalogNode.State;
-import dev.memdi.placement.core.Decision.NewSeats;
+import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The checks of each change of seats that the catalog takes. */
-final class SeatChecks {
-  private SeatChecks() {}
+final class AssignmentChecks {
+  private AssignmentChecks() {}
 
-  static void check(PlacementSimulation world, CatalogShard entry, NewSeats change) {
-    List<String> before = entry.seats().seats();
-    List<String> after = change.after().seats();
+  static void check(PlacementSimulation world, CatalogShard entry, Reassign change) {
+    List<String> before = entry.assignment().nodes();
+    List<String> after = change.after().nodes();
     if (before.isEmpty()) {
       return;
     }
@@ -20,10 +20,10 @@ final class SeatChecks {
     lost.removeAll(after);
     List<String> won = new ArrayList<>(after);
     won.removeAll(before);
-    PlacementCheck.ONE_SEAT_CHANGES_AT_A_TIME.that(
+    PlacementCheck.ONE_ASSIGNED_NODE_CHANGES_AT_A_TIME.that(
         lost.size() <= 1 && won.size() <= 1, "%s, and the catalog has %s", change, before);
-    PlacementCheck.A_SHARD_KEEPS_ALL_ITS_SEATS.that(
-        after.size() >= Math.min(before.size(), entry.copies()), "%s", change);
+    PlacementCheck.A_SHARD_KEEPS_ALL_ITS_ASSIGNED_NODES.that(
+        after.size() >= Math.min(before.size(), entry.replicas()), "%s", change);
     Reason why = change.after().why();
     for (String node : lost) {
       boolean living = isUp(world, node, 45) && world.catalogNodes.get(node).state() == State.IN;
