@@ -34,8 +34,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Reports the state of this node and of the cluster, and carries out what operators ask for. No
- * safety rule rests on it: it asks a shard's leader for every change of the shard.
+ * Reports the state of this node and of the cluster, and executes the commands that need no
+ * catalog. No safety rule rests on it: it asks a shard's leader for every change of the shard.
  *
  * <p>Removing a node consists of steps that may be repeated, and that several administrators may
  * take at once. All administrators learn that the incarnation is unwanted, and pass that on to each
@@ -89,7 +89,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
     }
   }
 
-  /** Asks for the lost writes that the receiver's node has noted. */
+  /** Asks for the lost writes that the receiver's node has recorded. */
   record DescribeLosses(long query, ActorRef<Command> replyTo) implements Query {}
 
   record LossReport(long query, Status.NodeLosses losses) implements Answer {
@@ -165,7 +165,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   private record Tick() implements Command {}
 
   /**
-   * What an administrator needs.
+   * The dependencies of an administrator.
    *
    * @param board reports this node's replicas
    * @param losses reports the writes that this node's replicas had to remove from their logs

@@ -53,7 +53,7 @@ final class ClusterReport {
             .toList();
   }
 
-  /** Combines the answers to a survey, which also have the findings of the nodes. */
+  /** Combines the answers to a status query, including the findings of the nodes. */
   static ClusterReport of(int configured, ClusterView view, Collection<Administrator.Report> all) {
     SortedMap<NodeId, Status.Node> nodes = new TreeMap<>();
     all.forEach(report -> nodes.put(report.node().id(), report.node()));
@@ -156,7 +156,9 @@ final class ClusterReport {
             .allMatch(shard -> replica(node, shard).isPresent());
   }
 
-  /** Whether all reachable nodes of that view have reported. It may be later than the survey. */
+  /**
+   * Whether all reachable nodes of that view have reported. The view may be newer than the query.
+   */
   boolean covers(ClusterView nodes) {
     return nodes.nodes().stream()
         .filter(ClusterView.Node::reachable)
@@ -193,7 +195,7 @@ final class ClusterReport {
 
   /**
    * Whether a node is among a replica's peers. Compares names, since a replica with a log keeps the
-   * incarnation in which it was founded.
+   * incarnation in which it was bootstrapped.
    */
   static boolean has(Status.Replica replica, NodeId node) {
     return replica.peers().stream().anyMatch(peer -> isSame(peer.node(), node));

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Reports two live members of one name. Both must answer the same survey: after a restart at a new
- * address, the membership has the dead process as reachable for some time.
+ * Reports two live members of one name. Both must answer the same status query: after a restart at
+ * a new address, the membership lists the dead process as reachable for some time.
  */
 record DuplicateNames(NodeReport board) {
   private static final String KEY = "duplicate-names";

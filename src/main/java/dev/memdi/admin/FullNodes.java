@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Lets full nodes report what their shards take. A leader can't work that out for a follower that
- * also holds shards which the leader lacks. A full node repeats its report at each tick, and a
- * report ends by itself, so a lost message does no lasting harm.
+ * Exchanges the shard sizes of full nodes. A leader can't derive them for a follower that also
+ * holds other shards. A full node repeats its report at each tick, and reports expire, so a lost
+ * message does no lasting harm.
  */
 final class FullNodes {
   /** A report counts for this many ticks. */

@@ -9,7 +9,7 @@ public interface MembershipActions {
   /** Makes this node leave the cluster and then stop; has no effect if it is leaving already. */
   void leave();
 
-  /** Stops this node as its operating system would: it hands its leaderships over first. */
+  /** Stops this node as its operating system would: it transfers its leaderships first. */
   default void stop() {
     leave();
   }

@@ -24,8 +24,8 @@ final class NodeHealth {
   private static final Duration FRESH = Duration.ofSeconds(60);
 
   /**
-   * The interval between surveys by a node that is ready because of the reports of others. Each
-   * survey costs a message to every node and a full report from it.
+   * The interval between status queries by a node that is ready only because of other nodes'
+   * reports. Each query costs a message to every node and a full report from it.
    */
   static final Duration RENEWAL = Duration.ofSeconds(30);
 
@@ -63,7 +63,7 @@ final class NodeHealth {
     latestView = view;
     latestAt = clock.nanos();
     duplicateNames.found(clusterReport, view);
-    // a survey from before the join has asked nobody
+    // a query from before the join has reached no other node
     complete |= view.nodes().size() > 1 && clusterReport.showsAllCreatedShards(board.node());
   }
 
@@ -157,7 +157,7 @@ final class NodeHealth {
         node.id(), node.version(), node.uptime(), false, why, node.replicas(), node.memory());
   }
 
-  /** Judges the cluster by a survey that has just ended. */
+  /** Judges the cluster by a status query that has just ended. */
   ClusterHealth ofCluster(
       ClusterView view, SortedSet<NodeId> unwanted, ClusterReport report, int replicas) {
     List<Finding> own = new ArrayList<>(board.findings().current());

@@ -51,10 +51,10 @@ public interface NodeReport {
     return Map.of();
   }
 
-  /** What the other nodes that are full have reported lately: see {@link #sharesIfFull}. */
+  /** Receives the recent reports of other full nodes: see {@link #sharesIfFull}. */
   default void fullNodes(Map<String, Map<Integer, Long>> byNode) {}
 
-  /** What the data of this node takes. */
+  /** The memory and disk use of this node's data. */
   default NodeUsage usage() {
     return new NodeUsage(node().id(), node().memory(), 0, List.of());
   }
@@ -72,7 +72,7 @@ public interface NodeReport {
     return true;
   }
 
-  /** The node has got a copy of the catalog that lists its present incarnation. */
+  /** Called when the node has cached a catalog that lists its current incarnation. */
   default void catalogCached() {}
 
   /** Whether {@link #catalogCached} has happened, or the node takes no part in a catalog. */

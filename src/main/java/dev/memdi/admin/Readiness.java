@@ -162,7 +162,9 @@ public final class Readiness {
         && leaderMissing.apply(replica.shard()).isEmpty();
   }
 
-  /** The same for a shard that other nodes found. A node that has not reported may lead it. */
+  /**
+   * Whether other nodes are just bootstrapping the shard. A node that has not reported may lead it.
+   */
   private boolean isBeingCreated(int shard) {
     return shard >= Keyspaces.FIRST_CREATED
         && clusterReport

@@ -1,6 +1,12 @@
 /**
- * Operators' commands and the health of a cluster: one {@code Administrator} on each node asks the
- * others.
+ * The status and health of nodes and cluster, and the guard of operators' commands. Each node has
+ * one {@link dev.memdi.admin.Administrator}, which queries the others.
+ *
+ * <pre>
+ *   edge ─► GuardedAdministration ─► CatalogAdministration ─► AdministratorClient ─► Administrator
+ *           rights, audit log        drain, move, keyspaces,                         status, leadership,
+ *                                    settings (in the catalog)                       stop, removal
+ * </pre>
  */
 @NullMarked
 package dev.memdi.admin;

@@ -17,14 +17,14 @@ final class AwayTimes {
   private static final long RESTART_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   /**
-   * @param noted tells one absence from the next
+   * @param noted the time in the catalog, which distinguishes one absence from the next
    */
   private record Absence(String noted, long seenAt) {}
 
   private final Map<String, Absence> absences = new HashMap<>();
 
   /**
-   * Learns from the catalog who is away.
+   * Updates the absent nodes from the catalog.
    *
    * @param now by a monotonic clock
    */
@@ -42,8 +42,8 @@ final class AwayTimes {
   }
 
   /**
-   * The nodes whose removal can be completed without them. Until then their processes may only
-   * restart, and would join again as nodes that nobody removes.
+   * The nodes that have been away for so long that their removal completes without them. Before
+   * that, a process may only be restarting, and would rejoin as a node that no command removes.
    */
   Set<String> lost(ClusterCatalog catalog, long now) {
     Set<String> lost = new TreeSet<>();

@@ -24,12 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's copy of the catalog in a file, so that the node knows the cluster's settings as
- * soon as it starts, and reads only what it missed. Waits for the disk, so it needs a thread that
- * may block.
+ * Writes this node's cached catalog to a file. A restarted node then knows the cluster's settings
+ * at once, and reads only the changes that it missed. Blocks on the disk.
  *
- * <p>Revisions mean something only within one life of the catalog's shard. So each life gets an ID,
- * in the entry {@code cluster}, and a copy without an ID is not kept.
+ * <p>Revisions are comparable only within one incarnation of the catalog's shard. So each
+ * incarnation gets an ID in the entry {@code cluster}, and a catalog without an ID is not written.
  */
 public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.Command> {
   public sealed interface Command {}
@@ -75,7 +74,7 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
         Behaviors.setup(context -> new CatalogFileWriter(context, timers, file, router, self)));
   }
 
-  /** Reads the copy that was kept. A damaged one is passed over: the cluster has the catalog. */
+  /** Reads the cached catalog. A damaged file is ignored, because the cluster has the catalog. */
   public static Optional<ClusterCatalog> read(CatalogFile file) {
     try {
       Bytes content = file.read();

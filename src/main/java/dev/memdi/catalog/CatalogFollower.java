@@ -23,9 +23,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Keeps this node's copy of the catalog. It reads the whole, or begins with the copy that the node
- * had kept, and then asks for the changes since. If these are not there any more, it reads the
- * whole again.
+ * Keeps this node's cached catalog current. It starts from a full scan or from the node's file, and
+ * then polls for changes. If the history no longer has them, it scans again.
  */
 public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Command> {
   sealed interface Command {}
@@ -34,7 +33,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
 
   private record PageRead(Outcome outcome) implements Command {}
 
-  /** Which life of the catalog's shard this is. */
+  /** The entry that identifies the incarnation of the catalog's shard. */
   private record ClusterRead(Outcome outcome) implements Command {}
 
   private record TryAgain() implements Command {}
@@ -48,7 +47,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
   private final ActorRef<Command> self;
   private final Router router;
   private final Consumer<ClusterCatalog> readers;
-  private Optional<ClusterCatalog> fromFile; // until it is known whether it is of this life
+  private Optional<ClusterCatalog> fromFile; // until it is known whether it is of this incarnation
   private ClusterCatalog catalog = ClusterCatalog.NONE;
   private boolean isComplete;
   private boolean hasAnswered; // the catalog's shard
@@ -70,7 +69,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
 
   /**
    * @param router of the catalog's keyspace
-   * @param fromFile the copy that this node had before
+   * @param fromFile the cached catalog of the node's last run
    * @param readers receives the catalog after each change, on this actor's thread
    */
   public static Behavior<?> create(
@@ -98,8 +97,8 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
   }
 
   /**
-   * Asks for the changes since the copy, or for the present revision if there is none. The first
-   * question is a read, since a read waits for the shard's leader and needs no polling.
+   * Asks for the changes since the cached catalog, or for the current revision if there is none.
+   * The first request is a read, since a read waits for the shard's leader and needs no polling.
    */
   private void ask() {
     if (!hasAnswered) {
@@ -114,7 +113,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
         ClusterCatalog.request(read, TIMEOUT), outcome -> self.tell(answer.apply(outcome)));
   }
 
-  /** Goes on from the copy that was kept, if it is of this life of the shard. */
+  /** Resumes from the node's file, if that is of this incarnation of the shard. */
   private void resume(Result present) {
     ClusterCatalog cached = fromFile.orElse(ClusterCatalog.NONE);
     fromFile = Optional.empty();
@@ -158,7 +157,9 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
     submit(new Operation.Scan(Bytes.EMPTY, after, PAGE), PageRead::new);
   }
 
-  /** The page may be later than the copy. Then the changes that follow repeat what it has. */
+  /**
+   * The page may be newer than the cached catalog. Then the following changes repeat its entries.
+   */
   private void pageRead(Result.Page page) {
     List<Changes.Event> events =
         page.entries().stream()

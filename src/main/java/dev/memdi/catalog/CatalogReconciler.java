@@ -24,14 +24,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Decides what the node that leads the catalog's shard writes next, so that the catalog says which
- * nodes are in the cluster. Each write is on condition that nobody else made it before.
+ * Chooses the next write that brings the catalog in line with the cluster: joins, departures, old
+ * operations, recovered keyspaces. A write fails if another node has made it first.
  */
 final class CatalogReconciler {
-  /** So many operations are kept. */
+  /** The number of operations that the catalog keeps. */
   static final int MOST_OPERATIONS = 10_000;
 
-  /** So many are deleted at once. */
+  /** The number of old operations that one write deletes. */
   static final int DELETED_TOGETHER = 100;
 
   private static final int LONGEST_NAME = 64;
@@ -39,7 +39,7 @@ final class CatalogReconciler {
   private CatalogReconciler() {}
 
   /**
-   * @param departures tells how the node of a name left
+   * @param departures how each node left, by name
    * @param recorder the name of this node
    */
   static Optional<Operation.Write> next(
@@ -114,7 +114,7 @@ final class CatalogReconciler {
     return Optional.empty();
   }
 
-  /** A change of a node's entry, together with the operation that tells of it. */
+  /** A change of a node's entry, together with the operation that records it. */
   private static Operation.Write recorded(
       ClusterCatalog catalog, Key key, CatalogEntry changed, ClusterOperation operation) {
     return catalog.setIfUnchanged(key, changed, List.of(ClusterCatalog.recording(operation)));

@@ -71,10 +71,10 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   /** A view that has just changed may lack a node for a moment. */
   private static final Duration VIEW_SETTLES = Duration.ofSeconds(1);
 
-  /** Nothing tells when a node that operators remove has been away for too long. */
+  /** No message announces that a leaving node has been away for too long, so a timer checks. */
   private static final Duration LOST_NODES_ARE_NOTICED_IN = Duration.ofSeconds(30);
 
-  /** So many operations wait while the catalog can't be written. */
+  /** The most operations that wait while the catalog can't be written. */
   static final int MOST_WAITING = 1_000;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -92,7 +92,8 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   private boolean leads;
   private boolean isWriting;
   private boolean writesWaiting; // the write under way is that of the first waiting operation
-  private long needed; // the copy has to include this revision before the next upkeep
+  private long
+      needed; // the cached catalog must include this revision before the next reconciliation
 
   private CatalogWriter(
       ActorContext<Command> context,

@@ -17,9 +17,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Lets nodes go that an operator removes and from which nothing more can move away. It does so on
- * the node that leads the catalog's shard, whose copy of the catalog is never old. It repeats the
- * order until the node has left, because all nodes may have restarted since.
+ * Removes the nodes that are leaving and drained. Acts on the node that leads the catalog's shard,
+ * whose cached catalog is never stale. Repeats the command until the node has left, because all
+ * nodes may have restarted since.
  */
 public final class RemovalStarter extends AbstractBehavior<RemovalStarter.Command> {
   public sealed interface Command {}

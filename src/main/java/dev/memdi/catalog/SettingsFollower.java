@@ -23,8 +23,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Puts the settings of the cluster in force on this node. Where the node has a value of its own, it
- * tells the catalog, so that operators see it.
+ * Applies the cluster's settings on this node. Where the node has a value of its own, it writes
+ * that to the catalog, so that operators see it.
  */
 public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Command> {
   public sealed interface Command {}
@@ -64,7 +64,7 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
   }
 
   /**
-   * @param readers are told after each change, on this actor's thread
+   * @param readers are called after each change, on this actor's thread
    * @param router of the catalog's keyspace
    * @param node the name of this node
    */

@@ -1,6 +1,6 @@
 /**
- * What the cluster has agreed on about itself: its nodes, and the operations of the past. It is
- * kept in a keyspace of its own with one shard, so it is replicated and durable like any other
+ * The cluster's metadata: nodes, replica assignments, keyspaces, settings and past operations. It
+ * is kept in a keyspace of its own with one shard, so it is replicated and durable like any other
  * data. Nothing that serves clients depends on it.
  *
  * <pre>
@@ -16,9 +16,10 @@
  *   own-settings/n2                  memdi.requests.timeout=7s
  * </pre>
  *
- * <p>{@link dev.memdi.catalog.CatalogFollower} keeps a copy on every node. {@link
- * dev.memdi.catalog.CatalogWriter} writes. {@link dev.memdi.catalog.SettingsFollower} puts settings
- * in force.
+ * <p>{@link dev.memdi.catalog.CatalogFollower} caches it on every node. {@link
+ * dev.memdi.catalog.CatalogWriter} writes. {@link dev.memdi.catalog.SettingsFollower} applies
+ * settings. The sub-packages have the entries, operators' commands, and the rebuild of a lost
+ * catalog.
  */
 @NullMarked
 package dev.memdi.catalog;

@@ -55,13 +55,13 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
 
   private record Written(BalancerTerm.Planned planned, Outcome outcome) implements Command {}
 
-  /** How often nodes are asked while something changes. */
+  /** The interval between requests for reports while something changes. */
   static final Duration BUSY_INTERVAL = Duration.ofSeconds(1);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * What a balancer needs.
+   * The dependencies of a balancer.
    *
    * @param self the name of this node
    * @param description describes this node, which sees that cluster
@@ -88,7 +88,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
   private boolean leads;
   private Optional<BalancerTerm> term = Optional.empty();
   private boolean isWriting;
-  private long needed; // the copy of the catalog has to include this revision before the next plan
+  private long needed; // the cached catalog must include this revision before the next plan
 
   private Balancer(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
     super(context);
@@ -160,7 +160,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
     timers.startSingleTimer(AskAll.class, new AskAll(), pause);
   }
 
-  /** Something has changed that may need moves, such as the order to drain a node. */
+  /** Something has changed that may need moves, such as a drain. */
   private void askSoon() {
     if (term.filter(present -> !present.isBusy()).isPresent()) {
       term.get().wake();

@@ -24,13 +24,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What a balancer knows and decides from its start until another node takes over. Its time goes on
- * where that of earlier balancers stopped, also if the clocks of their nodes differ. A clock that
- * is set meanwhile changes nothing: see {@link ChangeTimes}.
+ * The state of a balancer from its start until another node takes over. Its time continues that of
+ * earlier balancers, even if the clocks of their nodes differ. Setting a clock meanwhile changes
+ * nothing: see {@link ChangeTimes}.
  */
 final class BalancerTerm {
   /**
-   * What is planned for.
+   * The goals of each plan.
    *
    * @param keyspaces those whose shards are placed
    * @param replicas how many replicas each shard should have
@@ -90,7 +90,7 @@ final class BalancerTerm {
     return isBusy;
   }
 
-  /** What is to be written now, if anything. */
+  /** The next write to the catalog, if any. */
   Optional<Planned> next(ClusterCatalog catalog) {
     for (Map.Entry<String, NodeDescription> node : descriptions.entrySet()) {
       NodeDescription said = node.getValue();
@@ -139,7 +139,7 @@ final class BalancerTerm {
     return isSteady ? PlacementEntries.hold(catalog, self, hold) : Optional.empty();
   }
 
-  /** Seats that are as the replicas are, and changes of leaders, are not worth a record. */
+  /** An adopted assignment and a change of leader move no data, so they are not recorded. */
   private Optional<ClusterOperation> operation(Decision.Reassign decision) {
     ShardAssignment before = decision.before();
     ShardAssignment after = decision.after();

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * When the catalog's nodes and seats were changed, by the time of the present balancer.
+ * The times at which the catalog's nodes and assignments changed, by the current balancer's clock.
  *
- * <p>Whoever changes an entry notes the time of its own clock. That may be wrong, or be set while
- * the balancer works. So a change counts from when the balancer sees it. Only for changes that were
- * there when it started does it rely on what was noted.
+ * <p>The node that changes an entry stores the time of its own clock, which may be wrong or may
+ * jump. So a change counts from when the balancer sees it. The stored time is used only for changes
+ * from before the balancer started.
  */
 final class ChangeTimes {
   private record Change(long noted, long at) {}

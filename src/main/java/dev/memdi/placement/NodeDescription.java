@@ -4,7 +4,7 @@ import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.Space;
 
 /**
- * What a node tells the balancer.
+ * A node's report to the balancer.
  *
  * @param zone what fails together with the node; empty if it has none
  * @param capacity how much its replicas may take

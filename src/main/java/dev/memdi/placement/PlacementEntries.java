@@ -71,9 +71,9 @@ final class PlacementEntries {
   }
 
   /**
-   * Gives a shard the seats that were decided.
+   * Writes a shard's new assignment.
    *
-   * @param operation what is recorded of it; empty if it moves nothing
+   * @param operation the record of the move; empty if nothing moves
    */
   static Operation.Write reassign(
       ClusterCatalog catalog, Decision.Reassign decision, Optional<ClusterOperation> operation) {
@@ -84,7 +84,7 @@ final class PlacementEntries {
         operation.stream().map(ClusterCatalog::recording).toList());
   }
 
-  /** The latest time in the entries of nodes and seats. */
+  /** The latest time in the entries of nodes and shards. */
   static long lastChange(ClusterCatalog catalog) {
     return Stream.concat(catalog.nodes().values().stream(), catalog.shards().values().stream())
         .mapToLong(entry -> Math.max(entry.number(SINCE), NodeEntries.silentSince(entry)))
@@ -92,7 +92,7 @@ final class PlacementEntries {
         .orElse(0);
   }
 
-  /** Stores what a node says of itself, unless the catalog has it. */
+  /** Stores a node's zone and capacity, unless the catalog has them. */
   static Optional<Operation.Write> node(
       ClusterCatalog catalog, String node, String zone, Space capacity) {
     Key key = ClusterCatalog.keyOfNode(node);
@@ -113,8 +113,8 @@ final class PlacementEntries {
   }
 
   /**
-   * Notes which nodes are silent, and since when, unless the catalog has it. The next balancer
-   * needs that to tell one sudden failure from several.
+   * Stores which nodes are silent, and since when, unless the catalog has it. The next balancer
+   * needs that to distinguish one sudden failure from several.
    */
   static Optional<Operation.Write> silence(
       ClusterCatalog catalog, PlacementCatalog placement, PlacementReports reports, long now) {
@@ -132,7 +132,7 @@ final class PlacementEntries {
     return changes.isEmpty() ? Optional.empty() : Optional.of(new Operation.Batch(checks, changes));
   }
 
-  /** Notes that nothing more can move away from a node. */
+  /** Marks a node from which nothing more can move away. */
   static Operation.Write drained(ClusterCatalog catalog, String node) {
     Key key = ClusterCatalog.keyOfNode(node);
     return catalog.setIfUnchanged(key, NodeEntries.drained(catalog.entry(key)));
@@ -158,7 +158,7 @@ final class PlacementEntries {
         : Optional.of(catalog.setIfUnchanged(BALANCER, after));
   }
 
-  /** The nodes that have seats or may get some. */
+  /** The nodes that are assigned to shards or may be. */
   private static List<CatalogNode> nodes(ClusterCatalog catalog, ChangeTimes times, long now) {
     List<CatalogNode> nodes = new ArrayList<>();
     catalog
@@ -178,7 +178,7 @@ final class PlacementEntries {
     return nodes;
   }
 
-  /** A later version may have further states. A node in one of these gets no seats. */
+  /** A later version may have further states. A node in one of these gets no replicas. */
   private static CatalogNode.State state(CatalogEntry node) {
     return switch (node.field("state")) {
       case "in" -> CatalogNode.State.IN;

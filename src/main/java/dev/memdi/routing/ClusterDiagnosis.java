@@ -22,11 +22,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Works out the {@link ClusterHealth} from the reports of the nodes. One cause is one problem: the
- * copies that a dead node takes with it get no line of their own.
+ * Derives the {@link ClusterHealth} from the reports of the nodes. One cause is one problem: the
+ * replicas that are lost with a dead node get no line of their own.
  */
 public final class ClusterDiagnosis {
-  /** A copy that lacks more entries of the log does not count: a busy one lacks a few. */
+  /** A replica that lacks more log entries does not count. A busy one always lacks a few. */
   private static final long FAR_BEHIND = 100_000;
 
   private static final int MOST_NAMED = 10;
@@ -86,7 +86,7 @@ public final class ClusterDiagnosis {
   private final KeyspaceAvailability availability;
 
   /**
-   * @param replicas how many copies each shard should have
+   * @param replicas how many replicas each shard should have
    */
   public ClusterDiagnosis(Status.Cluster cluster, Evidence evidence, int replicas) {
     this.cluster = cluster;
@@ -205,7 +205,7 @@ public final class ClusterDiagnosis {
     }
   }
 
-  /** Shards that miss the same number of copies share a line. */
+  /** Shards that miss the same number of replicas share a line. */
   private void addMissingReplicas() {
     SortedSet<String> named = new TreeSet<>(silent);
     findings.stream()
@@ -256,7 +256,7 @@ public final class ClusterDiagnosis {
         + (names.size() > MOST_NAMED ? ", …" : "");
   }
 
-  /** What the problems of a cluster mean for its clients: which keyspaces still work. */
+  /** Collects the keyspaces that the problems affect, and describes which ones still work. */
   private static final class KeyspaceAvailability {
     private final List<String> keyspaces;
     private final List<String> leaderless;

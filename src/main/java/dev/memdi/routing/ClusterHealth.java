@@ -4,8 +4,8 @@ import dev.memdi.api.Status;
 import java.util.List;
 
 /**
- * Whether a cluster is well, for people. If it is, a write and a read would succeed in every
- * keyspace, and every shard has all its copies.
+ * The health of a cluster, in sentences for people. If it is well, a write and a read would succeed
+ * in every keyspace, and every shard has all its replicas.
  *
  * @param summary the worst problem, and what still works
  * @param problems everything that is wrong, the worst first; empty if the cluster is well
@@ -33,7 +33,7 @@ public record ClusterHealth(
   /**
    * Judges a cluster by its members and shards alone.
    *
-   * @param replicas how many copies each shard should have
+   * @param replicas how many replicas each shard should have
    */
   public static ClusterHealth of(Status.Cluster cluster, int replicas) {
     return new ClusterDiagnosis(cluster, ClusterDiagnosis.Evidence.NONE, replicas).health();

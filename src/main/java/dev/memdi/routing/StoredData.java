@@ -22,7 +22,7 @@ public record StoredData(List<String> used, List<String> unused) {
 
   /** The data of this node. Neither method blocks. */
   public interface Source {
-    /** That of a node without data on disk. */
+    /** The source of a node without data on disk. */
     Source NONE = () -> StoredData.NONE;
 
     StoredData stored();

@@ -440,7 +440,7 @@ class AdministratorTest {
     see(view("a", "b", "c", "d"));
     for (int i = 0; i < 8; i++) {
       passed.addAndGet(NodeHealth.RENEWAL.toNanos());
-      assertThat(result(client.node()).ready()).as("survey %d", i).isEqualTo(i > 0);
+      assertThat(result(client.node()).ready()).as("query %d", i).isEqualTo(i > 0);
       time.timePasses(Administrator.TICK);
       theOthersHaveAllCopies();
       assertThat(result(client.node()).ready()).isTrue();

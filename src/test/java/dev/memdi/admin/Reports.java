@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What nodes named by a letter say of themselves, in a cluster of two shards and three copies. */
+/** Reports of nodes named by a letter, in a cluster of two shards with three replicas each. */
 public final class Reports {
   private static final Keyspaces ONE = Keyspaces.single(2, Durability.MEMORY);
   static final ClusterSettings SETTINGS = settings(ONE);

@@ -84,7 +84,9 @@ class RollingRestartTest {
         .orElse("nobody");
   }
 
-  /** The shard's leader changes its members as {@code MembershipPlan} does without seats. */
+  /**
+   * The shard's leader changes its members as {@code MembershipPlan} does without an assignment.
+   */
   private void second() {
     if (!blank.isEmpty()) {
       voters.remove(blank.pollFirst());

@@ -27,7 +27,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that keeps its copy of the catalog in a file. */
+/** A node that keeps its cached catalog in a file. */
 class CatalogFileWriterTest {
   private static final NodeId NODE = new NodeId("a", 0xfeedL);
 

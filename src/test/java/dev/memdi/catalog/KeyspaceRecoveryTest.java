@@ -139,7 +139,7 @@ class KeyspaceRecoveryTest {
     assertThat(next(rebuilt(keyspace("orders", FIRST + 2)), dropped)).isEmpty();
   }
 
-  /** The catalog was lost with its first keyspace, so the copy has no origin. */
+  /** The catalog was lost with its first keyspace, so the cached catalog has no origin. */
   @Test
   void nodesWithKeyspacesFollowACatalogThatWasRebuiltWithoutAny() {
     CreatedKeyspaces held =

@@ -46,9 +46,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** An administration that records operations in the catalog and reads them there. */
+/**
+ * Executes the commands that change the catalog, and answers the queries that read it. Everything
+ * else goes to the node's {@code Administrator}.
+ */
 public final class CatalogAdministration implements CommandExecutor {
-  /** As long as the command line lets its orders wait. */
+  /** The default timeout of the command line. */
   private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(15);
 
   /**
@@ -173,7 +176,7 @@ public final class CatalogAdministration implements CommandExecutor {
     return answer;
   }
 
-  /** Begins an order: its time runs from now. */
+  /** Starts the deadline of one command. */
   private CatalogClient begin() {
     return new CatalogClient(parts.router(), parts.cache(), Deadline.after(timeout, clock));
   }
@@ -192,7 +195,9 @@ public final class CatalogAdministration implements CommandExecutor {
     return known().thenApply(cached -> cached.operations(from));
   }
 
-  /** This node's copy. A node that has just started has none yet, and reads the catalog itself. */
+  /**
+   * The cached catalog. A node that has just started has none yet, and reads the catalog itself.
+   */
   private CompletionStage<ClusterCatalog> known() {
     ClusterCatalog cached = parts.cache().get();
     return cached.isKnown() ? CompletableFuture.completedFuture(cached) : begin().read("");
@@ -218,8 +223,8 @@ public final class CatalogAdministration implements CommandExecutor {
   }
 
   /**
-   * While the catalog can't be read, this node's copy shows the moves. If it shows none, this
-   * fails: a move may have begun since, and somebody may wait for its end.
+   * Falls back to the cached catalog while the catalog can't be read. Fails if that shows no moves:
+   * one may have begun since, and a client may be waiting for its end.
    */
   @Override
   public CompletionStage<List<ReplicaMove>> moves() {
@@ -278,7 +283,9 @@ public final class CatalogAdministration implements CommandExecutor {
     return administration.probe(probe);
   }
 
-  /** The other nodes hear of a removal only when nothing more can move away from the node. */
+  /**
+   * Marks nodes that drain before their removal. Administrators learn of it only after the drain.
+   */
   private Status.Cluster withRemovals(Status.Cluster cluster) {
     ClusterCatalog cached = parts.cache().get();
     return new Status.Cluster(

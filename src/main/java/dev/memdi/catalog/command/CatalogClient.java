@@ -26,9 +26,9 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Reads and writes the catalog for one order of an operator. It waits for the catalog's leader
- * until the order's deadline. It answers a write when this node's copy has it too, so the operator
- * sees the effect at once, at the same node.
+ * Reads and writes the catalog for one operator's command. Waits for the catalog's leader until the
+ * command's deadline. A write completes when this node's cached catalog has it too, so the operator
+ * sees the effect at once on the same node.
  *
  * @param router of the catalog's keyspace
  */
@@ -96,7 +96,7 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
     return new IllegalStateException("the catalog can't be read: " + why);
   }
 
-  /** For an order that can go on without the catalog after {@code most}. */
+  /** A client with a shorter deadline, for a step that the command can do without. */
   CatalogClient upTo(Duration most) {
     return new CatalogClient(
         router, cache, Deadline.after(deadline.leftUpTo(most), deadline.clock()));

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The time at which an operator's order has to end. All steps of the order share it. */
+/** The time at which an operator's command has to end. All steps of the command share it. */
 record Deadline(Clock clock, long nanos) {
   private static final Duration SHORTEST = Duration.ofMillis(1);
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -21,7 +21,7 @@ record Deadline(Clock clock, long nanos) {
     return Duration.ofNanos(Math.max(SHORTEST.toNanos(), nanos - clock.nanos()));
   }
 
-  /** The timeout for a step that the order can do without. */
+  /** The timeout for a step that the command can do without. */
   Duration leftUpTo(Duration most) {
     Duration left = left();
     return left.compareTo(most) < 0 ? left : most;

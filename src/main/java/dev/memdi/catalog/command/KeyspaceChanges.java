@@ -28,11 +28,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Carries out the orders of operators to create and drop keyspaces. It reads the catalog's shard
- * itself, and decides again if somebody else has changed the keyspaces in between.
+ * Executes the commands that create, limit and drop keyspaces. Reads the catalog's shard itself,
+ * and decides again if another command has changed the keyspaces in between.
  *
- * @param copies asks the reachable nodes for their copies of the catalog
- * @param createsLeaderless whether all nodes can have keyspaces without leaders that are created
+ * @param catalogState asks the reachable nodes for the revisions of their cached catalogs
+ * @param createsLeaderless whether all nodes support leaderless keyspaces that are created at run
+ *     time
  */
 record KeyspaceChanges(
     Administration administration,
@@ -43,7 +44,7 @@ record KeyspaceChanges(
   /** The start of the keys of all entries about keyspaces. */
   private static final String ENTRIES = "keyspace";
 
-  /** So many orders may come in between. */
+  /** The most attempts while other commands keep changing the keyspaces. */
   private static final int ATTEMPTS = 20;
 
   /**
@@ -60,7 +61,7 @@ record KeyspaceChanges(
                 wanted.name(), (plan, cluster) -> plan.create(wanted, cluster, settings.expect())));
   }
 
-  /** What a program can order, but neither the configuration nor a route can. */
+  /** Rejects settings that only the Java API can ask for. */
   private Optional<String> whyNot(Keyspace wanted) {
     if (Keyspace.isInternal(wanted.name()) && !wanted.equals(settings.keyspaces().referee())) {
       return Optional.of("keyspace %s belongs to memdi itself".formatted(wanted.name()));
@@ -127,7 +128,7 @@ record KeyspaceChanges(
     return decide(planner.andThen(CompletableFuture::completedFuture), ATTEMPTS);
   }
 
-  /** Fails if nobody can tell whether it was done. */
+  /** The stage fails if it is unknown whether the write took effect. */
   private CompletionStage<Verdict> decide(
       Function<KeyspacePlan, CompletionStage<Plan>> planner, int attempts) {
     return client.decide(

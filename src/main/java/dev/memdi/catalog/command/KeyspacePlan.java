@@ -30,11 +30,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Decides how an operator's order to create or drop a keyspace changes the catalog. Each write is
- * on condition that no other keyspace was created or dropped since the catalog was read.
+ * Decides how a command on a keyspace changes the catalog. Each write fails if another keyspace was
+ * created or dropped since the catalog was read.
  */
 final class KeyspacePlan {
-  /** What no number of a shard may reach. */
+  /** Shard numbers stay below this. */
   private static final int END = Keyspaces.SYSTEM_SHARD;
 
   private final ClusterCatalog catalog;
@@ -53,7 +53,7 @@ final class KeyspacePlan {
 
   /**
    * @param wanted the numbers of its shards are chosen here
-   * @param expect the number of nodes that found its shards. A majority of them is enough: the
+   * @param expect the number of initial voters of its shards. A majority of them is enough: the
    *     shards add the others when these return.
    */
   Plan create(Keyspace wanted, Status.Cluster cluster, int expect) {
@@ -86,7 +86,7 @@ final class KeyspacePlan {
     return created(new CreatedKeyspace(wanted.from(present.next()), initialVoters));
   }
 
-  /** What to answer if there is a keyspace of that name. */
+  /** The answer if a keyspace of that name exists. */
   private Optional<Plan> same(String name, Predicate<CreatedKeyspace> isWanted) {
     if (configured.named(name).isPresent()) {
       return Optional.of(
@@ -132,8 +132,8 @@ final class KeyspacePlan {
   }
 
   /**
-   * All processes that are there are founders: they have lost nothing of the keyspace, and may
-   * count in quorums at once.
+   * Plans a leaderless keyspace. All running nodes are its initial voters: they have lost none of
+   * its data, so they count in quorums at once.
    *
    * @param wanted its number is chosen here
    */
@@ -244,7 +244,7 @@ final class KeyspacePlan {
     return limits.isEmpty() ? "no quota" : "a quota of " + String.join(", ", limits);
   }
 
-  /** Makes these changes and writes the counter, unless somebody else has written it since. */
+  /** Makes these changes and writes the counter, unless another command has written it since. */
   private Operation.Write counted(CreatedKeyspaces after, List<Operation.Change> changes) {
     List<Operation.Change> all = new ArrayList<>(changes);
     all.add(
@@ -257,8 +257,8 @@ final class KeyspacePlan {
   }
 
   /**
-   * Nodes in different zones, if there are enough; of each zone those with the fewest replicas, and
-   * of these the first by name. Nodes that an operator empties come last.
+   * Chooses nodes in different zones, if there are enough; of each zone those with the fewest
+   * replicas, and of these the first by name. Nodes that an operator empties come last.
    */
   private List<CreatedKeyspace.InitialVoter> initialVoters(Status.Cluster cluster, int expect) {
     List<Status.Member> others =

@@ -20,8 +20,8 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Changes the state of a node when an operator wants it empty. The balancer then moves its replicas
- * to other nodes.
+ * Executes a drain by marking the node as {@code draining} in the catalog. The {@code Balancer}
+ * then reassigns its replicas.
  *
  * @param cluster asks for the state of the cluster
  */
@@ -34,7 +34,7 @@ record NodeDrains(
   /** Less than what requests usually wait. */
   private static final Duration BALANCER_ANSWERS_IN = Duration.ofSeconds(3);
 
-  /** Also tells what can't move, if the balancer answers soon. */
+  /** Starts a drain. The answer lists the obstacles, if the balancer reports them in time. */
   CompletionStage<Verdict> drain(String node) {
     return change(node, (catalog, state) -> drain(node, catalog, state));
   }
@@ -104,7 +104,7 @@ record NodeDrains(
         () -> cancel(node));
   }
 
-  /** What the balancer can't move, as it writes after that revision; empty if it is late. */
+  /** The obstacles that the balancer writes after that revision; empty if it is late. */
   private CompletionStage<List<String>> obstacles(long revision) {
     CompletableFuture<List<String>> obstacles = new CompletableFuture<>();
     client

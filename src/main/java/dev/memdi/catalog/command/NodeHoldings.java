@@ -39,7 +39,7 @@ final class NodeHoldings {
         Keyspaces.SYSTEM_SHARD,
         assignments
             .getOrDefault(Keyspaces.SYSTEM_SHARD, Seats.ANYWHERE)
-            .nodes()); // nobody reports it
+            .nodes()); // no node reports this shard
     Map<String, CatalogEntry> entries = catalog.nodes();
     entries.forEach((name, entry) -> {
       if (!NodeEntries.isGone(entry)) {
@@ -70,7 +70,7 @@ final class NodeHoldings {
         .anyMatch(member -> member.id().name().equals(node) && member.reachable());
   }
 
-  /** How many shards of keyspaces have the node as a member. */
+  /** The number of shards that have the node as a member, without the catalog's. */
   long replicas() {
     return shards.keySet().stream().filter(shard -> shard != Keyspaces.SYSTEM_SHARD).count();
   }
@@ -100,7 +100,7 @@ final class NodeHoldings {
                 .formatted(which));
   }
 
-  /** How far the node is from being empty. */
+  /** The progress of the removal, as a sentence. */
   String progress() {
     return replicas() == 0
         ? "no shard has %s as a member: it is leaving the cluster".formatted(node)

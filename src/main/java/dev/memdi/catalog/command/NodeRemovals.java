@@ -17,22 +17,24 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Removes nodes when an operator wants that. The order stands in the catalog, so it survives the
- * restart of every node. The balancer moves the replicas to other nodes and says when nothing more
- * can move. Then the {@code RemovalStarter} lets the node go.
+ * Executes the command to remove a node. The command is stored in the catalog, so it survives the
+ * restart of every node. The balancer moves the replicas away and marks the node as drained. Then
+ * the {@code RemovalStarter} removes it.
  *
- * <p>A node goes at once if its replicas have no other place, as in a cluster with as many nodes as
- * copies, or if it does not answer.
+ * <p>A node is removed at once if it does not answer, or if its replicas have no other place, as in
+ * a cluster with as many nodes as replicas.
  *
  * @param administration removes nodes at once
  */
 record NodeRemovals(
     Administration administration, CatalogClient client, Clock clock, RepeatedCommands repeats) {
 
-  /** In a cluster whose nodes are of a version without a catalog, each order waits for so long. */
+  /**
+   * The wait for the catalog. In a cluster of a release without one, each command waits this long.
+   */
   private static final Duration CATALOG_ANSWERS_IN = Duration.ofSeconds(3);
 
-  /** A balancer of an earlier version never says that a node is empty. */
+  /** A balancer of an earlier release never marks a node as drained. */
   private static final long BALANCER_SAYS_SO_MILLIS = 60_000;
 
   CompletionStage<Verdict> remove(String node) {
@@ -144,7 +146,7 @@ record NodeRemovals(
         () -> remove(node));
   }
 
-  /** What the balancer can't move away from that node. */
+  /** The balancer's obstacles on that node. Every release writes " on NAME:" in them. */
   private List<String> obstacles(String node) {
     return PlacementView.obstacles(client.cache().get()).stream()
         .filter(obstacle -> obstacle.contains(" on " + node + ":"))

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Combines what the catalog says of nodes and seats with the members of the shards and the reports
- * of the nodes. What is missing in an entry, or can't be read, is unknown.
+ * Combines the catalog's nodes and assignments with the members of the shards and the reports of
+ * the nodes. A missing or unreadable field counts as unknown.
  */
 final class PlacementView {
   /** The key of the balancer's last word. */
@@ -105,7 +105,7 @@ final class PlacementView {
                 obstacles(catalog)));
   }
 
-  /** What the balancer can't move, a sentence each. */
+  /** The moves that the balancer can't make, a sentence each. */
   static List<String> obstacles(ClusterCatalog catalog) {
     return texts(catalog.entry(Key.utf8(BALANCER)), "obstacles", ";");
   }

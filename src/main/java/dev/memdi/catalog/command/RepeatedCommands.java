@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells new orders from repeated ones. Operators repeat an order to see its progress, and it is
- * recorded once.
+ * Distinguishes new commands from repeated ones. Operators repeat a drain or a removal to see its
+ * progress, but it is recorded only once.
  */
 final class RepeatedCommands {
   private static final Set<String> REPEATABLE =
@@ -14,12 +14,12 @@ final class RepeatedCommands {
 
   private final Set<String> unrecorded = ConcurrentHashMap.newKeySet();
 
-  /** An order has changed something. */
+  /** Marks a command that has changed something. */
   void add(AdminCommand command) {
     unrecorded.add(command.action() + " " + command.target());
   }
 
-  /** Whether an order is to be recorded, which happens once. */
+  /** Whether a command has to be recorded. Returns true once for each change. */
   boolean take(String action, String target) {
     return !REPEATABLE.contains(action) || unrecorded.remove(action + " " + target);
   }

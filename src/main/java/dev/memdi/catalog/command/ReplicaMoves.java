@@ -18,7 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides how an operator's order to move a replica changes the catalog. The leader of the shard
+ * Decides how an operator's command to move a replica changes the catalog. The leader of the shard
  * then adds the new replica, and removes the old one last.
  */
 final class ReplicaMoves {
@@ -32,7 +32,7 @@ final class ReplicaMoves {
   /**
    * The moves that have not ended yet.
    *
-   * @param usage tells how far their snapshots are
+   * @param usage the progress of their snapshots
    */
   static List<ReplicaMove> open(
       ClusterCatalog catalog, Status.Cluster cluster, List<NodeUsage> usage) {
@@ -142,7 +142,7 @@ final class ReplicaMoves {
                 entry, chosen, before, AssignmentEntries.OPERATOR, epochMillis)));
   }
 
-  /** Who takes over for a leader that leaves, so that leaders stay as even as they were. */
+  /** The successor of a leader that leaves: the new node, so that leaders stay evenly spread. */
   private static String newcomer(SortedSet<String> assigned, SortedSet<String> before) {
     return assigned.stream()
         .filter(node -> !before.contains(node))

@@ -38,7 +38,7 @@ record UnusedDataDrop(
 
   private CompletionStage<Verdict> begin(
       ClusterCatalog catalog, Map<String, StoredData> stored, Verdict otherwise) {
-    if (catalog.keyspaces().named(name).isPresent()) { // the order was meant for that one
+    if (catalog.keyspaces().named(name).isPresent()) { // the command was meant for that one
       return answer(otherwise);
     }
     return administration
@@ -77,7 +77,7 @@ record UnusedDataDrop(
         : Optional.empty();
   }
 
-  /** Repeats the order until every node reports that it has nothing left. */
+  /** Repeats the request until every node reports that it has nothing left. */
   private CompletionStage<Verdict> delete(SortedSet<String> nodes) {
     return administration
         .dropUnusedData(name)

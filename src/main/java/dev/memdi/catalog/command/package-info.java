@@ -1,6 +1,7 @@
 /**
- * Operators' commands that change the catalog: drain, move, remove, create a keyspace, change a
- * setting.
+ * Executes the operators' commands that change the catalog: drain, move, remove, keyspaces,
+ * settings. {@link dev.memdi.catalog.command.CatalogAdministration#execute} dispatches them, and
+ * each reads and writes through a {@code CatalogClient}.
  */
 @NullMarked
 package dev.memdi.catalog.command;

@@ -10,13 +10,13 @@ import java.util.TreeSet;
  * <pre>
  *   seats  the nodes that should hold the replicas
  *   lead   which of them should lead
- *   was    the seats before the last change
+ *   was    the assigned nodes before the last change
  *   why    its reason
  *   since  when it was decided
  * </pre>
  */
 public final class AssignmentEntries {
-  /** The reason of seats that an operator chose. */
+  /** The reason of an assignment that an operator chose. */
   public static final String OPERATOR = "operator";
 
   private static final String ASSIGNED = "seats";
@@ -25,7 +25,7 @@ public final class AssignmentEntries {
 
   private AssignmentEntries() {}
 
-  /** The entry with other seats. */
+  /** The entry with another replica assignment. */
   public static CatalogEntry with(
       CatalogEntry before, Seats assignment, SortedSet<String> was, String why, long epochMillis) {
     return before
@@ -36,7 +36,7 @@ public final class AssignmentEntries {
         .with("since", Long.toString(epochMillis));
   }
 
-  /** The seats, of which one leads in any case. */
+  /** The replica assignment. If the entry names no valid leader, the first node leads. */
   public static Seats assignment(CatalogEntry shard) {
     SortedSet<String> nodes = new TreeSet<>(shard.list(ASSIGNED));
     String lead = shard.field("lead");

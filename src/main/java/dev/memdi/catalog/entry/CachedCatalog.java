@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** This node's latest copy of the catalog, and who waits for a later one. Thread-safe. */
+/** This node's cached catalog, and the commands that wait for a later one. Thread-safe. */
 public final class CachedCatalog implements Supplier<ClusterCatalog> {
   private final Map<CompletableFuture<Void>, Long> awaitedRevisions = new LinkedHashMap<>();
   private ClusterCatalog latest;

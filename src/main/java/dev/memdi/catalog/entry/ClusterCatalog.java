@@ -31,10 +31,10 @@ import java.util.regex.Pattern;
 /**
  * The whole catalog at one point in time.
  *
- * @param epoch the revision of its next change; 0 while this node has no copy
+ * @param epoch the revision of its next change; 0 while this node has not read it
  */
 public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
-  /** That of a node without a copy. */
+  /** The catalog of a node that has not read it yet. */
   public static final ClusterCatalog NONE = new ClusterCatalog(0, new TreeMap<>());
 
   public static final String NODE = "node/";
@@ -61,17 +61,17 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
     entries = Collections.unmodifiableSortedMap(new TreeMap<>(entries));
   }
 
-  /** Whether this node has a copy yet. */
+  /** Whether this node has read the catalog yet. */
   public boolean isKnown() {
     return epoch > 0;
   }
 
-  /** How often it was rebuilt is not known, but a rebuilt catalog has a higher number. */
+  /** The generation: 0 at first, and higher after each rebuild. It is no count of rebuilds. */
   public int generation() {
     return (int) entry(CLUSTER).number(GENERATION);
   }
 
-  /** Returns the catalog after these changes. Changes that it includes already are passed over. */
+  /** Returns the catalog after these changes. Changes that it includes already are skipped. */
   public ClusterCatalog after(Changes changes) {
     TreeMap<Key, Stored> changed = new TreeMap<>(entries);
     for (Changes.Event event : changes.events()) {
@@ -174,7 +174,7 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
     return ((long) generation() << FormerCluster.GENERATION_SHIFT) + epoch;
   }
 
-  /** How many nodes are in the cluster. */
+  /** The number of nodes in the cluster. */
   public int size() {
     return (int) nodes().values().stream().filter(NodeEntries::isIn).count();
   }
@@ -193,7 +193,7 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
         : ((long) generation() << FormerCluster.GENERATION_SHIFT) + stored.revision().index();
   }
 
-  /** That nobody has changed the entry since this copy. */
+  /** The condition that the entry has not changed since this catalog. */
   public Condition unchanged(Key key) {
     Stored stored = entries.get(key);
     return stored == null ? Condition.ABSENT : new Condition.AtRevision(stored.revision());
@@ -226,7 +226,7 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
     return Key.utf8(SHARD + shard);
   }
 
-  /** That of a keyspace that was created at run time. */
+  /** The key of a keyspace that was created at run time. */
   public static Key keyOfKeyspace(String name) {
     return Key.utf8(KEYSPACE + name);
   }

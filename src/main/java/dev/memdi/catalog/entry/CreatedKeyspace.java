@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /**
  * A keyspace that was created at run time.
  *
- * @param initialVoters the processes that found its shards; without leaders, all that were there
+ * @param initialVoters the processes that bootstrap its shards; without leaders, all that were
+ *     running
  * @param leaderless its settings if it has no leaders
  */
 public record CreatedKeyspace(
@@ -51,7 +52,7 @@ public record CreatedKeyspace(
       int address = text.lastIndexOf('@');
       int incarnation = text.lastIndexOf('#', address);
       if (incarnation < 1) {
-        throw new IllegalArgumentException("'%s' is no founder".formatted(text));
+        throw new IllegalArgumentException("'%s' is no initial voter".formatted(text));
       }
       return new InitialVoter(
           new NodeId(
@@ -65,12 +66,12 @@ public record CreatedKeyspace(
     initialVoters = List.copyOf(initialVoters);
   }
 
-  /** One with leaders. */
+  /** A keyspace with leaders. */
   public CreatedKeyspace(Keyspace keyspace, List<InitialVoter> initialVoters) {
     this(keyspace, initialVoters, Optional.empty());
   }
 
-  /** One without leaders. */
+  /** A leaderless keyspace. */
   public CreatedKeyspace(LeaderlessKeyspace keyspace, List<InitialVoter> initialVoters) {
     this(keyspace.view(), initialVoters, Optional.of(keyspace));
   }
@@ -104,7 +105,7 @@ public record CreatedKeyspace(
         .with(INITIAL_VOTERS, InitialVoter.text(initialVoters));
   }
 
-  /** The same keyspace with another quota. */
+  /** Returns this keyspace with another quota. */
   public CreatedKeyspace with(Quota quota) {
     return new CreatedKeyspace(keyspace.with(quota), initialVoters);
   }

@@ -28,10 +28,12 @@ public record CreatedKeyspaces(
   public static final CreatedKeyspaces NONE =
       new CreatedKeyspaces("", Keyspaces.FIRST_CREATED, List.of());
 
-  /** So many numbers are passed over when a catalog is rebuilt from a copy that may be old. */
+  /**
+   * The shard numbers that are skipped when a catalog is rebuilt from a cache that may be stale.
+   */
   public static final int PASSED_OVER = 16_384;
 
-  /** How the origin starts if the catalog was rebuilt from a copy without created keyspaces. */
+  /** The prefix of the origin if the catalog was rebuilt from a cache without created keyspaces. */
   private static final String FROM_NOTHING = "rebuilt/";
 
   private static final String UNSURE = "unsure";
@@ -79,7 +81,7 @@ public record CreatedKeyspaces(
 
   /**
    * Whether {@code later} comes from the same catalog, or from one that was rebuilt after it. If
-   * not, the catalog was lost, and says nothing about the keyspaces in here.
+   * not, the catalog was lost, and {@code later} proves nothing about these keyspaces.
    */
   public boolean isContinuedBy(CreatedKeyspaces later) {
     boolean isPassedOver =
@@ -90,10 +92,10 @@ public record CreatedKeyspaces(
   }
 
   /**
-   * The keyspaces of a catalog that is rebuilt from this copy. Since the copy was made, others may
-   * have been created, so their numbers are not used again.
+   * The keyspaces of a catalog that is rebuilt from these cached ones. Others may have been created
+   * since, so the following numbers are not used again.
    *
-   * @param id the origin if this copy has none
+   * @param id the origin, if there is none yet
    */
   public CreatedKeyspaces ofRebuiltCatalog(String id) {
     int after = Math.min(next + PASSED_OVER, Keyspaces.SYSTEM_SHARD);
@@ -111,7 +113,7 @@ public record CreatedKeyspaces(
         .anyMatch(range -> range.getKey() <= number && number < range.getValue());
   }
 
-  /** The same after a node had that keyspace, for which {@link #mayLack} was true. */
+  /** Returns these keyspaces after a node has reported one for which {@link #mayLack} was true. */
   public CreatedKeyspaces withFound(CreatedKeyspace found) {
     TreeMap<Integer, Integer> less = new TreeMap<>();
     unsure.forEach((first, end) -> {

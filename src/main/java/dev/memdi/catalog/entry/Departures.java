@@ -7,13 +7,13 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Remembers how nodes left the cluster, until later processes have their names. Afterwards the
- * cluster does not tell a node that was stopped from one that died.
+ * Remembers how nodes left the cluster, until later processes have their names. The membership
+ * itself can't distinguish a stopped node from a dead one afterwards.
  */
 public final class Departures {
-  /** How a node left. */
+  /** The way in which a node left. */
   public enum Departure {
-    /** It was stopped in order, and is expected back. */
+    /** It was stopped gracefully, and is expected back. */
     STOPPED,
     /** It died, or others took it for dead. */
     DOWN,
@@ -42,7 +42,7 @@ public final class Departures {
     removed.addAll(nodes);
   }
 
-  /** How the last process of that name left. */
+  /** The way in which the last process of that name left. */
   public Departure of(String name) {
     if (contains(removed, name)) {
       return Departure.REMOVED;

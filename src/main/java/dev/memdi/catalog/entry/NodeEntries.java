@@ -8,7 +8,7 @@ import dev.memdi.catalog.entry.Departures.Departure;
  *
  * <pre>
  *   in          it is in the cluster
- *   restarting  it was stopped in order, and is expected back
+ *   restarting  it was stopped gracefully, and is expected back
  *   down        it has left otherwise: it died, or others took it for dead
  *   draining    an operator wants it empty; with {@code away=yes} if it was stopped, with {@code
  *               away=down} if it has left otherwise, with {@code leaves=yes} if it is removed when
@@ -16,8 +16,8 @@ import dev.memdi.catalog.entry.Departures.Departure;
  *   gone        an operator removed it
  * </pre>
  *
- * <p>{@code silent=…} says since when the balancer has not heard a node, although nothing proves
- * that its process has ended.
+ * <p>{@code silent=…} is the time since which the balancer has had no report of a node, although
+ * nothing proves that its process has ended.
  */
 public final class NodeEntries {
   private static final String STATE = "state";
@@ -81,10 +81,7 @@ public final class NodeEntries {
     return before.with(DRAINED, YES);
   }
 
-  /**
-   * The entry of a node that has been silent since then, by the time of the balancer; of one that
-   * is heard if that is 0.
-   */
+  /** The entry of a node that has been silent since that time of the balancer; 0 if it reports. */
   public static CatalogEntry silentSince(CatalogEntry before, long millis) {
     return millis == 0 ? before.without(SILENT) : before.with(SILENT, Long.toString(millis));
   }
@@ -107,8 +104,8 @@ public final class NodeEntries {
   }
 
   /**
-   * The entry in a catalog that is rebuilt from an old copy. An operator may have taken back a
-   * removal since, and a removed node can't return. A silent node may have been heard since.
+   * The entry in a catalog that is rebuilt from a stale cache. An operator may have cancelled a
+   * removal since, and a removed node can't return. A silent node may have reported since.
    */
   public static CatalogEntry ofRebuiltCatalog(CatalogEntry cached, long epochMillis) {
     CatalogEntry heard = silentSince(cached, 0);

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * <pre>
  *   seats   the nodes whose replicas count
  *   former  those that still give away what they have
- *   after   how old the entry was when a node got its seat, as in n4:17; not for the first ones
+ *   after   how old the entry was when a node was assigned, as in n4:17; not for the first ones
  * </pre>
  */
 public final class PartitionEntries {

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The settings of the cluster in the catalog, and what each node has in force in their place.
+ * The settings of the cluster in the catalog, and the values that nodes use instead.
  *
  * <pre>
  *   setting/memdi.requests.timeout   value=9s

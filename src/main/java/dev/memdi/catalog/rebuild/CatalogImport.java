@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The writes that fill a rebuilt catalog from a copy. The entry {@code cluster} comes last. Nobody
- * uses the catalog before it has that entry, so a rebuild that stops halfway changes nothing.
+ * The writes that fill a rebuilt catalog from a cached one. The entry {@code cluster} comes last.
+ * No node uses the catalog before it has that entry, so a rebuild that stops halfway changes
+ * nothing.
  */
 public final class CatalogImport {
   /** The most bytes of keys and values that are written at once. */
@@ -23,7 +24,7 @@ public final class CatalogImport {
   private CatalogImport() {}
 
   /**
-   * @param id tells this catalog from others
+   * @param id identifies the new catalog
    */
   public static List<Operation.Write> writes(
       ClusterCatalog cached, int generation, String id, long epochMillis) {

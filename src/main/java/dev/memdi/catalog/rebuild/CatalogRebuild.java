@@ -30,14 +30,16 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Carries out an operator's order to rebuild the catalog.
+ * Executes an operator's command to rebuild the catalog, in these phases:
  *
- * <pre>
- *   survey ──► prepare ──► read the newest copy ──► found ──► fill ──► follow
- *     │          a majority of the nodes              │         entry by entry, "cluster" last
- *     │          accepts no earlier generation        the same majority takes part in the new one
- *     └ a catalog that answers is left alone
- * </pre>
+ * <ol>
+ *   <li>query: a catalog that answers is left alone;
+ *   <li>prepare: a majority of the nodes promises to accept no earlier generation;
+ *   <li>read the newest cached catalog;
+ *   <li>bootstrap: the same majority takes part in the new generation;
+ *   <li>fill it entry by entry, {@code cluster} last;
+ *   <li>follow: this node caches the new catalog.
+ * </ol>
  */
 final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
   sealed interface Command {}
@@ -45,7 +47,7 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
   /** This node's replica of a generation has started. */
   record Running(Generations.Started started) implements Command {}
 
-  /** This node has a whole copy of that generation, and serves requests to it. */
+  /** This node has cached that generation completely, and serves requests to it. */
   record Followed(int generation) implements Command {}
 
   private record Queried(CatalogStatusQuery.Findings findings) implements Command {}
@@ -280,7 +282,7 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
     if (!writes.isEmpty()) {
       return write();
     }
-    begin(Phase.FOLLOW); // or the operator's next order at this node would fail
+    begin(Phase.FOLLOW); // or the operator's next command at this node would fail
     return goOn(false);
   }
 

@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
-/** Finds out whether the catalog has a leader, and which copies of it there are. */
+/** Finds out whether the catalog has a leader, and which revision each node has cached. */
 final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Command> {
   sealed interface Command {}
 
@@ -33,13 +33,13 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
 
   private record Timeout() implements Command {}
 
-  /** How long a catalog that has a leader needs at most to answer. */
+  /** The longest time that a catalog with a leader needs to answer. */
   private static final Duration CATALOG_ANSWERS_IN = Duration.ofSeconds(5);
 
   private static final Duration LASTS = Duration.ofSeconds(6);
 
   /**
-   * What is there when an operator asks.
+   * This node's knowledge when an operator asks.
    *
    * @param running this node's part in the catalog, if it takes part
    * @param nodes the {@link Generations} at an address
@@ -60,7 +60,7 @@ final class CatalogStatusQuery extends AbstractBehavior<CatalogStatusQuery.Comma
   /**
    * @param answers whether the catalog has a leader
    * @param generation the one that this node takes part in
-   * @param states by each node that answered
+   * @param states of each node that answered
    * @param silent the names of the others
    */
   record Findings(

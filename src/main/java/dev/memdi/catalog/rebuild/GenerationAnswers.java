@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which generation of the catalog each other node takes part in, as far as it has said so. Decides
- * whether that is enough for a node that has just started.
+ * The generation of the catalog that each other node has reported. Decides whether a node that has
+ * just started knows enough to take part.
  *
  * @param accepted only of nodes that can be reached
  */
@@ -44,7 +44,7 @@ record GenerationAnswers(NodeId self, ClusterView view, SortedMap<NodeId, Intege
   }
 
   /**
-   * How long a node waits after its start for more answers before it takes part in {@code
+   * The time after its start for which a node waits for more answers before it takes part in {@code
    * generation}. Empty if it must not, because another node takes part in a later one.
    */
   Optional<Duration> maxWait(int generation) {
@@ -62,7 +62,7 @@ record GenerationAnswers(NodeId self, ClusterView view, SortedMap<NodeId, Intege
 
   /**
    * The nodes that may know of a later generation, while this one does not take part yet, and those
-   * that may lack the rebuilt catalog of which this one has a copy.
+   * that may lack the rebuilt catalog that this one has cached.
    */
   List<ClusterView.Node> toAsk(int generation, boolean takesPart, int cachedGeneration) {
     return others().stream()

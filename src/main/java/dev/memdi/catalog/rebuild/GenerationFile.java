@@ -8,7 +8,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which generation of the catalog this node takes part in. It is on disk before it counts. */
+/**
+ * Stores the generation of the catalog that this node has accepted. It is on disk before it counts.
+ */
 final class GenerationFile {
   private static final Logger LOG = LoggerFactory.getLogger(GenerationFile.class);
 
@@ -17,7 +19,7 @@ final class GenerationFile {
 
   /**
    * @param file empty if the node has no disk
-   * @param persisted what it noted in its earlier runs
+   * @param persisted the content from its earlier runs
    */
   GenerationFile(Optional<CatalogFile> file, PersistedGeneration persisted) {
     this.file = file;
@@ -32,14 +34,14 @@ final class GenerationFile {
     return persisted.generation();
   }
 
-  /** Returns false if that can't be noted. Then the node stays in the earlier generation. */
+  /** Returns false if the file can't be written. Then the node stays in the earlier generation. */
   boolean moveTo(int later, List<CreatedKeyspace.InitialVoter> initialVoters) {
     try {
       write(persisted.movedTo(later, initialVoters));
       LOG.info("the catalog was rebuilt: following generation {}", later);
       return true;
     } catch (IOException e) {
-      LOG.error("can't note that the catalog was rebuilt, so this node does not follow it", e);
+      LOG.error("can't store that the catalog was rebuilt, so this node does not follow it", e);
       return false;
     }
   }

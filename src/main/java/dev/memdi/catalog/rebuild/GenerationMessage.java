@@ -7,12 +7,12 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * What nodes tell each other about the generations of the catalog. {@link GenerationsSerializer}
- * has the codec.
+ * Messages between nodes about the generations of the catalog. {@link GenerationsSerializer} has
+ * the codec.
  *
  * <pre>
- *   Ask, Prepare, Found ──► Told
- *   ReadCopy            ──► Copy
+ *   Ask, Prepare, Bootstrap ──► State
+ *   ReadCache               ──► Cache
  * </pre>
  */
 sealed interface GenerationMessage {
@@ -20,13 +20,13 @@ sealed interface GenerationMessage {
 
   sealed interface Answer extends GenerationMessage {}
 
-  /** The sender has a whole copy of that generation. */
+  /** Asks for the receiver's state. The sender has cached that generation completely. */
   record Ask(int generation, ActorRef<Answer> replyTo) implements Question {}
 
   /** Asks for a promise to accept no generation before this one. */
   record Prepare(NodeId to, int generation, ActorRef<Answer> replyTo) implements Question {}
 
-  /** The catalog is founded again, by these processes. */
+  /** Bootstraps a new generation of the catalog with these initial voters. */
   record Bootstrap(
       NodeId to,
       int generation,
@@ -41,12 +41,12 @@ sealed interface GenerationMessage {
   record ReadCache(ActorRef<Answer> replyTo) implements Question {}
 
   /**
-   * What a node knows.
+   * A node's state.
    *
    * @param accepted the generation that it takes part in
-   * @param promised it accepts none before this one
-   * @param cachedGeneration the generation of its copy
-   * @param revision that of the last change in its copy; 0 if it has none
+   * @param promised it accepts no generation before this one
+   * @param cachedGeneration the generation of its cached catalog
+   * @param revision the last revision of its cached catalog; 0 if it has none
    */
   record State(NodeId node, int accepted, int promised, int cachedGeneration, long revision)
       implements Answer {}

@@ -16,20 +16,20 @@ public class GenerationRules {
   }
 
   /**
-   * Whether a node promises to an operator's order to accept no generation before {@code wanted}.
-   * So of two orders at the same time, one fails.
+   * Whether a node promises a rebuild to accept no generation before {@code wanted}. So of two
+   * concurrent rebuilds, one fails.
    */
   public boolean mayPromise(int accepted, int promised, int wanted) {
     return wanted > accepted && wanted > promised;
   }
 
-  /** Whether a node helps to found a generation. */
+  /** Whether a node helps to bootstrap a generation. */
   public boolean mayBootstrap(int accepted, int promised, int wanted) {
     return wanted > accepted && wanted >= promised;
   }
 
   /**
-   * Whether a node that has just started waits until the others have said which generation they
+   * Whether a node that has just started waits until the others have reported which generation they
    * know. It may have been away while the catalog was rebuilt, and so may a majority of the earlier
    * catalog's voters.
    */
@@ -37,7 +37,9 @@ public class GenerationRules {
     return true;
   }
 
-  /** Whether a catalog can be used: a rebuilt one says so when it has all entries. */
+  /**
+   * Whether a catalog can be used. A rebuilt one gets its generation last, after all other entries.
+   */
   public boolean isWhole(int generation, int ofCatalog) {
     return generation == ofCatalog;
   }

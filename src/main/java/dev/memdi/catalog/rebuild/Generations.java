@@ -32,7 +32,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * accepted a generation, it never votes in, serves or follows an earlier one.
  *
  * <p>A node that has just started first asks the others. From then on, those with a rebuilt catalog
- * tell the rest, until each has confirmed it. Waits for the disk, so it needs a thread that may
+ * notify the rest, until each has confirmed it. Waits for the disk, so it needs a thread that may
  * block.
  */
 public final class Generations extends AbstractBehavior<Generations.Command> {
@@ -77,11 +77,11 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   private record RebuildOver() implements Command {}
 
   /**
-   * What this actor needs.
+   * The dependencies of this actor.
    *
-   * @param expect the number of nodes that found a catalog
-   * @param file keeps the note, if the node has a disk
-   * @param valid is told what the node has to take part in, again whenever it changes
+   * @param expect the number of initial voters of a catalog
+   * @param file stores the generation, if the node has a disk
+   * @param valid receives the generation in which the node has to take part, whenever it changes
    */
   public record Parts(
       NodeId self,
@@ -124,8 +124,8 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   }
 
   /**
-   * @param persisted what the node noted in its earlier runs
-   * @param cached the copy of the catalog that it had
+   * @param persisted the generation from the node's earlier runs
+   * @param cached the cached catalog from its earlier runs
    */
   public static Behavior<Command> create(
       Parts parts, PersistedGeneration persisted, ClusterCatalog cached) {
@@ -223,7 +223,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
         parts.self(), file.number(), promised, cached.generation(), cached.epoch());
   }
 
-  /** Another node has a whole copy of that generation. */
+  /** Another node has cached that generation completely. */
   private void follow(int generation) {
     if (parts.rules().mayFollow(file.number(), generation)) {
       accept(generation, List.of());
@@ -231,7 +231,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   }
 
   private void accept(int generation, List<CreatedKeyspace.InitialVoter> initialVoters) {
-    if (file.moveTo(generation, initialVoters)) { // if not, whoever told it tells it again
+    if (file.moveTo(generation, initialVoters)) { // if not, the sender repeats its message
       takesPart = true;
       parts.valid().accept(file.persisted());
     }
@@ -255,7 +255,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
     }
   }
 
-  /** Asks whoever may know of a later generation, and tells whoever may lack the present one. */
+  /** Asks the nodes that may know a later generation, and notifies those that may lack this one. */
   private void askOthers() {
     List<ClusterView.Node> missing = others.toAsk(file.number(), takesPart, cached.generation());
     for (ClusterView.Node node : missing) {

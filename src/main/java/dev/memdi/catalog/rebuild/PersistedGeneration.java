@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node has to remember of the catalog's generations.
+ * The generation of the catalog that a node has accepted, as it is stored on disk.
  *
  * @param generation the latest that it has accepted. It takes part in no earlier one.
  * @param earlier generations of which the node may still have a log, which it has to delete
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public record PersistedGeneration(
     int generation, List<Integer> earlier, List<CreatedKeyspace.InitialVoter> initialVoters) {
-  /** That of a node that has heard of no rebuilt catalog. */
+  /** The state of a node that knows of no rebuilt catalog. */
   public static final PersistedGeneration FIRST = new PersistedGeneration(0, List.of(), List.of());
 
   private static final Logger LOG = LoggerFactory.getLogger(PersistedGeneration.class);
@@ -54,15 +54,15 @@ public record PersistedGeneration(
   }
 
   /**
-   * Reads what the node noted in its earlier runs. If that is damaged, the node takes part in the
-   * generation of its copy.
+   * Reads the file of the node's earlier runs. If it is damaged, the node takes part in the
+   * generation of its cached catalog.
    */
   public static PersistedGeneration read(CatalogFile file, ClusterCatalog cached) {
     try {
       Bytes content = file.read();
       return content.isEmpty() ? FIRST : parse(CatalogEntry.parse(content));
     } catch (IOException | IllegalArgumentException e) {
-      LOG.error("the note of the catalog's generation is damaged: {}", e.getMessage());
+      LOG.error("the catalog's generation file is damaged: {}", e.getMessage());
       return new PersistedGeneration(cached.generation(), List.of(), List.of());
     }
   }

@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * How a lost catalog is founded again.
+ * The plan for rebuilding a lost catalog.
  *
- * @param generation that of the new catalog, higher than any that a node has heard of
- * @param source the node with the newest copy
+ * @param generation the new one, higher than any that a node knows
+ * @param source the node with the newest cached catalog
  */
 record RebuildPlan(int generation, GenerationMessage.State source) {
   /** 2026-01-01 in seconds since 1970. */
@@ -23,7 +23,7 @@ record RebuildPlan(int generation, GenerationMessage.State source) {
 
   private static final int HIGHEST = Integer.MAX_VALUE - Keyspaces.SYSTEM_SHARD - 1;
 
-  /** The newest copy comes first. */
+  /** The newest cached catalog comes first. */
   static final Comparator<GenerationMessage.State> NEWEST_FIRST =
       Comparator.comparingInt(GenerationMessage.State::cachedGeneration)
           .thenComparingLong(GenerationMessage.State::revision)
@@ -32,7 +32,7 @@ record RebuildPlan(int generation, GenerationMessage.State source) {
 
   /**
    * Numbers are seconds since the first of them. So if operators rebuild the catalogs of two parts
-   * of a cluster, the later order is the valid one when the parts meet.
+   * of a cluster, the later rebuild wins when the parts meet.
    */
   static RebuildPlan of(Collection<GenerationMessage.State> states, long epochMillis) {
     int highest =

@@ -1,18 +1,18 @@
 package dev.memdi.placement.core;
 
 /**
- * What the catalog stores about a node.
+ * A node as the catalog stores it.
  *
- * @param zone what fails together with it; the same text for all nodes if there are no zones
- * @param capacity how much its replicas may take
+ * @param zone its failure domain; the same text for all nodes if there are no zones
+ * @param capacity the space that its replicas may take
  * @param since when it joined the cluster or its state changed, whichever is later
- * @param silentSince since when balancers have not heard it; 0 if none has missed it
+ * @param silentSince since when it has sent no reports; 0 if no balancer has missed one
  */
 public record CatalogNode(
     String name, String zone, Space capacity, State state, long since, long silentSince) {
-  /** What is to become of its seats. */
+  /** The state that decides whether the node keeps its replicas. */
   public enum State {
-    /** It has seats and gets others. */
+    /** It keeps its replicas and gets others. */
     IN,
     /** An operator wants it empty. */
     DRAINING,
@@ -20,11 +20,13 @@ public record CatalogNode(
     LEAVING,
     /** It was draining or leaving, and nothing more can move away. */
     DRAINED,
-    /** It was stopped in order and is expected back: it keeps its seats and gets no others. */
+    /**
+     * It was stopped gracefully and is expected back: it stays assigned and gets no more replicas.
+     */
     RESTARTING,
-    /** It has left the cluster, and nobody stopped it. It is replaced as if it were only silent. */
+    /** It has left the cluster without being stopped. It is replaced as if it were only silent. */
     DOWN,
-    /** It won't come back: its seats are given to others at once. A node that joins is IN again. */
+    /** It won't come back: its replicas are reassigned at once. A node that joins is IN again. */
     REPLACED;
 
     /** Whether it has left the cluster and may come back. */
@@ -32,7 +34,7 @@ public record CatalogNode(
       return this == RESTARTING || this == DOWN;
     }
 
-    /** Whether its seats go to others, although it may be alive. */
+    /** Whether its replicas go to others, although it may be alive. */
     boolean givesReplicasAway() {
       return this != IN && !isAway();
     }

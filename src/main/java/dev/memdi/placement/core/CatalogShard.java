@@ -3,13 +3,13 @@ package dev.memdi.placement.core;
 /**
  * A shard of the catalog.
  *
- * @param replicas how many replicas there should be; if it falls, the seats that there are stay
+ * @param replicas how many replicas there should be; if it falls, the assigned nodes stay
  * @param onDisk whether a node that restarts still has its replica
  */
 public record CatalogShard(int number, int replicas, boolean onDisk, ShardAssignment assignment) {
   public CatalogShard {
     if (replicas < 1) {
-      throw new IllegalArgumentException("shard %d with %d copies".formatted(number, replicas));
+      throw new IllegalArgumentException("shard %d with %d replicas".formatted(number, replicas));
     }
   }
 }

@@ -2,17 +2,17 @@ package dev.memdi.placement.core;
 
 import java.util.List;
 
-/** What the balancer does next. */
+/** The balancer's next step. */
 public sealed interface Decision {
   /**
-   * The catalog gets {@code after} in place of {@code before}. It must refuse if the shard has
-   * other seats by then, because they are another balancer's.
+   * Replaces the assignment {@code before} with {@code after}. The catalog must refuse if the shard
+   * has another assignment by then, because that is another balancer's.
    */
   record Reassign(int shard, ShardAssignment before, ShardAssignment after) implements Decision {}
 
   /**
-   * Nothing more can move away from a node that is draining. The catalog notes it. If an operator
-   * removes the node, it leaves now.
+   * Nothing more can move away from a node that is draining. The catalog records that. If an
+   * operator removes the node, it leaves now.
    */
   record Drained(String node) implements Decision {}
 
@@ -32,11 +32,11 @@ public sealed interface Decision {
   enum Cause {
     /** Some nodes have not reported often enough since this balancer started. */
     BLIND,
-    /** So many nodes fell silent at once that the network may have failed, not the nodes. */
+    /** Many nodes fell silent at once, so the network may have failed rather than the nodes. */
     PANIC,
     /** Moves have to end first. */
     MOVING,
-    /** What should move can't. */
+    /** Replicas that should move can't. */
     BLOCKED,
     /** All is where it should be. */
     BALANCED

@@ -8,12 +8,12 @@ import java.util.Optional;
 /**
  * Finds a draining node from which nothing more can move away.
  *
- * <p>A node that stays in the cluster has to be empty. One that an operator removes also goes if
- * some replicas have no other place: the shards then have one copy less, as if the node had died.
- * It waits for all that will pass, such as a leader that is missing.
+ * <p>A node that stays in the cluster has to be empty. A node that an operator removes also goes if
+ * some replicas have no other place. Their shards then have one replica fewer, as if the node had
+ * died. The node does wait for temporary obstacles, such as a missing leader.
  */
 record DrainEnd(Situation situation, List<Obstacle> obstacles) {
-  /** How long a node that is away counts as one that may take a replica soon. */
+  /** For this long, an absent node counts as one that may take a replica soon. */
   private static final long RESTART_MILLIS = 2 * 60_000;
 
   /**
@@ -44,7 +44,7 @@ record DrainEnd(Situation situation, List<Obstacle> obstacles) {
     return true;
   }
 
-  /** Only its leader knows whether a shard with seats has removed the old replica. */
+  /** Only the leader of a shard with an assignment knows whether it has removed the old replica. */
   private static boolean isWithout(PlacedShard shard, String node) {
     return shard.report().isEmpty()
         ? shard.assigned().isEmpty()
@@ -53,7 +53,7 @@ record DrainEnd(Situation situation, List<Obstacle> obstacles) {
 
   /** Whether the shard can't get a replica elsewhere, and has others. */
   private boolean hasNoOtherPlace(PlacedShard shard, PlacedNode node) {
-    // The catalog may not have a node yet that joined just before the order.
+    // The catalog may not have a node yet that joined just before the command.
     if (situation.now - node.node.since() < situation.settings.settledMillis()
         || shard.report().isEmpty()
         || shard.report().get().voters().size() < 2

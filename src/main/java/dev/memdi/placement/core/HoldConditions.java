@@ -21,7 +21,7 @@ final class HoldConditions {
   private static Optional<Decision> unheard(Situation situation, PlacementReports reports) {
     for (PlacedNode node : situation.nodes.values()) {
       if (node.node.since() > reports.since()) {
-        continue; // it joined later, and gets no seats before it has reported
+        continue; // it joined later, and gets no replicas before it has reported
       }
       PlacementReports.Heard heard = reports.nodes().get(node.name());
       int count = heard == null ? 0 : heard.count();

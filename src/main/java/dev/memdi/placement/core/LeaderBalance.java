@@ -18,16 +18,16 @@ import java.util.TreeSet;
  * and come back. Then it is held, so the changes end.
  */
 final class LeaderBalance {
-  /** What leading a shard counts without any request, so that idle shards are spread as well. */
+  /** The load of leading a shard without any request, so that idle shards are spread as well. */
   private static final long IDLE_LOAD = 100;
 
   /**
-   * How much more than another node one may have to do because requests come in there, in mean
-   * loads. If all requests come through one of three nodes, that one leads two thirds of the load.
+   * The extra load that a node may carry because requests arrive there, in mean loads. If all
+   * requests come through one of three nodes, that node leads two thirds of the load.
    */
   private static final double DRAW = 1.5;
 
-  /** How many of 100 requests have to come through a node for the leader to follow them. */
+  /** The percentage of requests that must come through a node for the leader to follow them. */
   private static final int CLEAR_MAJORITY = 67;
 
   /** The requests per second that are worth a change. */
@@ -66,7 +66,7 @@ final class LeaderBalance {
     for (PlacedShard shard : situation.shards) {
       PlacedNode giver = situation.nodes.get(shard.assignment().lead());
       if (giver == null
-          || !shard.leader().equals(giver.name()) // it is away, or somebody has chosen another
+          || !shard.leader().equals(giver.name()) // it is away, or an operator has chosen another
           || !shard.isLeaderRested()
           || !isOriginKnown(shard)) {
         continue;
@@ -112,10 +112,10 @@ final class LeaderBalance {
   }
 
   /**
-   * How much more load than others the node may have for the sake of this shard's requests.
+   * The extra load that the node may carry because this shard's requests arrive there.
    *
-   * <p>Clients that ask the leader of each shard are no reason to lead anything: they follow the
-   * leaders. So requests hold a leader only if it has followed them, or if its node also has
+   * <p>Requests that go straight to a leader do not tie it to its node, since such clients follow
+   * the leaders. So requests hold a leader only if it has followed them, or if its node also gets
    * requests for shards that others lead.
    */
   private double draw(PlacedShard shard, PlacedNode node) {

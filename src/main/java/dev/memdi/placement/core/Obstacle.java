@@ -4,12 +4,12 @@ package dev.memdi.placement.core;
  * A replica that should be somewhere else and can't.
  *
  * @param shard {@link #ANY} if it does not matter which replica leaves the node
- * @param node the node that should lose its seat; empty if a seat is missing
+ * @param node the node that should be unassigned; empty if a replica is missing
  */
 public record Obstacle(int shard, String node, Cause cause) {
   static final int ANY = -1;
 
-  /** What would have to change first. */
+  /** The reason why the replica can't move. */
   public enum Cause {
     /** Every node that is alive and not leaving has a replica already. */
     NO_OTHER_NODE("every other node that could take it has a replica already or is away"),

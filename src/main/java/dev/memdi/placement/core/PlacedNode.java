@@ -2,16 +2,16 @@ package dev.memdi.placement.core;
 
 import dev.memdi.placement.core.CatalogNode.State;
 
-/** A node during one plan: what the catalog and the reports say about it together. */
+/** A node during one plan: its catalog entry combined with its reports. */
 final class PlacedNode {
   final CatalogNode node;
 
-  /** For how long the balancer has not heard from it. */
+  /** The time since its last report to this balancer. */
   final long silentMillis;
 
   /**
-   * For how long it has been silent. If it left before this balancer started, the catalog says when
-   * that was.
+   * The time for which it has been silent. If it left before this balancer started, that comes from
+   * the catalog.
    */
   final long quietMillis;
 
@@ -20,7 +20,7 @@ final class PlacedNode {
   private final boolean settled;
   private final Space reported;
 
-  /** What the shards with a seat here take. */
+  /** The space of the shards that are assigned to it. */
   private Space assignedSpace = Space.NONE;
 
   private Space arriving = Space.NONE;
@@ -49,7 +49,7 @@ final class PlacedNode {
     this.reported = heard == null ? Space.NONE : heard.last().used();
   }
 
-  /** Since when a node has been silent that this balancer has never heard. */
+  /** The start of the silence of a node that has never reported to this balancer. */
   private static long knownSince(CatalogNode node, long missed) {
     if (node.silentSince() > 0) {
       return node.silentSince();
@@ -96,7 +96,7 @@ final class PlacedNode {
     return assignedShards > 0;
   }
 
-  /** Whether it can have further seats at all. */
+  /** Whether it can get further replicas at all. */
   boolean isOpen() {
     return node.state() == State.IN && !isSilent();
   }
@@ -116,7 +116,7 @@ final class PlacedNode {
     return rules.maySend(sending);
   }
 
-  /** The part of its capacity that its seats take: moves under way count as done. */
+  /** The part of its capacity that its assigned shards take: moves under way count as done. */
   double fill() {
     return assignedSpace.fillOf(node.capacity());
   }

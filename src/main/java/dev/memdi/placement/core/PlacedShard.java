@@ -7,17 +7,17 @@ import java.util.Optional;
 /**
  * A shard during one plan.
  *
- * @param report of its leader; empty without a leader that is heard
+ * @param report its leader's report; empty if no leader reports
  * @param leader the node that leads it; empty without one
- * @param size what a replica takes; the mean of the others if nobody has reported it
+ * @param size the space of one replica; the mean of the other shards if none was reported
  * @param now the time of the plan
  */
 record PlacedShard(
     CatalogShard shard, Optional<ShardReport> report, String leader, Space size, long now) {
-  /** How long a copy may get no further before its seat goes elsewhere. */
+  /** A move that makes no progress for this long goes to another node. */
   private static final long STALLED_MILLIS = 600_000;
 
-  /** How long a shard stays where it is after a change, unless a copy is missing. */
+  /** A shard stays where it is for this long after a change, unless a replica is missing. */
   private static final long REST_MILLIS = 600_000;
 
   private static final long RETRY_MILLIS = 3_600_000;
@@ -44,8 +44,8 @@ record PlacedShard(
   }
 
   /**
-   * Whether the shard's leader has not heard that node for so long. Of a node that is no voter yet,
-   * it says for how long it has tried to make it one.
+   * Whether the shard's leader misses that node: a voter does not answer, or another node has made
+   * no progress towards becoming one for {@code millis}.
    */
   boolean misses(String node, long millis) {
     return isVoter(node) ? !hears(node) : hasIdled(millis);
@@ -55,7 +55,7 @@ record PlacedShard(
     return isVoter(node) && hears(node);
   }
 
-  /** Whether every seat is a voter that answers, and there are no other voters. */
+  /** Whether every assigned node is a voter that answers, and there are no other voters. */
   boolean isWhole() {
     return report.isPresent()
         && assigned().size() >= shard.replicas()
@@ -63,7 +63,7 @@ record PlacedShard(
         && assigned().stream().allMatch(this::isAnsweringVoter);
   }
 
-  /** Whether an empty seat has got no nearer to a voter. A late report speaks of earlier seats. */
+  /** Whether the move has made no progress. A late report may be about an earlier assignment. */
   private boolean hasIdled(long millis) {
     return report.isPresent()
         && Math.min(report.get().idleMillis(), now - assignment().since()) >= millis;
@@ -92,7 +92,7 @@ record PlacedShard(
     return Optional.of(returning ? Reason.COPIES : assignment().why());
   }
 
-  /** Whether a move to that node was taken back within the last hour. */
+  /** Whether a move to that node was cancelled within the last hour. */
   boolean hasStalledOn(String node) {
     ShardAssignment assignment = assignment();
     return assignment.why() == Reason.STALLED
@@ -118,7 +118,7 @@ record PlacedShard(
   }
 
   /**
-   * Whether the last change is long enough ago for one that could wait. A move that was taken back
+   * Whether the last change is long enough ago for one that could wait. A move that was cancelled
    * is not tried again for an hour.
    */
   private boolean hasRested() {

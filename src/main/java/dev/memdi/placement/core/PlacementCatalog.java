@@ -2,7 +2,7 @@ package dev.memdi.placement.core;
 
 import java.util.List;
 
-/** What the cluster has agreed on about its nodes and about the seats of its shards. */
+/** The balancer's view of the catalog: nodes and the replica assignments of shards. */
 public record PlacementCatalog(
     PlacementSettings settings, List<CatalogNode> nodes, List<CatalogShard> shards) {
   public PlacementCatalog {

@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Plans the next change of seats, one at a time. The order is: restore missing copies, empty nodes
- * that are draining, spread replicas over zones, relieve nodes that are nearly full, balance space,
- * balance leaders. While moves for one of these are under way, the later ones wait.
+ * Plans the next change of a replica assignment, one at a time. The priorities are: restore missing
+ * replicas, empty draining nodes, spread replicas over zones, relieve nearly full nodes, balance
+ * space, balance leaders. While moves for one of these are under way, the later ones wait.
  *
- * <p>Safety does not depend on the plan: a shard's own leader carries it out, and takes no replica
- * out that the shard needs.
+ * <p>Safety does not depend on the plan. A shard's own leader executes it, and removes no replica
+ * that the shard needs.
  */
 public final class PlacementPlan {
   private PlacementPlan() {}
 
-  /** The next decision of a balancer that has heard {@code reports}. */
+  /** The next decision of a balancer that has received {@code reports}. */
   public static Decision next(PlacementCatalog catalog, PlacementReports reports, long now) {
     return next(PlacementRules.SOUND, catalog, reports, now);
   }
@@ -90,9 +90,9 @@ public final class PlacementPlan {
   }
 
   /**
-   * A shard without seats gets those of its voters, once it has all copies. Until then its leader
-   * adds any node. A node that is gone gets none. One that reports, but is not in the catalog yet,
-   * is awaited.
+   * A shard without an assignment adopts its voters, once it has all replicas. Until then its
+   * leader adds any node. A node that is gone is left out. A node that reports but is not in the
+   * catalog yet is awaited.
    */
   private static Optional<Reassign> adopted(Situation situation, PlacementReports reports) {
     for (PlacedShard shard : situation.shards) {
@@ -112,7 +112,7 @@ public final class PlacementPlan {
           && !known.isEmpty()
           && !isNodeAwaited) {
         ShardAssignment before = shard.assignment();
-        String lead = known.get(shard.number() % known.size()); // as without seats
+        String lead = known.get(shard.number() % known.size()); // as without an assignment
         return Optional.of(
             new Reassign(
                 shard.number(),

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a node reports to the balancer every 10 seconds.
+ * A node's periodic report to the balancer.
  *
- * @param used what all its replicas take, also those without a seat
+ * @param used the space of all its replicas, including unassigned ones
  * @param leads the shards that it leads
  */
 public record PlacementReport(String node, Space used, List<ShardReport> leads) {

@@ -7,21 +7,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the balancer has heard. It is kept in memory only, and each balancer starts without any.
+ * The reports that a balancer has received. They are in memory only, so each balancer starts
+ * without any.
  *
  * @param since when this balancer started
- * @param nodes what it heard of each node, by name
+ * @param nodes the reports of each node, by name
  */
 public record PlacementReports(long since, SortedMap<String, Heard> nodes) {
   /**
-   * What was heard of a node.
+   * The reports of one node.
    *
    * @param count how many reports
    * @param at when the last one came
    */
   public record Heard(int count, long at, PlacementReport last) {}
 
-  /** Of a balancer that starts. */
+  /** The reports of a balancer that starts: none. */
   public static PlacementReports startingAt(long now) {
     return new PlacementReports(now, Collections.emptySortedMap());
   }
@@ -43,8 +44,8 @@ public record PlacementReports(long since, SortedMap<String, Heard> nodes) {
   }
 
   /**
-   * When there was last a sign that a node lives. Joining and stopping in order are such signs;
-   * what others say about a node is none.
+   * The time of a node's last sign of life: a report, a join or a graceful stop. Other nodes'
+   * reports about it do not count.
    */
   long lastSign(CatalogNode node) {
     Heard heard = nodes.get(node.name());
@@ -53,8 +54,8 @@ public record PlacementReports(long since, SortedMap<String, Heard> nodes) {
   }
 
   /**
-   * What the catalog should say about since when a node has been silent, for the balancers to come;
-   * 0 if it is heard. Of a node that this balancer has never heard, an earlier one may know more.
+   * The start of a node's silence, to be stored for later balancers; 0 if it reports. If the node
+   * has never reported to this balancer, an earlier one may know more.
    */
   public long silentSince(CatalogNode node, PlacementSettings settings, long now) {
     boolean isKnown = node.silentSince() > 0 && !nodes.containsKey(node.name());

@@ -10,12 +10,14 @@ import java.util.List;
 public interface PlacementRules {
   PlacementRules SOUND = new PlacementRules() {};
 
-  /** Moves under way count as done: a node takes the space of its seats, not of its replicas. */
+  /**
+   * Moves under way count as done: a node is charged for its assigned shards, not for its replicas.
+   */
   default List<String> holders(ShardAssignment assignment, List<String> voters) {
     return assignment.nodes();
   }
 
-  /** A node takes in one replica at a time, so that each copy ends soon. */
+  /** A node receives one replica at a time, so that each move ends soon. */
   default boolean mayReceive(int receiving) {
     return receiving == 0;
   }
@@ -54,7 +56,7 @@ public interface PlacementRules {
     return besideGiver - besideReceiver;
   }
 
-  /** A node loses its seat only to another node that can take it. */
+  /** A node is unassigned only if another node can take its replica. */
   default boolean staysAssignedWithoutSuccessor() {
     return true;
   }
@@ -67,14 +69,14 @@ public interface PlacementRules {
     return reports >= 2 || isSilent;
   }
 
-  /** Neither space nor load is balanced until somebody has reported each shard. */
+  /** Neither space nor load is balanced until each shard has been reported. */
   default boolean mayBalance(int unreportedShards) {
     return unreportedShards == 0;
   }
 
   /**
-   * What counts against a node's capacity: its seats, or what it reports to hold if that is more. A
-   * node that returns may hold replicas that it has no seats for.
+   * The space that counts against a node's capacity: its assigned shards, or its reported use if
+   * that is more. A node that returns may still hold unassigned replicas.
    */
   default Space occupied(Space assignedSpace, Space reported, Space arriving) {
     return assignedSpace.max(reported.plus(arriving));
@@ -88,7 +90,7 @@ public interface PlacementRules {
     return silent >= 2 && 3 * silent >= nodes;
   }
 
-  /** How full a node may get by a move. */
+  /** The fill that a move must not reach on its receiver. */
   default double fullestReceiver() {
     return 0.8;
   }
@@ -98,7 +100,7 @@ public interface PlacementRules {
     return hasNoOtherPlace;
   }
 
-  /** What can't be moved is reported with its cause. */
+  /** A replica that can't move is reported with the cause. */
   default List<Obstacle> reported(int shard, String node, Cause cause) {
     return List.of(new Obstacle(shard, node, cause));
   }
@@ -109,8 +111,8 @@ public interface PlacementRules {
   }
 
   /**
-   * A leader stays where most of the requests come in. Otherwise the balance of load takes back
-   * what has followed the requests.
+   * A leader stays where most of the requests come in. Otherwise load balancing would move it away
+   * again.
    *
    * @param percent how many of 100 come through the leader's node
    */

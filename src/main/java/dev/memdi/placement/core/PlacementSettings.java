@@ -5,11 +5,11 @@ import java.time.Duration;
 /**
  * The settings of the balancer.
  *
- * @param replaceInMemoryAfter how long a node may be silent before it loses its seats of keyspaces
+ * @param replaceInMemoryAfter how long a node may be silent before it is unassigned from keyspaces
  *     in memory
  * @param replaceOnDiskAfter the same for keyspaces on disk
- * @param balance whether seats and leaders move for the sake of space and load; missing copies are
- *     restored in any case
+ * @param balance whether replicas and leaders move for the sake of space and load; missing replicas
+ *     are restored in any case
  * @param reportInterval how often the balancer asks for reports while nothing changes
  */
 public record PlacementSettings(

@@ -9,9 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds other nodes for seats that nodes lose: because they are dead, or because an operator wants
- * them empty. It goes through all of these seats, so that what can't be moved is known at once and
- * not when its turn comes.
+ * Finds other nodes for the replicas of dead and draining nodes. It goes through all of these
+ * replicas, so that every obstacle is known at once.
  */
 final class Replacements {
   private static final long RESTART_ON_DISK_MILLIS = 15 * 60_000;
@@ -24,10 +23,10 @@ final class Replacements {
   private boolean waiting;
 
   /**
-   * A seat to fill.
+   * A replica that needs a node.
    *
-   * @param assigned the shard's seats by then
-   * @param leaving the node that has the seat, or empty
+   * @param assigned the shard's assigned nodes by then
+   * @param leaving the node that has the replica, or empty
    */
   private record Need(PlacedShard shard, List<String> assigned, String leaving, long alive) {}
 
@@ -36,7 +35,10 @@ final class Replacements {
     this.reason = reason;
   }
 
-  /** The copies that are missing or on dead nodes, of the shards with the fewest copies first. */
+  /**
+   * Plans for the replicas that are missing or on dead nodes, shards with the fewest replicas
+   * first.
+   */
   static Replacements ofMissing(Situation situation) {
     Replacements result = new Replacements(situation, Reason.COPIES);
     List<Need> needs = new ArrayList<>();
@@ -48,7 +50,9 @@ final class Replacements {
     return result;
   }
 
-  /** The seats on living nodes that have to be empty, and the voters there of other shards. */
+  /**
+   * Plans for the replicas on live draining nodes, including those of shards without an assignment.
+   */
   static Replacements ofDrains(Situation situation) {
     Replacements result = new Replacements(situation, Reason.DRAIN);
     for (PlacedShard shard : situation.shards) {
@@ -69,7 +73,7 @@ final class Replacements {
     return first;
   }
 
-  /** Whether a seat can move as soon as a copy has ended or a node has been in for long enough. */
+  /** Whether a replica can move as soon as another move has ended or a new node has settled. */
   boolean isWaiting() {
     return waiting;
   }
@@ -83,7 +87,7 @@ final class Replacements {
     return new Need(shard, shard.assigned(), leaving, alive);
   }
 
-  /** The seat that has to be filled, if there is one: empty text for one that nobody has. */
+  /** The assigned node that has to be replaced, if any; an empty name if one is missing. */
   private Optional<String> missing(PlacedShard shard) {
     for (String name : shard.assigned()) {
       if (isLost(shard, name) || (shard.isStalled() && !shard.isVoter(name))) {
@@ -100,7 +104,7 @@ final class Replacements {
     return node != null && node.node.state().givesReplicasAway();
   }
 
-  /** Whether neither the balancer nor the shard's leader has heard the node for long enough. */
+  /** Whether both the balancer and the shard's leader have missed the node for long enough. */
   private boolean isLost(PlacedShard shard, String name) {
     PlacedNode node = situation.nodes.get(name);
     if (node == null) {
@@ -122,7 +126,7 @@ final class Replacements {
     };
   }
 
-  /** A shard without seats has too few voters. Its leader keeps them all. */
+  /** A shard without an assignment has too few voters. Its leader keeps them all. */
   private void keepVoters(PlacedShard shard) {
     shard.report().stream()
         .flatMap(report -> report.voters().stream())
@@ -143,7 +147,7 @@ final class Replacements {
     return need.assigned;
   }
 
-  /** Returns the shard's seats after that. */
+  /** Returns the shard's assigned nodes after the replacement. */
   private List<String> fill(Need need) {
     PlacedShard shard = need.shard;
     if (shard.report().isEmpty()) {
@@ -175,7 +179,7 @@ final class Replacements {
   }
 
   /**
-   * A voter comes first, since it has a copy already. Then the nodes whose zones have the fewest
+   * A voter comes first, since it has a replica already. Then the nodes whose zones have the fewest
    * other replicas, then those that can begin at once, then the emptiest.
    */
   private Comparator<PlacedNode> order(Need need) {
@@ -196,7 +200,7 @@ final class Replacements {
       waiting = true;
     }
     if (!hasReplica) {
-      node.assign(need.shard.size()); // the next seat has to find room besides this one
+      node.assign(need.shard.size()); // the next replica has to find room beside this one
     }
   }
 

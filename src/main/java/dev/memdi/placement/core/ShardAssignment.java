@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the catalog stores about a shard: the names of the nodes that should hold its replicas.
+ * The replica assignment of a shard: the names of the nodes that should hold its replicas.
  *
- * @param nodes the nodes with a seat; empty until the first plan adopts the shard's voters
- * @param lead the node that should lead the shard; empty without seats
- * @param was the seats before the last change
+ * @param nodes the assigned nodes; empty until the first plan adopts the shard's voters
+ * @param lead the node that should lead the shard; empty without assigned nodes
+ * @param was the assigned nodes before the last change
  * @param why the reason of the last change
  * @param since when it was decided
  */
 public record ShardAssignment(
     List<String> nodes, String lead, List<String> was, Reason why, long since) {
-  /** Why seats were changed, the most urgent first. */
+  /** The reason of a change, the most urgent first. The names are stored in the catalog. */
   public enum Reason {
-    /** A copy was missing. */
+    /** A replica was missing. */
     COPIES,
     /** An operator wants the node empty. */
     DRAIN,
@@ -30,9 +30,9 @@ public record ShardAssignment(
     LEADERS,
     /** Most requests came through another node, so that one leads. */
     REQUESTS,
-    /** The receiver got no further with its copy, so the seat went back. */
+    /** The receiver made no progress, so the move was cancelled. */
     STALLED,
-    /** The seats are those of the voters that the shard had. */
+    /** The shard's voters were adopted as its assignment. */
     ADOPTED,
     /** An operator chose them. */
     OPERATOR;
@@ -47,10 +47,10 @@ public record ShardAssignment(
     nodes = List.copyOf(nodes);
     was = List.copyOf(was);
     if (nodes.stream().distinct().count() != nodes.size()) {
-      throw new IllegalArgumentException("two seats on one node: " + nodes);
+      throw new IllegalArgumentException("a node is assigned twice: " + nodes);
     }
     if (nodes.isEmpty() ? !lead.isEmpty() : !nodes.contains(lead)) {
-      throw new IllegalArgumentException("%s has no seat among %s".formatted(lead, nodes));
+      throw new IllegalArgumentException("the leader %s is not among %s".formatted(lead, nodes));
     }
   }
 
@@ -59,7 +59,7 @@ public record ShardAssignment(
     return new ShardAssignment(List.of(), "", List.of(), Reason.ADOPTED, now);
   }
 
-  /** The seats without {@code leaving}, if that has one, and with {@code joining}. */
+  /** The nodes without {@code leaving}, if it is among them, and with {@code joining}. */
   static List<String> replace(List<String> nodes, String leaving, String joining) {
     List<String> changed = new ArrayList<>(nodes);
     changed.remove(leaving);

@@ -3,15 +3,15 @@ package dev.memdi.placement.core;
 import java.util.List;
 
 /**
- * What a shard's leader reports about its shard.
+ * A leader's report about its shard.
  *
  * @param term the leader's term: of two reports, the one with the higher term counts
  * @param size what one replica takes
  * @param load requests per second, reads included
  * @param voters the names of the voters, with the leader
  * @param answering the members, learners included, that answer the leader, and the leader itself
- * @param idleMillis for how long a seat without a voter has got no nearer to one; 0 if every seat
- *     has its voter
+ * @param idleMillis for how long an assigned node has made no progress towards becoming a voter; 0
+ *     if all are voters
  * @param origin where most of the requests come in
  */
 public record ShardReport(

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a plan starts from: catalog and reports put together, with moves under way as done. */
+/** The input of one plan: catalog and reports combined, with moves under way counted as done. */
 final class Situation {
   final PlacementRules rules;
   final PlacementSettings settings;
@@ -21,7 +21,7 @@ final class Situation {
   /** The reasons of the moves that get further. */
   final Set<Reason> underWay = EnumSet.noneOf(Reason.class);
 
-  /** How many shards this balancer has heard nothing of. */
+  /** The number of shards of which this balancer has no report. */
   int unreported;
 
   private record Told(String leader, ShardReport report) {}
@@ -114,12 +114,12 @@ final class Situation {
     return to.isFree() && from != null && from.canSend();
   }
 
-  /** Whether a node can have further seats, and is no voter of that shard. */
+  /** Whether a node can get further replicas, and is no voter of that shard. */
   boolean hasNodeWithout(PlacedShard shard) {
     return nodes.values().stream().anyMatch(node -> node.isOpen() && !shard.isVoter(node.name()));
   }
 
-  /** How many of these nodes are in that zone. */
+  /** The number of these nodes in that zone. */
   int inZone(String zone, List<String> names) {
     int count = 0;
     for (String name : names) {
@@ -132,9 +132,9 @@ final class Situation {
   }
 
   /**
-   * The decision that {@code to} gets a seat of a shard, in place of {@code from} if that is not
-   * empty. A leader that leaves is followed by the newcomer if it is alive, so that leaders stay as
-   * even as they were. A dead one is followed by the node that leads already.
+   * The decision to assign a shard to {@code to}, in place of {@code from} if that is not empty.
+   * The new node succeeds a live leader that leaves, so that leaders stay evenly spread. A dead
+   * leader's successor is the node that leads already.
    */
   Decision.Reassign move(PlacedShard shard, String from, String to, Reason why) {
     ShardAssignment before = shard.assignment();

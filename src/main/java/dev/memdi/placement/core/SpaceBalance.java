@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the seat that it is best to move for the sake of zones or space. Only whole shards move
- * that have rested since their last change.
+ * Finds the best replica to move for zones or space. A shard moves only if it is whole, and has
+ * rested since its last change.
  */
 final class SpaceBalance {
   static final double NEARLY_FULL = 0.85;

@@ -36,7 +36,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Orders to move a replica of shard 0 from a to b. */
+/** Commands to move a replica of shard 0 from a to b. */
 class CatalogAdministrationTest {
   private final OneShardRouter router = new OneShardRouter();
 

@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Routers for single orders in tests. */
+/** Clients of the catalog for single commands in tests. */
 final class CatalogClients {
-  /** A copy that no write has to wait for. */
+  /** A cached catalog that no write has to wait for. */
   static final ClusterCatalog AHEAD = ahead(Map.of());
 
   private CatalogClients() {}

@@ -48,7 +48,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Orders to create and drop keyspaces in a cluster of four nodes, of which a has most replicas. */
+/**
+ * Commands to create and drop keyspaces in a cluster of four nodes, of which a has most replicas.
+ */
 class KeyspaceChangesTest {
   private final OneShardRouter router = new OneShardRouter();
   private final FourNodes cluster = new FourNodes();
@@ -215,7 +217,7 @@ class KeyspaceChangesTest {
 
     CompletableFuture<Verdict> verdict = changes().create(CARTS).toCompletableFuture();
     assertThat(verdict).isNotDone();
-    assertThat(changes().create(CARTS)).as("a repeated order").isNotDone();
+    assertThat(changes().create(CARTS)).as("a repeated command").isNotDone();
     catalogState = () -> cacheOfB(revisionOf("carts") + 1);
 
     assertThat(verdict.join()).isEqualTo(new Verdict.Accepted("keyspace carts is created"));

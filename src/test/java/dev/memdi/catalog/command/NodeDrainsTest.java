@@ -114,7 +114,7 @@ class NodeDrainsTest {
 
     result(drains.drain("b"));
     assertThat(repeats.take("drain-node", "b")).isFalse();
-    assertThat(repeats.take("move-replica", "b")).as("other orders are new each time").isTrue();
+    assertThat(repeats.take("move-replica", "b")).as("other commands are new each time").isTrue();
   }
 
   @Test

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Orders to move replicas of shard 0, which is on the first three of four nodes. */
+/** Commands to move replicas of shard 0, which is on the first three of four nodes. */
 class ReplicaMovesTest {
   private ClusterCatalog catalog =
       TestCatalogs.of(
@@ -126,7 +126,7 @@ class ReplicaMovesTest {
         .isEqualTo(new Verdict.NotFound("there is no shard 1"));
   }
 
-  /** The balancer takes replicas back from nodes that the catalog does not know. */
+  /** The balancer moves replicas away from nodes that the catalog does not know. */
   @Test
   void aNodeThatTheCatalogDoesNotKnowYetGetsNoReplica() {
     catalog = new ClusterCatalog(1, new TreeMap<>());

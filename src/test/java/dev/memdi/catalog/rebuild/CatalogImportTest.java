@@ -73,7 +73,7 @@ class CatalogImportTest {
         .containsEntry("later", "kept");
   }
 
-  /** The copy may lack the last keyspaces, and their shards still have data. */
+  /** The cached catalog may lack the last keyspaces, and their shards still have data. */
   @Test
   void numbersOfShardsAreNotUsedAgain() {
     CreatedKeyspaces before = new CreatedKeyspaces("a", 1_030, List.of());
@@ -93,7 +93,7 @@ class CatalogImportTest {
     assertThat(CreatedKeyspaces.parse(rebuilt.toString())).isEqualTo(rebuilt);
   }
 
-  /** It may have been taken back after the copy was made, and a removed node can't return. */
+  /** It may have been cancelled after the catalog was cached, and a removed node can't return. */
   @Test
   void noNodeIsRemovedByACommandBeforeTheRebuild() {
     CatalogEntry in = NodeEntries.joined(CatalogEntry.EMPTY, new NodeId("d", 7), 1_000);

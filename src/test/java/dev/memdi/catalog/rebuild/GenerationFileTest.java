@@ -31,7 +31,7 @@ class GenerationFileTest {
     }
   }
 
-  /** When power fails before they have founded the catalog, only the notes know of them. */
+  /** If power fails before they have bootstrapped the catalog, only these files name them. */
   @Test
   void initialVotersArePersistedUntilTheNodeIsInAClusterAgain() {
     MemoryFile file = new MemoryFile();

@@ -6,7 +6,7 @@ import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The checks of each change of seats that the catalog takes. */
+/** The checks of each change of an assignment that the catalog takes. */
 final class AssignmentChecks {
   private AssignmentChecks() {}
 
@@ -27,7 +27,7 @@ final class AssignmentChecks {
     Reason why = change.after().why();
     for (String node : lost) {
       boolean living = isUp(world, node, 45) && world.catalogNodes.get(node).state() == State.IN;
-      // A report from before its copy was complete may still be on its way.
+      // A report from before its replica was complete may still be on its way.
       ModelShard shard = world.shards.get(entry.number());
       boolean voter = shard.voters.contains(node) && world.now - shard.gainedAt > 45_000;
       PlacementCheck.A_LIVING_NODE_IS_NOT_REPLACED.that(

@@ -30,7 +30,7 @@ final class FinalChecks {
         PlacementCheck.A_DRAIN_ENDS_OR_GIVES_ITS_REASONS.that(
             !leaving || explained, "shard %d is still on %s: %s", shard.number, assignee, hold);
       }
-      // A receiver that died leaves the move open if no other node can take the seat.
+      // A receiver that died leaves the move open if no other node can take the replica.
       boolean carriedOut =
           assigned.isEmpty() || (shard.learner.isEmpty() && assigned.containsAll(shard.voters));
       PlacementCheck.EACH_MOVE_ENDS.that(
@@ -54,7 +54,7 @@ final class FinalChecks {
         && world.assigned(shard.number).stream().allMatch(assignee -> isIn(world, assignee));
   }
 
-  /** No zone has a majority of a shard's seats while a node that has room could change that. */
+  /** No zone has a majority of a shard's replicas while a node that has room could change that. */
   private static void isSpread(
       PlacementSimulation world, ModelShard shard, List<ModelNode> emptiest, Hold hold) {
     List<String> assigned = world.assigned(shard.number);

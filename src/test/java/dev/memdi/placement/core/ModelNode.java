@@ -11,18 +11,18 @@ final class ModelNode {
   final Space capacity;
   boolean alive = true;
 
-  /** Whether it may hold replicas that others have the seats of. */
+  /** Whether it may hold replicas that are assigned to others. */
   boolean hasLeftovers;
 
   /** When it last started or died. */
   long changedAt;
 
-  /** The bytes of each replica that it holds, also of those without a seat. */
+  /** The bytes of each replica that it holds, also of unassigned ones. */
   final Map<Integer, Long> held = new TreeMap<>();
 
   final TreeSet<Integer> leads = new TreeSet<>();
 
-  /** Whether copies to it make no progress. */
+  /** Whether moves to it make no progress. */
   boolean takesNothing;
 
   /** What it claims of the size and load of its shards, beside the truth. */

@@ -19,7 +19,7 @@ final class ModelReports {
   /** By which part the reported sizes vary. */
   double noise = 0.01;
 
-  /** How long a node that returns keeps replicas that others have the seats of. */
+  /** How long a node that returns keeps replicas that are assigned to others. */
   long leftoverMillis = 300_000;
 
   private final PlacementSimulation world;
@@ -55,7 +55,7 @@ final class ModelReports {
         .add(new PlacementReport(node.name, node.space(), leads));
   }
 
-  /** A node that returned learns some time later that others have its seats. */
+  /** A node that returned learns some time later that it is unassigned. */
   private void dismissLeftovers(ModelNode node) {
     if (node.hasLeftovers && world.now - node.changedAt > leftoverMillis) {
       node.hasLeftovers = false;

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * A shard of the {@link PlacementSimulation}. Its leader carries out the seats that the catalog
+ * A shard of the {@link PlacementSimulation}. Its leader executes the assignment that the catalog
  * has, one change of members in each step.
  */
 final class ModelShard {
@@ -72,7 +72,7 @@ final class ModelShard {
     }
   }
 
-  /** Takes the next step towards the seats; returns whether there was one. */
+  /** Takes the next step towards the assignment; returns whether there was one. */
   boolean step(Map<String, ModelNode> nodes, List<String> assigned, PlacementBug bug, long now) {
     for (String voter : voters) {
       if (blank.contains(voter) && nodes.get(voter).alive && canGoOnWithout(nodes, voter)) {
@@ -129,7 +129,7 @@ final class ModelShard {
     long after = living(nodes);
     PlacementCheck.A_MOVE_NEVER_COSTS_A_LIVING_REPLICA.that(
         after >= Math.min(before, copies),
-        "shard %d has %d of %d copies without %s, and had %d",
+        "shard %d has %d of %d replicas without %s, and had %d",
         number,
         after,
         copies,

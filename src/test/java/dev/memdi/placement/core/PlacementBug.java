@@ -5,9 +5,9 @@ package dev.memdi.placement.core;
  *
  * @param name what it does, after "the balancer"
  * @param rules the rules of the plan
- * @param conditionalWrites whether the catalog refuses a plan for seats that have changed
+ * @param conditionalWrites whether the catalog refuses a plan for an assignment that has changed
  * @param removesLast whether a shard takes out a living voter only after the newcomer votes
- * @param dismissesLearners whether a shard takes out a learner that has lost its seat
+ * @param dismissesLearners whether a shard takes out a learner that is unassigned
  */
 record PlacementBug(
     String name,

@@ -82,7 +82,11 @@ final class PlacementBugs {
 
   static final PlacementBug REMOVES_FIRST =
       new PlacementBug(
-          "lets the giver go before the copy counts", PlacementRules.SOUND, true, false, true);
+          "lets the giver go before the new replica counts",
+          PlacementRules.SOUND,
+          true,
+          false,
+          true);
 
   static final PlacementBug OBEYS_THE_DEPOSED =
       new PlacementBug(
@@ -90,7 +94,7 @@ final class PlacementBugs {
 
   static final PlacementBug KEEPS_OLD_LEARNERS =
       new PlacementBug(
-          "forgets the learner of a move that a second order replaced",
+          "forgets the learner of a move that a second command replaced",
           PlacementRules.SOUND,
           true,
           true,
@@ -148,7 +152,7 @@ final class PlacementBugs {
 
   static final PlacementBug REVERTS_LEADERS =
       PlacementBug.of(
-          "takes back leaders that have followed requests",
+          "moves leaders back that have followed requests",
           new PlacementRules() {
             @Override
             public boolean keepsLeader(int percent) {

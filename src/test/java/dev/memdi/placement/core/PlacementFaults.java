@@ -9,7 +9,7 @@ import java.util.Random;
 
 /**
  * What happens to a simulated cluster in an hour or so: nodes join, die, restart and drain, zones
- * fail, nodes lie, clients go elsewhere, and operators give orders. In every run the balancer
+ * fail, nodes lie, clients go elsewhere, and operators give commands. In every run the balancer
  * changes while moves are under way. A majority of a shard never dies for good, because no balancer
  * could help then.
  */
@@ -47,7 +47,7 @@ final class PlacementFaults {
   }
 
   /**
-   * What is at rest stays so when balancers start whose first reports are late. What was taken back
+   * What is at rest stays so when balancers start whose first reports are late. A cancelled move
    * would be tried again after an hour.
    */
   void changeBalancerAtRest() {
@@ -119,7 +119,7 @@ final class PlacementFaults {
         : Optional.of(living.get(random.nextInt(living.size())));
   }
 
-  /** Each node is stopped in order, and only once the one before is back. */
+  /** Each node is stopped gracefully, and only once the one before is back. */
   private void rollingRestart() {
     for (String node : List.copyOf(world.nodes.keySet())) {
       if (world.nodes.get(node).alive && world.canLose(node)) {

@@ -9,7 +9,7 @@ final class PlacementScenario {
 
   private PlacementScenario() {}
 
-  /** Nodes of {@code zones} zones, with shards of three copies whose sizes differ by 20 %. */
+  /** Nodes of {@code zones} zones, with shards of three replicas whose sizes differ by 20 %. */
   static PlacementSimulation cluster(
       long seed, PlacementBug bug, int nodes, int zones, int shards, long size, boolean onDisk) {
     return cluster(seed, bug, nodes, zones, shards, size, onDisk, 0.375);

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A cluster in virtual time, from a seed: the real plan, and a model of nodes, shards, copies and
+ * A cluster in virtual time, from a seed: the real plan, and a model of nodes, shards, moves and
  * reports. One step is a second. Nothing is random but what {@link PlacementFaults} does, and when
  * reports arrive.
  */
@@ -72,7 +72,7 @@ final class PlacementSimulation {
         number, new CatalogShard(number, voters.size(), onDisk, ShardAssignment.undecided(now)));
   }
 
-  /** Gives every shard the seats that its voters have, as the first balancer would. */
+  /** Assigns every shard to its voters, as the first balancer would. */
   void adoptAll() {
     catalogShards.replaceAll((number, entry) -> {
       List<String> voters = shards.get(number).voters.stream().sorted().toList();
@@ -147,7 +147,7 @@ final class PlacementSimulation {
     changedAt = now;
   }
 
-  /** Whether every shard has two more copies that are alive, and a majority. */
+  /** Whether every shard has two more replicas that are alive, and a majority. */
   boolean canLose(String name) {
     for (ModelShard shard : shards.values()) {
       if (shard.voters.contains(name)) {
@@ -275,7 +275,7 @@ final class PlacementSimulation {
         && shard.learner.map(nodes::get).filter(l -> l.alive && !l.takesNothing).isPresent();
   }
 
-  /** The catalog takes a change if the seats are still those that the balancer read. */
+  /** The catalog takes a change if the assignment is still the one that the balancer read. */
   void write(Reassign change) {
     CatalogShard entry = catalogShards.get(change.shard());
     if (entry == null || (bug.conditionalWrites() && !entry.assignment().equals(change.before()))) {

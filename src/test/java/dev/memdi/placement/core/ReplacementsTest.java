@@ -9,7 +9,7 @@ import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which node gets the seat of one that is dead or leaving. */
+/** Which node gets the replica of one that is dead or leaving. */
 class ReplacementsTest extends PlannedCluster {
   @Test
   void deadNodeIsReplacedAfterHalfAMinuteWhereDataAreInMemory() {
