@@ -2,6 +2,7 @@ package dev.memdi.cli.admin;
 
 import dev.memdi.api.CatalogState;
 import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.CommandGroup;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.Confirmation;
@@ -9,8 +10,6 @@ import dev.memdi.json.CatalogJson;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code memdi catalog}: the settings, replica assignments, created keyspaces and operations of the
@@ -21,19 +20,12 @@ import picocli.CommandLine.Spec;
     description =
         "Rebuilds the catalog: the settings, moves, created keyspaces and operations of the"
             + " cluster.",
-    mixinStandardHelpOptions = true,
     subcommands = CatalogCommand.Rebuild.class)
-public final class CatalogCommand implements Runnable {
-  @Spec private CommandSpec spec;
+public final class CatalogCommand extends CommandGroup {
 
   @SuppressWarnings("unused") // subcommands read it
   @Mixin
   private NodesOption at = new NodesOption();
-
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-  }
 
   @Command(
       name = "rebuild",

@@ -2,7 +2,6 @@ package dev.memdi.cli.admin;
 
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.cli.client.ProgressWait;
 import dev.memdi.json.PlacementJson;
 import dev.memdi.json.VerdictJson;
 import java.io.IOException;
@@ -58,9 +57,7 @@ public final class DrainCommand extends ClusterCommand {
       printLateAnswer(node);
     }
     if (wait) {
-      String end =
-          new ProgressWait(err())
-              .until(node, PlacementJson.ROUTE, PlacementJson.class, this::progress);
+      String end = await(node, PlacementJson.ROUTE, PlacementJson.class, this::progress);
       if (!printedAsJson(end)) {
         out().println(name + " has no replica any more.");
       }

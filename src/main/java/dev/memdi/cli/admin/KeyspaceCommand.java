@@ -1,6 +1,7 @@
 package dev.memdi.cli.admin;
 
 import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.CommandGroup;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.Confirmation;
@@ -19,33 +20,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code memdi keyspace}: creates, lists, limits and drops keyspaces. */
 @Command(
     name = "keyspace",
     description = "Creates, lists, limits and drops keyspaces while the cluster runs.",
-    mixinStandardHelpOptions = true,
     subcommands = {
       KeyspaceCommand.Create.class,
       KeyspaceCommand.ListAll.class,
       KeyspaceCommand.Limit.class,
       KeyspaceCommand.Drop.class
     })
-public final class KeyspaceCommand implements Runnable {
-  @Spec private CommandSpec spec;
+public final class KeyspaceCommand extends CommandGroup {
 
   @SuppressWarnings("unused") // subcommands read it
   @Mixin
   private NodesOption at = new NodesOption();
-
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-  }
 
   @Command(
       name = "create",

@@ -3,7 +3,6 @@ package dev.memdi.cli.admin;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.cli.client.ProgressWait;
 import dev.memdi.cli.terminal.TextTable;
 import dev.memdi.json.MovesJson;
 import dev.memdi.json.PlacementJson;
@@ -170,9 +169,7 @@ public final class ShardCommands {
     @Override
     protected void run(NodeClient node) throws IOException, InterruptedException {
       String answer =
-          wait
-              ? new ProgressWait(err()).until(node, ROUTE, MovesJson.class, Moves::progress)
-              : node.send("GET", ROUTE);
+          wait ? await(node, ROUTE, MovesJson.class, Moves::progress) : node.send("GET", ROUTE);
       if (printedAsJson(answer)) {
         return;
       }

@@ -15,6 +15,7 @@ import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -43,6 +44,8 @@ public abstract class ClusterCommand implements Callable<Integer> {
   private static final Duration SETTLES_IN = Duration.ofSeconds(2);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
   private int exitCode = ExitCode.OK;
 
@@ -151,6 +154,32 @@ public abstract class ClusterCommand implements Callable<Integer> {
       answer = node.send("GET", route);
     }
     return answer;
+  }
+
+  /** Describes the progress in a response. Returns empty after the end. */
+  protected interface Progress<T> {
+    Optional<String> of(T answer) throws IOException;
+  }
+
+  /** Polls a route and prints the progress. Returns the first response after the end. */
+  protected final <T> String await(
+      NodeClient node, String route, Class<T> type, Progress<T> progress)
+      throws IOException, InterruptedException {
+    String printed = "";
+    long printedAt = System.nanoTime() - PROGRESS_INTERVAL.toNanos();
+    for (String answer = node.send("GET", route); ; answer = Retry.poll(node, route)) {
+      Optional<String> state = progress.of(parse(answer, type));
+      if (state.isEmpty()) {
+        return answer;
+      }
+      boolean isDue = System.nanoTime() - printedAt >= PROGRESS_INTERVAL.toNanos();
+      if (isDue && !state.get().equals(printed)) {
+        printed = state.get();
+        printedAt = System.nanoTime();
+        err().println(printed);
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
   }
 
   protected final boolean wantsJson() {

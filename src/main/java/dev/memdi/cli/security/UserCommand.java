@@ -4,6 +4,7 @@ import dev.memdi.access.Grant;
 import dev.memdi.access.Secrets;
 import dev.memdi.access.UserFileEditor;
 import dev.memdi.access.UserFileException;
+import dev.memdi.cli.client.CommandGroup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -14,12 +15,10 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** {@code memdi user}: changes the file of users. */
@@ -30,15 +29,12 @@ import picocli.CommandLine.TypeConversionException;
       "",
       "Changes a file on this machine. Nodes with this file in memdi.access.file read it again"
           + " within two seconds. Comments in the file stay."
-    },
-    mixinStandardHelpOptions = true)
-public final class UserCommand implements Runnable {
+    })
+public final class UserCommand extends CommandGroup {
   /** Changes or reads the file. */
   private interface Work {
     void run(UserFileEditor editor) throws IOException;
   }
-
-  @Spec private CommandSpec spec;
 
   @Option(
       names = "--file",
@@ -46,11 +42,6 @@ public final class UserCommand implements Runnable {
       scope = ScopeType.INHERIT,
       description = "The file of users (default: users.conf in this directory).")
   private Path file = Path.of("users.conf");
-
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-  }
 
   @Command(
       name = "add",

@@ -1,21 +1,17 @@
 package dev.memdi.cli.server;
 
+import dev.memdi.cli.client.CommandGroup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code memdi log}: inspects the data of a node on disk. */
-@Command(
-    name = "log",
-    description = "Inspects the data that a node keeps on disk.",
-    mixinStandardHelpOptions = true)
-public final class LogCommand implements Runnable {
+@Command(name = "log", description = "Inspects the data that a node keeps on disk.")
+public final class LogCommand extends CommandGroup {
   /** Reads a data directory, and prints its contents and any damage. */
   public interface Inspect {
     /**
@@ -29,15 +25,8 @@ public final class LogCommand implements Runnable {
 
   private final Inspect inspect;
 
-  @Spec private CommandSpec spec;
-
   public LogCommand(Inspect inspect) {
     this.inspect = inspect;
-  }
-
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
   }
 
   @Command(
