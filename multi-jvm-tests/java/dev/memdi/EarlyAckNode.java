@@ -14,7 +14,7 @@ import java.util.function.ToLongFunction;
  * start loses nothing.
  */
 public final class EarlyAckNode {
-  /** The system property that names a file: when there is one, the node is hasty. */
+  /** The system property that names the trigger file. The bug is active while that exists. */
   public static final String TRIGGER = "earlyack.trigger";
 
   private static final Path TRIGGER_FILE = Path.of(System.getProperty(TRIGGER));

@@ -104,7 +104,7 @@ final class Balancers {
       balancer.ifPresent(present -> present.known = catalog);
       balancer.ifPresent(this::act);
       deposed.filter(this::isAlive).ifPresent(this::act);
-      if (world.nanos() >= endsAt && (isAfterTrouble() || !cluster.areSeated())) {
+      if (world.nanos() >= endsAt && (isAfterTrouble() || !cluster.matchesAssignments())) {
         balancer.ifPresent(this::end);
       }
       world.schedule(ROUND, this::round);
@@ -188,19 +188,19 @@ final class Balancers {
       coverage.count("plan refused");
     } else if (!changed.get().assignments().equals(catalog.assignments())) {
       coverage.count("assignments planned");
-      cluster.seat(changed.get().assignments());
+      cluster.assign(changed.get().assignments());
     }
     catalog = changed.orElse(catalog);
   }
 
   /** An operator moves a replica. */
-  void order(int shard, SortedSet<String> seats) {
+  void move(int shard, SortedSet<String> assigned) {
     Key key = ClusterCatalog.keyOfShard(shard);
     CatalogEntry before = catalog.entry(key);
     CatalogEntry after =
         AssignmentEntries.with(
             before,
-            new Seats(seats, seats.first()),
+            new Seats(assigned, assigned.first()),
             AssignmentEntries.assignment(before).nodes(),
             AssignmentEntries.OPERATOR,
             clock(0).epochMillis());

@@ -98,11 +98,11 @@ final class Cluster {
   private final TreeSet<NodeId> ofEarlierRelease = new TreeSet<>();
   private final TreeMap<String, CatalogFiles> catalogFiles = new TreeMap<>();
   private final TreeMap<String, Life> lives = new TreeMap<>();
-  private final TreeSet<NodeId> stoppedInOrder = new TreeSet<>();
+  private final TreeSet<NodeId> stoppedGracefully = new TreeSet<>();
   private final TreeMap<NodeId, Boolean> members = new TreeMap<>(); // and whether each is reachable
   private final TreeSet<NodeId> unwanted = new TreeSet<>();
-  private final List<Consumer<Life>> mourners = new ArrayList<>();
-  private Map<Integer, Seats> seats = new TreeMap<>();
+  private final List<Consumer<Life>> deathListeners = new ArrayList<>();
+  private Map<Integer, Seats> assignments = new TreeMap<>();
   private long removalsSettledAt;
   private long incarnations;
 
@@ -293,7 +293,7 @@ final class Cluster {
    */
   private void died(Life life) {
     lives.remove(life.machine().name());
-    mourners.forEach(mourner -> mourner.accept(life));
+    deathListeners.forEach(listener -> listener.accept(life));
     watchers.died(life.id().name());
     if (!scenario.isOnDisk()) {
       watchers.forgotten(life.id().name());
@@ -332,8 +332,8 @@ final class Cluster {
   void remind() {
     spread();
     spreadUnwanted();
-    if (!seats.isEmpty()) {
-      spreadSeats();
+    if (!assignments.isEmpty()) {
+      spreadAssignments();
     }
     world.schedule(Duration.ofSeconds(2), this::remind);
   }
@@ -366,31 +366,31 @@ final class Cluster {
   }
 
   /** The replicas of a shard belong on the nodes with these names. */
-  void seat(int shard, SortedSet<String> names) {
-    seats = new TreeMap<>(seats);
-    seats.put(shard, new Seats(names));
-    spreadSeats();
+  void assign(int shard, SortedSet<String> names) {
+    assignments = new TreeMap<>(assignments);
+    assignments.put(shard, new Seats(names));
+    spreadAssignments();
   }
 
   /** Sets the replica assignment of all shards. */
-  void seat(Map<Integer, Seats> all) {
-    seats = all;
-    spreadSeats();
+  void assign(Map<Integer, Seats> all) {
+    assignments = all;
+    spreadAssignments();
   }
 
-  private void spreadSeats() {
+  private void spreadAssignments() {
     for (Life life : lives.values()) {
       later(
           life,
           soon(500),
-          new NodeGuardian.AssignmentsChanged(seats, Collections.emptySortedSet()));
+          new NodeGuardian.AssignmentsChanged(assignments, Collections.emptySortedSet()));
     }
   }
 
   /** Whether each shard's replicas are where they belong. */
-  boolean areSeated() {
-    return seats.entrySet().stream()
-        .allMatch(seat -> voters(seat.getKey()).equals(seat.getValue().nodes()));
+  boolean matchesAssignments() {
+    return assignments.entrySet().stream()
+        .allMatch(entry -> voters(entry.getKey()).equals(entry.getValue().nodes()));
   }
 
   /** The names of the nodes whose replicas vote, as the shard's leader sees it. */
@@ -454,8 +454,8 @@ final class Cluster {
   }
 
   /** Registers a listener for the end of any process. */
-  void onDeath(Consumer<Life> mourner) {
-    mourners.add(mourner);
+  void onDeath(Consumer<Life> listener) {
+    deathListeners.add(listener);
   }
 
   Collection<Life> lives() {
@@ -571,7 +571,7 @@ final class Cluster {
    */
   void stop(SimNode machine, Runnable whenDown) {
     Optional<Life> stopping = life(machine);
-    if (stopping.isEmpty() || !stoppedInOrder.add(stopping.get().id())) {
+    if (stopping.isEmpty() || !stoppedGracefully.add(stopping.get().id())) {
       return;
     }
     Life life = stopping.get();
@@ -653,7 +653,7 @@ final class Cluster {
                     core.role()));
       }
     }
-    return lines + "  seats " + seats + "\n";
+    return lines + "  assignments " + assignments + "\n";
   }
 
   private boolean isAlive(int shard, Configuration configuration) {

@@ -26,20 +26,21 @@ class InterruptedMoveTest {
           "takes out the learner that it has added for another reason",
           new SafetyRules() {
             @Override
-            public boolean mayAddAnyNode(boolean hasSeats) {
+            public boolean mayAddAnyNode(boolean hasAssignment) {
               return true;
             }
           });
 
   /** Announces a move to some nodes. In production, the catalog announces it to all. */
   private interface Announcement {
-    void tell(ScriptedRun it, SortedSet<String> seats);
+    void tell(ScriptedRun it, SortedSet<String> assigned);
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("dev.memdi.sim.ScriptedRun#seeds")
   void theNextLeaderEndsTheMove(long seed) {
-    ScriptedRun.run(SCENARIO, seed, it -> leaderDies(it, (_, seats) -> it.cluster.seat(0, seats)));
+    ScriptedRun.run(
+        SCENARIO, seed, it -> leaderDies(it, (_, assigned) -> it.cluster.assign(0, assigned)));
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -54,29 +55,29 @@ class InterruptedMoveTest {
 
   private static void leaderDies(ScriptedRun it, Announcement announcement) {
     SimNode leader = it.cluster.leaderOf(0).orElseThrow();
-    SortedSet<String> seats = new TreeSet<>(it.cluster.voters(0));
+    SortedSet<String> assigned = new TreeSet<>(it.cluster.voters(0));
     String giver =
-        seats.stream().filter(name -> !name.equals(leader.name())).findFirst().orElseThrow();
+        assigned.stream().filter(name -> !name.equals(leader.name())).findFirst().orElseThrow();
     String receiver = spares(it).getFirst();
-    seats.remove(giver);
-    seats.add(receiver);
+    assigned.remove(giver);
+    assigned.add(receiver);
 
-    announcement.tell(it, seats);
+    announcement.tell(it, assigned);
     it.await(() -> it.cluster.replicaOn(0, receiver).isPresent());
     leader.kill();
     it.world.run(DEATH_IS_KNOWN);
     it.cluster.start(leader);
 
-    it.await("the move ends", () -> it.cluster.voters(0).equals(seats));
+    it.await("the move ends", () -> it.cluster.voters(0).equals(assigned));
   }
 
-  private static void tellTheLeader(ScriptedRun it, SortedSet<String> seats) {
+  private static void tellTheLeader(ScriptedRun it, SortedSet<String> assigned) {
     it.cluster
         .leaderOf(0)
         .flatMap(it.cluster::life)
         .orElseThrow()
         .guardian()
-        .tell(new NodeGuardian.AssignmentsChanged(Map.of(0, new Seats(seats)), new TreeSet<>()));
+        .tell(new NodeGuardian.AssignmentsChanged(Map.of(0, new Seats(assigned)), new TreeSet<>()));
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -96,30 +97,30 @@ class InterruptedMoveTest {
 
   /** The giver restarts without its data, so that a copy is missing until the receiver is back. */
   private static void receiverDies(ScriptedRun it) {
-    SortedSet<String> seats = new TreeSet<>(it.cluster.voters(0));
+    SortedSet<String> assigned = new TreeSet<>(it.cluster.voters(0));
     SimNode giver =
         it.world.nodes().stream()
-            .filter(node -> seats.contains(node.name()))
+            .filter(node -> assigned.contains(node.name()))
             .filter(node -> it.cluster.leaderOf(0).filter(node::equals).isEmpty())
             .findFirst()
             .orElseThrow();
     SimNode receiver = it.world.node(spares(it).getFirst());
-    seats.remove(giver.name());
-    seats.add(receiver.name());
+    assigned.remove(giver.name());
+    assigned.add(receiver.name());
 
     receiver.kill();
     it.world.run(DEATH_IS_KNOWN);
-    it.cluster.seat(0, seats);
+    it.cluster.assign(0, assigned);
     giver.kill();
     it.cluster.start(giver);
-    it.await(() -> it.cluster.voters(0).size() < seats.size());
+    it.await(() -> it.cluster.voters(0).size() < assigned.size());
     it.world.run(DEATH_IS_KNOWN);
     long changedAt = it.cluster.membersChangedAt(0);
     it.world.run(WATCHED);
     assertThat(it.cluster.membersChangedAt(0)).as("the members come to rest").isEqualTo(changedAt);
 
     it.cluster.start(receiver);
-    it.await("the move ends", () -> it.cluster.voters(0).equals(seats));
+    it.await("the move ends", () -> it.cluster.voters(0).equals(assigned));
   }
 
   private static List<String> spares(ScriptedRun it) {

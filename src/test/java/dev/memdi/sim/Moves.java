@@ -35,15 +35,15 @@ final class Moves {
   }
 
   private void move(int shard) {
-    SortedSet<String> seats = new TreeSet<>(cluster.voters(shard));
+    SortedSet<String> assigned = new TreeSet<>(cluster.voters(shard));
     List<String> others =
-        world.nodes().stream().map(SimNode::name).filter(name -> !seats.contains(name)).toList();
-    if (seats.size() != scenario.replicas()) {
+        world.nodes().stream().map(SimNode::name).filter(name -> !assigned.contains(name)).toList();
+    if (assigned.size() != scenario.replicas()) {
       return; // the last move has not ended, or there is no leader
     }
     coverage.count("replica moves");
-    seats.remove(List.copyOf(seats).get(world.random().nextInt(seats.size())));
-    seats.add(others.get(world.random().nextInt(others.size())));
-    balancers.order(shard, seats);
+    assigned.remove(List.copyOf(assigned).get(world.random().nextInt(assigned.size())));
+    assigned.add(others.get(world.random().nextInt(others.size())));
+    balancers.move(shard, assigned);
   }
 }

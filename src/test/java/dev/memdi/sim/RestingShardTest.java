@@ -39,13 +39,14 @@ class RestingShardTest {
                   .filter(node -> it.cluster.leaderOf(0).filter(node::equals).isEmpty())
                   .findFirst()
                   .orElseThrow();
-          Seats seats = new Seats(it.cluster.voters(0), next.name());
+          Seats assigned = new Seats(it.cluster.voters(0), next.name());
           it.cluster
               .lives()
               .forEach(life ->
                   life.guardian()
                       .tell(
-                          new NodeGuardian.AssignmentsChanged(Map.of(0, seats), new TreeSet<>())));
+                          new NodeGuardian.AssignmentsChanged(
+                              Map.of(0, assigned), new TreeSet<>())));
           isLedBy(it, next);
         });
   }

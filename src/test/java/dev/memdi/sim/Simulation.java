@@ -160,7 +160,7 @@ final class Simulation implements AutoCloseable {
     disks.heal();
     world.network().heal();
     await(
-        () -> cluster.isWhole(voters()) && cluster.areSeated(),
+        () -> cluster.isWhole(voters()) && cluster.matchesAssignments(),
         RECOVERY_WITHIN,
         "the cluster does not recover");
     workload.stop();
