@@ -24,8 +24,8 @@ info:
     Every route answers 403 (`foreign-origin`) to requests that a browser sends for a web page of another site.
 
 
-    Where a node has users, every route but the health checks answers 401 (`unauthenticated`) to who
-    has not signed in, and 403 (`denied`) to users who may not do this.
+    Where a node has users, every route but the health checks answers 401 (`unauthenticated`) to anonymous
+    clients, and 403 (`denied`) to users who may not do this.
   license:
     name: Apache-2.0
     url: https://www.apache.org/licenses/LICENSE-2.0
@@ -981,7 +981,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '202':
-          description: The catalog has it, and the shard carries it out
+          description: The catalog has the change, and the shard carries it out
           content:
             application/json:
               schema:
@@ -998,13 +998,13 @@ paths:
     delete:
       operationId: takeBackMove
       tags: [cluster]
-      summary: Take back the move of a shard's replica
+      summary: Cancel the move of a shard's replica
       parameters:
         - {name: n, in: path, required: true, description: The number of the shard, schema: {type: integer}}
         - $ref: '#/components/parameters/timeout'
       responses:
         '202':
-          description: The catalog has it, and the shard carries it out
+          description: The catalog has the change, and the shard carries it out
           content:
             application/json:
               schema:
@@ -1021,7 +1021,7 @@ paths:
     get:
       operationId: catalog
       tags: [cluster]
-      summary: Whether the catalog can be changed, and which nodes have a copy of it
+      summary: Whether the catalog can be changed, and which nodes have a cached catalog
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -1037,7 +1037,7 @@ paths:
     post:
       operationId: rebuildCatalog
       tags: [cluster]
-      summary: Found a lost catalog again from the newest copy
+      summary: Rebuild a lost catalog from the newest cached catalog
       description: Takes up to 50 seconds. A catalog that has a leader is left as it is.
       parameters:
         - $ref: '#/components/parameters/timeout'
@@ -1349,15 +1349,15 @@ paths:
     get:
       operationId: copyOfShard
       tags: [cluster]
-      summary: Download a consistent copy of a shard for a backup
+      summary: Download a consistent snapshot of a shard for a backup
       description: >-
         A stream of records with checksums, for memdi backup: a header with the revision, pages of keys
-        with their values and TTLs, and an end record. Without the end record, the copy is incomplete.
+        with their values and TTLs, and an end record. Without the end record, the snapshot is incomplete.
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: The copy
+          description: The snapshot
           content:
             application/octet-stream:
               schema: {type: string, format: binary}
@@ -1409,7 +1409,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '202':
-          description: The catalog has it
+          description: The catalog has the change
           content:
             application/json:
               schema:
@@ -1428,12 +1428,12 @@ paths:
     delete:
       operationId: takeBackDrain
       tags: [cluster]
-      summary: Let a node keep the replicas that it still has, and get others
+      summary: Cancel a drain; the node keeps its remaining replicas and may get others
       parameters:
         - $ref: '#/components/parameters/timeout'
       responses:
         '202':
-          description: The catalog has it
+          description: The catalog has the change
           content:
             application/json:
               schema:
@@ -2422,7 +2422,7 @@ components:
             properties:
               node: {type: string}
               generation: {type: integer}
-              revision: {type: integer, format: int64, description: 0 if the node has no copy}
+              revision: {type: integer, format: int64, description: 0 if the node has no cached catalog}
         silent:
           type: array
           description: The nodes that did not answer
@@ -2456,7 +2456,7 @@ components:
         epoch:
           type: integer
           format: int64
-          description: The revision of this node's copy of the catalog; 0 while it has none
+          description: The revision of this node's cached catalog; 0 while it has none
         nodes:
           type: array
           items:
@@ -2465,7 +2465,7 @@ components:
             properties:
               node: {type: string}
               zone: {type: [string, 'null'], description: What fails together with the node}
-              state: {type: [string, 'null'], description: 'in, draining, restarting (it was stopped in order), down or gone'}
+              state: {type: [string, 'null'], description: 'in, draining, restarting (after a planned stop), down or gone'}
               since: {type: [string, 'null'], format: date-time}
               reachable: {type: boolean, description: Whether the node that answers can reach it}
               memory: {$ref: '#/components/schemas/Space'}
@@ -2490,7 +2490,7 @@ components:
                 description: The nodes that should hold the replicas; empty if nothing was decided
               members: {type: array, items: {type: string}, description: The nodes that hold them}
               leader: {type: [string, 'null']}
-              why: {type: [string, 'null'], description: 'Why the seats or the leader changed last: as for moves, or adopted, leaders, requests'}
+              why: {type: [string, 'null'], description: 'Why the replica assignment or the leader changed last: as for moves, or adopted, leaders, requests'}
               since: {type: [string, 'null'], format: date-time}
               keys: {type: [integer, 'null'], format: int64}
               bytes: {type: [integer, 'null'], format: int64, description: The size of keys and values}
@@ -2528,7 +2528,7 @@ components:
                 description: Its place in the order of all operations
               at: {type: string, format: date-time, description: By the clock of the node that recorded it}
               node: {type: string, description: The node that recorded it}
-              user: {type: string, description: Who gave the order}
+              user: {type: string, description: The user who gave the command}
               action: {type: string, examples: [join, leave, restart, remove-node, transfer-leadership]}
               target: {type: string, description: The node or shard that it concerned}
         next: {type: integer, format: int64, description: Where to continue}
