@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -49,17 +50,17 @@ final class AdminRoute {
   static Route command(
       HttpMethod method,
       String path,
-      Function<RequestContext, CompletionStage<Verdict>> run,
+      Function<RequestContext, AdminCommand> command,
       String... parameters) {
     return new Route(
-        method, path, Need.OPERATE, withTimeout(parameters), context -> respond(context, run));
+        method, path, Need.OPERATE, withTimeout(parameters), context -> respond(context, command));
   }
 
   static CompletionStage<HttpResponse> respond(
-      RequestContext context, Function<RequestContext, CompletionStage<Verdict>> run) {
+      RequestContext context, Function<RequestContext, AdminCommand> command) {
     return context
         .sending()
-        .await(run.apply(context), ProblemType.UNKNOWN)
+        .await(context.commands().execute(command.apply(context)), ProblemType.UNKNOWN)
         .thenApply(AdminRoute::response);
   }
 

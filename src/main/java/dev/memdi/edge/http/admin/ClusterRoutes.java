@@ -10,6 +10,7 @@ import dev.memdi.api.CatalogState;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -22,7 +23,6 @@ import dev.memdi.json.OperationsJson;
 import dev.memdi.json.PlacementJson;
 import dev.memdi.json.StatusJson;
 import dev.memdi.routing.Administration;
-import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Router;
 import java.util.List;
@@ -105,13 +105,12 @@ public final class ClusterRoutes {
         command(
             DELETE,
             "/cluster/moves/{n}",
-            context -> context.commands().takeBackMove(context.path().shard())),
+            context -> new AdminCommand.CancelMove(context.path().shard())),
         command(DELETE, node, ClusterRoutes::remove, "gone"),
-        command(POST, node + "/stop", context -> context.commands().stopNode(name(context))),
-        command(POST, node + "/drain", context -> context.commands().drainNode(name(context))),
-        command(
-            DELETE, node + "/drain", context -> context.commands().takeBackDrain(name(context))),
-        command(POST, "/cluster/catalog/rebuild", context -> admin(context).rebuildCatalog()));
+        command(POST, node + "/stop", context -> new AdminCommand.StopNode(name(context))),
+        command(POST, node + "/drain", context -> new AdminCommand.DrainNode(name(context))),
+        command(DELETE, node + "/drain", context -> new AdminCommand.CancelDrain(name(context))),
+        command(POST, "/cluster/catalog/rebuild", _ -> new AdminCommand.RebuildCatalog()));
   }
 
   private static Administration admin(RequestContext context) {
@@ -162,13 +161,13 @@ public final class ClusterRoutes {
     return admin(context).cluster().thenApply(cluster -> cluster.shard(shard));
   }
 
-  private static CompletionStage<Verdict> transferLeadership(RequestContext context) {
+  private static AdminCommand transferLeadership(RequestContext context) {
     int shard = context.path().shard();
     String node = node(context, "node", "that shall become leader");
-    return admin(context).transferLeadership(shard, node);
+    return new AdminCommand.TransferLeadership(shard, node);
   }
 
-  private static CompletionStage<Verdict> move(RequestContext context) {
+  private static AdminCommand move(RequestContext context) {
     int shard =
         context
             .integer("shard")
@@ -177,14 +176,14 @@ public final class ClusterRoutes {
             .orElseThrow(() -> Rejection.invalid("parameter 'shard' is missing or no shard"));
     String from = node(context, "from", "whose replica moves");
     String to = node(context, "to", "that gets it");
-    return context.commands().moveReplica(shard, from, to);
+    return new AdminCommand.MoveReplica(shard, from, to);
   }
 
-  private static CompletionStage<Verdict> remove(RequestContext context) {
+  private static AdminCommand remove(RequestContext context) {
     String name = name(context);
     return context.flag("gone")
-        ? admin(context).removeGoneNode(name)
-        : context.commands().removeNode(name);
+        ? new AdminCommand.RemoveGoneNode(name)
+        : new AdminCommand.RemoveNode(name);
   }
 
   private static String node(RequestContext context, String parameter, String which) {

@@ -15,19 +15,18 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.json.KeyspacesJson;
-import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.StoredData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Routes that list, create, limit and drop keyspaces while the cluster runs. */
@@ -67,9 +66,8 @@ public final class KeyspaceRoutes {
         command(
             DELETE,
             TEMPLATE + "/quota",
-            context -> context.commands().limitKeyspace(context.path().text(), Quota.NONE)),
-        command(
-            DELETE, TEMPLATE, context -> context.commands().dropKeyspace(context.path().text())));
+            context -> new AdminCommand.LimitKeyspace(context.path().text(), Quota.NONE)),
+        command(DELETE, TEMPLATE, context -> new AdminCommand.DropKeyspace(context.path().text())));
   }
 
   private static KeyspacesJson list(RequestContext context, Map<String, List<String>> unused) {
@@ -85,10 +83,10 @@ public final class KeyspaceRoutes {
             .toList());
   }
 
-  private static CompletionStage<Verdict> create(RequestContext context) {
+  private static AdminCommand create(RequestContext context) {
     return context.choice("mode", Mode.LEADER) == Mode.LEADERLESS
-        ? context.commands().createKeyspace(leaderless(context))
-        : context.commands().createKeyspace(wanted(context));
+        ? new AdminCommand.CreateLeaderlessKeyspace(leaderless(context))
+        : new AdminCommand.CreateKeyspace(wanted(context));
   }
 
   private static String name(RequestContext context) {
@@ -191,12 +189,12 @@ public final class KeyspaceRoutes {
         .orElse(0L);
   }
 
-  private static CompletionStage<Verdict> limit(RequestContext context) {
+  private static AdminCommand limit(RequestContext context) {
     Quota quota = quota(context);
     if (quota.equals(Quota.NONE)) {
       throw Rejection.invalid(
           "give a limit, such as %s=1GiB; DELETE takes the quota away".formatted(BYTES));
     }
-    return context.commands().limitKeyspace(context.path().text(), quota);
+    return new AdminCommand.LimitKeyspace(context.path().text(), quota);
   }
 }

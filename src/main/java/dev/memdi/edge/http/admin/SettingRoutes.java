@@ -7,12 +7,12 @@ import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.Utf8;
 import dev.memdi.json.SettingsJson;
-import dev.memdi.routing.Administration.Verdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +58,7 @@ public final class SettingRoutes {
     return value;
   }
 
-  private static CompletionStage<Verdict> change(RequestContext context, Optional<String> value) {
-    return context.commands().changeSetting(context.path().text(), value);
+  private static AdminCommand change(RequestContext context, Optional<String> value) {
+    return new AdminCommand.ChangeSetting(context.path().text(), value);
   }
 }
