@@ -135,8 +135,8 @@ public final class KeyValues {
   }
 
   /**
-   * Sets several keys. Those of one shard are set together, and others for themselves: if the stage
-   * fails with {@link UnknownOutcomeException}, some may have been set.
+   * Sets several keys. The write is atomic only within each shard: if the stage fails with {@link
+   * UnknownOutcomeException}, some may have been set.
    */
   public CompletionStage<Void> setAll(Map<Key, Bytes> values) {
     List<Operation.Set> sets =
@@ -205,8 +205,8 @@ public final class KeyValues {
   }
 
   /**
-   * Reads all values of a key that were written at once, in a keyspace without leaders. {@link
-   * #replace} and {@link #forget} take their context.
+   * Reads all values of a key that were written concurrently (siblings), in a leaderless keyspace.
+   * {@link #replace} and {@link #forget} take their context.
    */
   public CompletionStage<Result.Versions> versions(Key key) {
     return done(new Operation.GetVersions(key), Result.Versions.class);
@@ -258,8 +258,7 @@ public final class KeyValues {
    * out of room for them ({@code memdi.store.history-bytes}), the watch has a gap.
    *
    * @param change gets each change of a key
-   * @param gap learns that changes are missing; whoever keeps a copy of the keys should read them
-   *     again
+   * @param gap learns that changes are missing; a cache of the keys should read them again
    */
   public CompletionStage<Watch> watch(
       Bytes prefix, Consumer<Changes.Event> change, Consumer<Changes.Gap> gap) {
@@ -267,7 +266,7 @@ public final class KeyValues {
   }
 
   /**
-   * Asks each copy of the key for itself, to see whether copies are behind. {@link #get} is enough
+   * Reads the key from each replica separately, to see whether replicas lag. {@link #get} is enough
    * to read the newest value.
    */
   public QuorumGet quorumGet(Key key) {
@@ -325,7 +324,7 @@ public final class KeyValues {
       return edit(key, edit, Result.Counted.class).thenApply(Result.Counted::keys);
     }
 
-    /** The same, and lets the key expire {@code ttl} after the write. */
+    /** Applies the edit, and lets the key expire {@code ttl} after the write. */
     CompletionStage<Long> count(Key key, ElementEdit edit, Duration ttl) {
       return write(
               List.of(

@@ -19,8 +19,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * A lock that one holder in the whole cluster has: a key that expires unless its holder renews it.
  * A thread of its own does that until {@link #close}.
  *
- * <p>A holder that was paused may not know yet that another one has the lock. So pass {@link
- * #fence} along to what the lock protects, and let that refuse lower numbers than it has seen.
+ * <p>A holder that was paused may not know yet that another one has the lock. So pass the fencing
+ * token ({@link #fence}) to the protected resource, which should refuse a lower token than it has
+ * seen.
  */
 public final class Lock implements AutoCloseable {
   private static final Duration SHORTEST = Duration.ofSeconds(1);
@@ -77,13 +78,13 @@ public final class Lock implements AutoCloseable {
     }
   }
 
-  /** Notes that a node may still do a write without an answer. It tries to until the timeout. */
+  /** Notes that an unanswered write may still be applied, until its timeout. */
   private void doubt() {
     doubtful = true;
     doubtfulUntil = System.nanoTime() + effectiveTimeout.toNanos();
   }
 
-  /** Frees the lock again if a write without an answer takes it now that nobody has it. */
+  /** Releases the lock later, in case an unanswered write acquires it after this holder gave up. */
   private void freeLater() {
     Thread.ofVirtual()
         .name("memdi-lock")
@@ -97,7 +98,7 @@ public final class Lock implements AutoCloseable {
         });
   }
 
-  /** A number that grows with each holder of this lock. */
+  /** The fencing token: a number that grows with each holder of this lock. */
   public long fence() {
     return fence;
   }
@@ -119,7 +120,7 @@ public final class Lock implements AutoCloseable {
     return false;
   }
 
-  /** Renews what an earlier write without an answer has written; returns false if none has. */
+  /** Renews the lock if an earlier, unanswered write has acquired it. Otherwise returns false. */
   private boolean adopt() {
     Optional<Revision> present = present();
     return present.isPresent() && write(new Condition.AtRevision(present.get()));
@@ -185,7 +186,7 @@ public final class Lock implements AutoCloseable {
     }
   }
 
-  /** Gives the lock back. If no node can be reached, it expires. */
+  /** Releases the lock. If no node can be reached, the lock expires. */
   @Override
   public void close() {
     over = true;

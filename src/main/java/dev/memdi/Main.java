@@ -146,7 +146,10 @@ public final class Main implements Runnable {
     return all(start, "");
   }
 
-  /** If the first word also names a command of {@code memdi cli}, that one has no others. */
+  /**
+   * Returns all commands. For speed, {@code memdi cli} gets only the subcommand {@code word}, if it
+   * has one.
+   */
   private static CommandLine all(NodeCommand.Start start, String word) {
     return prepared(
         new CommandLine(new Main())

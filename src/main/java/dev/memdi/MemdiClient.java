@@ -49,7 +49,7 @@ public final class MemdiClient implements AutoCloseable {
   }
 
   /**
-   * Returns a keyspace. Waits until a node has told where it is.
+   * Returns a keyspace. Waits until a node has reported where its shards are.
    *
    * @throws IllegalArgumentException if there is no keyspace with that name
    * @throws RefusedException if no node answers
@@ -74,7 +74,7 @@ public final class MemdiClient implements AutoCloseable {
     return keyValues().texts().watch(prefix, change, gap);
   }
 
-  /** Closes all connections, and ends all watches. What has no answer yet fails. */
+  /** Closes all connections, and ends all watches. Pending requests fail. */
   @Override
   public void close() {
     client.close();

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Asks the copies of a key's shard, each for itself, what they have of the key; see {@link
- * KeyValues#quorumGet}. Both methods ask anew and wait, so don't call them where waiting is
- * forbidden. They throw {@link RefusedException} if the user may not read the key.
+ * Reads a key from each replica of its shard separately; see {@link KeyValues#quorumGet}. Each call
+ * sends new requests and blocks, so don't call it where waiting is forbidden. The methods throw
+ * {@link RefusedException} if the user may not read the key.
  */
 public final class QuorumGet {
   private final Backend backend;
@@ -25,14 +25,14 @@ public final class QuorumGet {
   }
 
   /**
-   * Waits for more than half of the copies. Returns nothing if they don't answer in time. They may
-   * all be followers that have not yet applied the last acknowledged write.
+   * Waits for more than half of the replicas. Returns nothing if they don't answer in time. They
+   * may all be followers that have not yet applied the last acknowledged write.
    */
   public Optional<Copies> awaitQuorum(long timeout, TimeUnit unit) {
     return await(false, Duration.ofNanos(unit.toNanos(timeout))).filter(Copies::areMajority);
   }
 
-  /** Waits for all copies. Returns nothing if they don't answer in time. */
+  /** Waits for all replicas. Returns nothing if they don't answer in time. */
   public Optional<Copies> awaitAll(long timeout, TimeUnit unit) {
     return await(true, Duration.ofNanos(unit.toNanos(timeout))).filter(Copies::areAll);
   }

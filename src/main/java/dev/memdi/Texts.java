@@ -102,7 +102,10 @@ public final class Texts {
         page.more() ? Optional.of(entries.sequencedKeySet().getLast()) : Optional.empty());
   }
 
-  /** Decodes what {@code key} holds. Damaged text would be taken for the value, or written back. */
+  /**
+   * Decodes the value of {@code key}. Refuses invalid UTF-8, since a caller might write the damaged
+   * text back.
+   */
   static String text(String key, Bytes bytes) {
     String text = bytes.utf8();
     if (text.indexOf(REPLACEMENT) >= 0 && !Bytes.utf8(text).equals(bytes)) {
@@ -163,7 +166,7 @@ public final class Texts {
     return await(store.increment(Key.utf8(key), delta));
   }
 
-  /** Asks each copy of the key for itself; see {@link KeyValues#quorumGet}. */
+  /** Reads the key from each replica separately; see {@link KeyValues#quorumGet}. */
   public QuorumGet quorumGet(String key) {
     return store.quorumGet(Key.utf8(key));
   }
@@ -211,8 +214,7 @@ public final class Texts {
 
   private static void pause() {
     try {
-      Thread.sleep(
-          ThreadLocalRandom.current().nextLong(50, 150)); // so that waiters don't march in step
+      Thread.sleep(ThreadLocalRandom.current().nextLong(50, 150)); // jitter
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RefusedException(
@@ -249,7 +251,7 @@ public final class Texts {
     }
   }
 
-  /** Throws exceptions of this thread, whose stack traces show who called. */
+  /** Waits for a stage. Throws new exceptions, so that their stack traces show the caller. */
   static <T> T await(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().get();

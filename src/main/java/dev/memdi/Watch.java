@@ -80,7 +80,7 @@ public final class Watch implements AutoCloseable {
       end(e);
     } catch (RuntimeException | Error e) {
       end(e);
-      throw e; // a callback has failed: the JVM's handler tells of it, if nobody else does
+      throw e; // a callback has failed: the JVM's handler logs it
     }
   }
 

@@ -1,8 +1,8 @@
 /**
  * memdi: a distributed in-memory key-value store on Apache Pekko.
  *
- * <p>This package has the public API for Java and the {@code memdi} command. It is the composition
- * root: only this package may depend on all others.
+ * <p>This package has the public Java API and the {@code memdi} command, and nothing else. It is
+ * the composition root: only this package may depend on all others.
  */
 @NullMarked
 package dev.memdi;

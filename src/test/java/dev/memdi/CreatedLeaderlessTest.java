@@ -45,7 +45,7 @@ class CreatedLeaderlessTest extends OperatedCluster {
         () -> assertThat(get(store(node, name).get(key)).orElseThrow().value()).isEqualTo(value));
   }
 
-  /** The number of partitions of which the referee has conditional writes. */
+  /** The number of partitions of which the sequencer has conditional writes. */
   private long decisions() throws Exception {
     return get(cluster.node(0).administration().usage()).stream()
         .flatMap(node -> node.leads().stream())

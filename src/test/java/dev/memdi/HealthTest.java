@@ -89,7 +89,7 @@ class HealthTest {
       Quota oneKey = new Quota(0, 1, 0);
       assertThat(
               asked.administration().limitKeyspace("default", oneKey).toCompletableFuture().join())
-          .as("an order while memory is full")
+          .as("a command while memory is full")
           .isInstanceOf(Verdict.Accepted.class);
       for (int i = 0; i < 10; i++) {
         store.delete("k" + i);

@@ -1,8 +1,8 @@
 package dev.memdi.api;
 
 /**
- * What a write waits for before it is answered. Those that need leaders come first, from weakest to
- * strongest.
+ * The acknowledgement that a write waits for before it is answered. The first three are for
+ * keyspaces with leaders, from weakest to strongest.
  */
 public enum Ack {
   /**
@@ -19,10 +19,10 @@ public enum Ack {
    */
   DISK,
   /**
-   * The node that took the write has it in memory, and the others get it soon. Only keyspaces
-   * without leaders do this.
+   * The node that took the write has it in memory, and the others get it soon. For leaderless
+   * keyspaces only.
    */
   ONE,
-  /** Every replica has the write in memory. Only keyspaces without leaders do this. */
+  /** Every replica has the write in memory. For leaderless keyspaces only. */
   ALL
 }

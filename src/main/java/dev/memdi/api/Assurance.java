@@ -12,19 +12,19 @@ public sealed interface Assurance {
 
   /** The read used one replica's state, which was the leader's at most {@code staleness} ago. */
   record Stale(Duration staleness) implements Assurance {
-    /** Nobody can tell how old the state is, since there is no leader. */
+    /** The age of the state is unknown, since there is no leader. */
     public static final Stale WITHOUT_LEADER = new Stale(Duration.ofDays(36_500));
   }
 
   /**
    * The read saw every write that any of {@code asked} replicas had when it began, out of {@code
-   * all} that there are. Keyspaces without leaders answer that.
+   * all} that there are. For leaderless keyspaces only.
    */
   record Replicas(int asked, int all) implements Assurance {}
 
   /**
    * The write reached at least this level of acknowledgement, and {@code have} of {@code all}
-   * replicas had it when it was answered. Keyspaces without leaders answer that.
+   * replicas had it when it was answered. For leaderless keyspaces only.
    */
   record Copies(Ack reached, int have, int all) implements Assurance {}
 }

@@ -3,11 +3,11 @@ package dev.memdi.api;
 import java.util.List;
 
 /**
- * Whether the cluster's catalog can be changed, and which copies of it there are.
+ * Whether the cluster's catalog can be changed, and which version each node has cached.
  *
  * @param answers whether its shard has a leader
- * @param generation how this node's catalog is numbered: a rebuilt one has a higher number
- * @param copies those of all nodes that answer, the newest first
+ * @param generation the generation of this node's catalog: a rebuilt one has a higher number
+ * @param copies the cached catalogs of all nodes that answer, the newest first
  * @param silent the nodes that did not answer
  */
 public record CatalogState(
@@ -18,9 +18,9 @@ public record CatalogState(
   }
 
   /**
-   * A node's copy of the catalog.
+   * A node's cached catalog.
    *
-   * @param revision that of the last change that it has; 0 if the node has no copy
+   * @param revision that of the last change that it has; 0 if the node has cached nothing
    */
   public record Copy(String node, int generation, long revision) {}
 }

@@ -28,8 +28,8 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
   }
 
   /**
-   * The same piece for clients that only know values. A key that gets a collection in place of a
-   * value is reported as deleted, and other changes of collections are left out.
+   * Returns this piece for clients that know no collections. A key that gets a collection in place
+   * of a value is reported as deleted, and other changes of collections are left out.
    */
   public Changes ofValues() {
     return events.stream().noneMatch(Event::isAboutCollection)
@@ -74,8 +74,8 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
   }
 
   /**
-   * What a watch has missed: the shard's changes from revision {@code from} until before {@code
-   * to}. If {@code to} is smaller, the shard has lost its revisions from {@code to} on.
+   * A gap in a watch: the shard's changes from revision {@code from} until before {@code to}. If
+   * {@code to} is smaller, the shard has lost its revisions from {@code to} on.
    *
    * @param shard the number of the shard in the cluster
    */

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * The numbers of clients' sessions. A node draws a series, and gives its clients one number of it
- * after the other:
+ * The numbers of clients' sessions. A node picks a random series, and gives its clients consecutive
+ * numbers from it:
  *
  * <pre>
  *   1 | 41 random bits: the series | 22 bits: the position

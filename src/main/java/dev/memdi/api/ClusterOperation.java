@@ -1,12 +1,13 @@
 package dev.memdi.api;
 
 /**
- * Something that was done to the cluster: a node joined or left, or an operator gave an order.
+ * Something that was done to the cluster: a node joined or left, or an operator gave a command.
  *
  * @param revision its place in the order of all operations
  * @param epochMillis when it was recorded, by the clock of {@code node}
  * @param node the node that recorded it
- * @param user who gave the order; empty if nobody did, or if the cluster has no users
+ * @param user the user who gave the command; empty if it was no command, or if the cluster has no
+ *     users
  * @param action as in {@code join} or {@code remove-node}
  * @param target the node or shard that it concerned
  */

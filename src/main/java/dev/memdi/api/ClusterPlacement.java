@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * On which nodes the replicas of each shard are and should be, and how full the nodes are.
  *
- * @param epoch the revision of the catalog that this is from; 0 if the reporting node has no copy
- *     of the catalog yet
+ * @param epoch the revision of the catalog that this is from; 0 if the reporting node has not
+ *     cached the catalog yet
  * @param balancer what the balancer wrote last; empty if it has written nothing
  */
 public record ClusterPlacement(
@@ -20,7 +20,7 @@ public record ClusterPlacement(
   /**
    * A node that is in the cluster or is expected back.
    *
-   * @param zone what fails together with it; empty if that is unknown
+   * @param zone its failure domain; empty if that is unknown
    * @param state as in {@code in} or {@code draining}; empty if that is unknown
    * @param since when it got into this state, in milliseconds since 1970
    * @param reachable whether the reporting node can reach it
@@ -63,10 +63,11 @@ public record ClusterPlacement(
   /**
    * A shard.
    *
-   * @param seats the nodes that should hold its replicas; empty if nothing was decided
+   * @param seats the replica assignment: the nodes that should hold its replicas; empty if nothing
+   *     was decided
    * @param members the nodes that hold them
-   * @param why the reason of the last change of seats; empty if that is unknown
-   * @param since when they changed, in milliseconds since 1970
+   * @param why the reason of the last change of the assignment; empty if that is unknown
+   * @param since when the assignment changed, in milliseconds since 1970
    * @param size empty if no leader reports it
    */
   public record Shard(
@@ -84,7 +85,7 @@ public record ClusterPlacement(
   }
 
   /**
-   * The last word of the balancer.
+   * The latest report of the balancer.
    *
    * @param node the node that it runs on
    * @param cause as in {@code moving} or {@code blocked}

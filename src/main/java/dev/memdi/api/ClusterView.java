@@ -26,7 +26,7 @@ public record ClusterView(List<Node> nodes) {
    * @param memory how many bytes its data may take; empty for versions without a limit
    * @param stopping whether it is leaving because it is stopped in order; other nodes may have
    *     marked it as down instead
-   * @param level what it understands beyond the first versions, such as {@link #COLLECTIONS}
+   * @param level its feature level, such as {@link #COLLECTIONS}
    */
   public record Node(
       NodeId id,
@@ -65,7 +65,7 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that reports the identity of its data directory to others. */
     public static final int HANDSHAKES = 3;
 
-    /** That of this version. */
+    /** The level of this version. */
     public static final int LATEST = FINDINGS;
 
     /** A node of the first versions. */

@@ -3,8 +3,8 @@ package dev.memdi.api;
 import java.util.List;
 
 /**
- * The revision of a hash or a set in a leaderless keyspace. Removals do not change that of its key,
- * so it takes in the elements too.
+ * The revision of a hash or a set in a leaderless keyspace. Removing an element does not change the
+ * key's revision, so this one is also a hash of the elements.
  */
 public final class CollectionRevision {
   private static final long START = 0xcbf29ce484222325L; // FNV-1a

@@ -21,8 +21,8 @@ public sealed interface Condition {
   record Holds(Bytes value) implements Condition {}
 
   /**
-   * Always holds, and limits what the write replaces to what a read has seen. For keyspaces without
-   * leaders.
+   * Always holds. The write replaces only the versions in this causal context. For leaderless
+   * keyspaces.
    */
   record Seen(Context context) implements Condition {}
 }

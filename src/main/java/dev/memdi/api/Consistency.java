@@ -5,16 +5,17 @@ public enum Consistency {
   /** Every write that was answered before the read began. */
   LINEARIZABLE,
   /**
-   * Those that the nearest replica has. The result may be stale, and the answer tells by how much.
+   * The writes that the nearest replica has. The result may be stale, and the answer reports by how
+   * much.
    */
   LOCAL,
-  /** Those that one replica has. Only keyspaces without leaders do this and what follows. */
+  /** The writes that one replica has. This level and the next two are for leaderless keyspaces. */
   ONE,
   /**
-   * Those that any of a majority of the replicas has: every write that was acknowledged by a quorum
-   * before the read began.
+   * The writes on any replica of a majority. That includes every write that was acknowledged by a
+   * quorum before the read began.
    */
   QUORUM,
-  /** Those that any replica has. All have to answer. */
+  /** The writes on any replica. All replicas must answer. */
   ALL
 }

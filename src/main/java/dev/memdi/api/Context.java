@@ -4,16 +4,16 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * What a read has seen of a key, in a keyspace without leaders. A write that comes with it replaces
- * exactly that. Programs pass it on as it is.
+ * The causal context of a read in a leaderless keyspace. A write with this context replaces exactly
+ * the versions that the read has seen. Programs treat it as opaque.
  */
 public record Context(Bytes bytes) {
-  /** In letters, digits, {@code -} and {@code _}. */
+  /** The context as URL-safe Base64. */
   public String text() {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
   }
 
-  /** Empty if the text is none of {@link #text}. */
+  /** Parses the result of {@link #text}; empty if the text is invalid. */
   public static Optional<Context> parse(String text) {
     try {
       return Optional.of(new Context(Bytes.wrap(Base64.getUrlDecoder().decode(text))));

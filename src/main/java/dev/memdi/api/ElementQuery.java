@@ -3,7 +3,7 @@ package dev.memdi.api;
 import java.util.List;
 import java.util.Optional;
 
-/** What to read of a collection. A key that does not exist counts as an empty collection. */
+/** A read of a collection. A key that does not exist counts as an empty collection. */
 public sealed interface ElementQuery {
   /** Returns {@link Result.Counted}: the number of elements. */
   record Size() implements ElementQuery {}

@@ -2,7 +2,7 @@ package dev.memdi.api;
 
 import java.time.Duration;
 
-/** What a write does to the TTL of its key. */
+/** The effect of a write on the TTL of its key. */
 public sealed interface Expiry {
   Expiry NEVER = new Never();
   Expiry KEEP = new Keep();

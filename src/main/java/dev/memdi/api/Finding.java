@@ -11,7 +11,7 @@ import java.util.Locale;
  * @param keyspaces the keyspaces in which requests fail; empty if none does
  */
 public record Finding(Kind kind, String text, List<String> keyspaces) {
-  /** What a finding means for clients, the worst first. */
+  /** The effect of a finding on clients, the worst first. */
   public enum Effect {
     /** Some or all reads and writes fail. */
     REQUESTS_FAIL,

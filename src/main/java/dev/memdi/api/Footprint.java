@@ -9,7 +9,7 @@ public final class Footprint {
   /** The part of an array before the key: the revision and the key's length. */
   private static final int HEAD = Long.BYTES + Integer.BYTES;
 
-  /** What the key of a collection has in place of a value: the type and a number. */
+  /** The bytes that a collection's key has in place of a value: the type and a number. */
   public static final int COLLECTION = 1 + Long.BYTES;
 
   private static final int DEADLINE = Long.BYTES;

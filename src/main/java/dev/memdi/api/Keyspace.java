@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *     writes
  * @param ack the default for writes
  * @param read the default for reads
- * @param quota what it may hold and take
+ * @param quota the limits for its data and its writes
  */
 public record Keyspace(
     String name,
@@ -30,7 +30,8 @@ public record Keyspace(
   public static final String SYSTEM = ".system";
 
   /**
-   * The keyspace that decides on conditions in keyspaces without leaders. No client can name it.
+   * The keyspace of the sequencer, which orders the conditional writes of leaderless keyspaces. No
+   * client can name it.
    */
   public static final String REFEREE = ".referee";
 
@@ -126,12 +127,12 @@ public record Keyspace(
                 "keyspace %s has leaders: its reads are linearizable or local".formatted(name)));
   }
 
-  /** The same keyspace with other shards. */
+  /** This keyspace with its shards numbered from {@code otherFirst}. */
   public Keyspace from(int otherFirst) {
     return new Keyspace(name, otherFirst, shards, durability, onMajorityLoss, ack, read, quota);
   }
 
-  /** The same keyspace with another quota. */
+  /** This keyspace with another quota. */
   public Keyspace with(Quota other) {
     return new Keyspace(name, first, shards, durability, onMajorityLoss, ack, read, other);
   }

@@ -1,7 +1,7 @@
 package dev.memdi.api;
 
 /**
- * What a keyspace holds.
+ * The size of a keyspace.
  *
  * @param bytes the size of its keys and values, counted once, not for each replica
  */

@@ -93,8 +93,8 @@ public record Keyspaces(List<Keyspace> inOrder) {
   }
 
   /**
-   * The keyspace that decides on conditions in keyspaces without leaders. Its shard gets a number
-   * when it is created.
+   * The keyspace of the sequencer, which orders the conditional writes of leaderless keyspaces. Its
+   * shard gets a number when it is created.
    */
   public Keyspace referee() {
     return internal(Keyspace.REFEREE, FIRST_CREATED);

@@ -1,15 +1,14 @@
 package dev.memdi.api;
 
 /**
- * A keyspace without leaders: each node takes reads and writes, and replicas become alike by
- * themselves.
+ * A keyspace without leaders: each node serves reads and writes, and the replicas converge.
  *
  * @param number its place among those in the configuration, from 0 on; one that was created at run
  *     time has a number from {@link Keyspaces#FIRST_CREATED} on, which no other ever has
- * @param durability when a node counts a write as taken in
+ * @param durability when a node counts a write as stored
  * @param ack the default for writes
  * @param read the default for reads
- * @param copies how many nodes have each key; {@link #EVERYWHERE} if all have
+ * @param copies the replication factor; {@link #EVERYWHERE} if all nodes have each key
  */
 public record LeaderlessKeyspace(
     String name,
@@ -21,7 +20,7 @@ public record LeaderlessKeyspace(
     int copies) {
   public static final int EVERYWHERE = Integer.MAX_VALUE;
 
-  /** The number of parts that its keys are divided into. They work in parallel. */
+  /** The number of partitions of its keys. They work in parallel. */
   public static final int PARTITIONS = 16;
 
   public LeaderlessKeyspace {
@@ -49,12 +48,12 @@ public record LeaderlessKeyspace(
     this(name, number, Durability.MEMORY, ack, read, siblings, copies);
   }
 
-  /** The same keyspace with another number. */
+  /** This keyspace with another number. */
   public LeaderlessKeyspace from(int otherNumber) {
     return new LeaderlessKeyspace(name, otherNumber, durability, ack, read, siblings, copies);
   }
 
-  /** The same keyspace with another name. */
+  /** This keyspace with another name. */
   public LeaderlessKeyspace named(String otherName) {
     return new LeaderlessKeyspace(otherName, number, durability, ack, read, siblings, copies);
   }
@@ -65,14 +64,14 @@ public record LeaderlessKeyspace(
   }
 
   /**
-   * What the nodes call it among themselves. Keyspaces that are created one after the other with
-   * the same name differ in it.
+   * The name that nodes use among themselves. A keyspace that is dropped and created again gets
+   * another one.
    */
   public String id() {
     return isCreated() ? "." + number : name;
   }
 
-  /** Whether a write can wait for that: there is no leader, and perhaps no disk. */
+  /** Whether a leaderless keyspace with that durability supports the acknowledgement. */
   public static boolean takes(Ack ack, Durability durability) {
     return switch (ack) {
       case ONE, QUORUM, ALL -> true;
@@ -85,12 +84,12 @@ public record LeaderlessKeyspace(
     return durability != Durability.MEMORY;
   }
 
-  /** Whether a read can promise that. */
+  /** Whether a leaderless keyspace supports the consistency. */
   public static boolean takes(Consistency read) {
     return read != Consistency.LINEARIZABLE;
   }
 
-  /** How those see it who send requests to it. */
+  /** This keyspace as routers and edges see it. */
   public Keyspace view() {
     return new Keyspace(
         name,

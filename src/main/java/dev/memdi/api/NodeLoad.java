@@ -3,10 +3,10 @@ package dev.memdi.api;
 import java.time.Duration;
 
 /**
- * What a node did lately, as the node itself reports it.
+ * The recent load of a node, as the node itself reports it.
  *
- * @param window how long ago that began
- * @param requests those of its clients since then, over HTTP and the Redis protocol
+ * @param window the length of the measured period
+ * @param requests the requests of its clients in that period, over HTTP and the Redis protocol
  * @param median half of the answers for which this node had to ask a shard's leader came within
  *     this time; zero if there were none
  * @param p99 99 % of them came within this time

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the data of a node takes, in bytes, as the node itself reports it.
+ * The space that the data of a node takes, in bytes, as the node itself reports it.
  *
  * @param disk about what its logs and snapshots need; 0 if it keeps all data in memory
  * @param leads the shards that the node leads
  * @param copies the snapshots that it sends to new replicas of these shards
- * @param load what it did lately; earlier versions don't report it
+ * @param load its recent load; earlier versions don't report it
  */
 public record NodeUsage(
     NodeId node,

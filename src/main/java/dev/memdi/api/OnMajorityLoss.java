@@ -1,6 +1,6 @@
 package dev.memdi.api;
 
-/** What a shard does if a majority of its voters may have lost acknowledged writes. */
+/** The policy of a shard if a majority of its voters may have lost acknowledged writes. */
 public enum OnMajorityLoss {
   /** Elects no leader, and reports that. */
   WAIT,

@@ -1,7 +1,7 @@
 package dev.memdi.api;
 
 /**
- * What a keyspace may hold and take. 0 is no limit.
+ * The limits for a keyspace's data and writes. 0 is no limit.
  *
  * @param bytes of all keys and values, counted once
  * @param keys the number of keys

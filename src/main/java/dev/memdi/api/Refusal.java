@@ -9,8 +9,9 @@ public sealed interface Refusal {
   String message();
 
   /**
-   * Whether what the keys hold is the reason. Only the shard can know that, and it knows repeated
-   * writes. So this holds for all attempts of a write with a {@link WriteNumber}.
+   * Whether the stored data caused the refusal. Only the shard can refuse for that, and it
+   * recognises retries. So the refusal applies to all attempts of a write with a {@link
+   * WriteNumber}.
    */
   default boolean isOfTheData() {
     return this instanceof ConditionFailed
@@ -167,7 +168,7 @@ public sealed interface Refusal {
       return message.endsWith(SIBLINGS);
     }
 
-    /** The keyspace takes no writes whose clients don't tell what they have seen. */
+    /** The keyspace refuses writes without a causal context. */
     public static Invalid needsContext(Key key) {
       return new Invalid("a write of key '%s'%s".formatted(key, CONTEXT));
     }

@@ -25,12 +25,12 @@ public record Request(
     return new Request(other, ack, consistency, timeout, number);
   }
 
-  /** The same request with another timeout. */
+  /** This request with another timeout. */
   public Request within(Duration other) {
     return new Request(operation, ack, consistency, other, number);
   }
 
-  /** The same write under a number. */
+  /** This write with a number, so that retries are applied once. */
   public Request with(WriteNumber chosen) {
     return new Request(operation, ack, consistency, timeout, Optional.of(chosen));
   }

@@ -14,7 +14,7 @@ public sealed interface Result {
   record Missing() implements Result {}
 
   /**
-   * The values of a key that were written at once, the last one first.
+   * The concurrent values (siblings) of a key, the latest first.
    *
    * @param context for a write that replaces them
    */

@@ -5,7 +5,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The nodes that should hold the replicas of a shard.
+ * The replica assignment of a shard: the nodes that should hold its replicas.
  *
  * @param nodes their names; empty if any nodes may
  * @param lead the name of the node that should lead the shard; empty if any of them may

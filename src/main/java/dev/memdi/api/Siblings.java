@@ -1,10 +1,11 @@
 package dev.memdi.api;
 
 /**
- * What a keyspace without leaders does with versions of a key that were written at once.
+ * The policy of a leaderless keyspace for siblings: versions of a key that were written
+ * concurrently.
  *
- * @param shown whether a read tells of all of them, and not just of the last one
- * @param blind what a write does that comes without a context
+ * @param shown whether a read returns all of them, and not only the latest
+ * @param blind the effect of a write without a causal context
  */
 public record Siblings(boolean shown, Blind blind) {
   public Siblings {
@@ -15,19 +16,19 @@ public record Siblings(boolean shown, Blind blind) {
     }
   }
 
-  /** The last one wins. */
+  /** Last write wins. */
   public static final Siblings HIDDEN = new Siblings(false, Blind.REPLACE);
 
-  /** What a write does that does not tell what its client has seen. */
+  /** The effect of a blind write: one without a causal context. */
   public enum Blind {
-    /** It replaces what its node has. */
+    /** It replaces the versions that its node has. */
     REPLACE,
-    /** It becomes one more version. */
+    /** It becomes another sibling. */
     BESIDE,
     /** It is refused. */
     REFUSE
   }
 
-  /** So many versions a key may have before writes without a context are refused. */
+  /** The number of siblings from which writes without a context are refused. */
   public static final int MOST = 64;
 }

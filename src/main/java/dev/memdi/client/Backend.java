@@ -20,8 +20,8 @@ public interface Backend {
   void submit(Request request, Consumer<Outcome> whenDone);
 
   /**
-   * Asks the copies of a key, each for itself, and calls one of the two at the latest soon after
-   * the timeout. There may be fewer copies than asked for.
+   * Reads a key from each replica separately. Calls one of the two callbacks, at the latest soon
+   * after the timeout. Fewer replicas may answer than were asked.
    */
   void askCopies(
       Key key,
@@ -33,9 +33,9 @@ public interface Backend {
   int shards();
 
   /**
-   * Asks once for changes, and calls one of the two exactly once. Without any changes, the answer
-   * comes after some seconds, also if there is no node to answer. The number of the shard in the
-   * answer is that in the cluster.
+   * Long-polls for changes, and calls exactly one of the two callbacks. Without any changes, the
+   * answer comes after some seconds, also if there is no node to answer. The number of the shard in
+   * the answer is that in the cluster.
    */
   void ask(ChangesQuestion question, Consumer<Changes> whenDone, Consumer<Refusal> whenRefused);
 }

@@ -27,12 +27,12 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *
  * <pre>
  *   connecting ──opened──► open ──lost──► [report lost] ──┐
- *       ▲  └──failed──► [refused thrice: report vacant]   │
+ *       ▲  └──failed──► [refused 3 times: report dead]    │
  *       └──────────── after a pause ◄─────────────────────┘
  * </pre>
  *
  * <p>A refused connection alone does not prove that a process has ended: a firewall that rejects
- * connections looks the same. So a node is vacant only if its last connection ended as well.
+ * connections looks the same. So a node counts as dead only if its last connection ended as well.
  */
 public final class CrashDetector extends AbstractBehavior<CrashDetector.Command> {
   public sealed interface Command {}

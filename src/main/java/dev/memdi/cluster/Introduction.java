@@ -36,7 +36,7 @@ public final class Introduction {
 
   static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** Only after so many looks is it a sign that a member has not seen this node. */
+  /** The number of checks that normal gossip may take to reach all members. */
   private static final int GOSSIP_TAKES = 2;
 
   /** The path of the actor that lets others join. */
@@ -114,7 +114,7 @@ public final class Introduction {
       members.forEach(member -> joinedWith.add(member.uniqueAddress()));
       return Behaviors.same();
     }
-    // Who joins later learns of this node from the member that it joins through.
+    // A node that joins later learns of this one from the member that it joins through.
     List<Member> unaware =
         members.stream()
             .filter(member -> joinedWith.contains(member.uniqueAddress()))

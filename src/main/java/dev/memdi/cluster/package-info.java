@@ -11,7 +11,7 @@
  *   Joining ──JoinSeedNodes──► Pekko Cluster ──events──► Members ──ClusterView──► its receiver
  *   PekkoMembership ─Leave,Down─►   ▲                                                  │
  *                                   │ Down                                             ▼
- *                                Downing ◄──vacant(node)── CrashDetector ◄──────── ClusterView
+ *                                Downing ◄───dead(node)─── CrashDetector ◄──────── ClusterView
  *                                                          CrashDetector ──lost(node)──► pre-vote
  * </pre>
  *
@@ -20,19 +20,8 @@
  * <p>The view is only a hint. A shard's members change through its log alone, so no decision of
  * this package can split a shard or lose a write.
  *
- * <p>This package also creates and serializes references to actors of other nodes ({@link
- * dev.memdi.cluster.transport.ActorLocator}), and sends messages that are larger than a frame of
- * the transport:
- *
- * <pre>
- *   MessageSender.send(to, message, size)
- *     ├─ on this node, or small ──► to
- *     ├─ small, and DirectTransport accepts it ──(dev.memdi.link)──► to
- *     └─ large ──► LargeMessage ──(large-message stream)──► LargeMessageReceiver ──► to
- *
- *   frame of a large message (manifest p1): header with the actor, the message's serializer and
- *   its manifest | the message as its own serializer writes it
- * </pre>
+ * <p>{@code discovery} finds the cluster, {@code admission} checks the data directories of its
+ * nodes, and {@code transport} sends messages to them.
  */
 @NullMarked
 package dev.memdi.cluster;

@@ -69,7 +69,7 @@ final class KeyspaceEntries {
     return entries.isEmpty() ? whole : whole.withValue(KEY, ConfigValueFactory.fromMap(sections));
   }
 
-  /** How the nodes agree on a keyspace. */
+  /** How a keyspace is replicated. */
   private enum Mode {
     LEADER,
     LEADERLESS
@@ -113,7 +113,9 @@ final class KeyspaceEntries {
     }
   }
 
-  /** The catalog has the seats, and is on disk if any keyspace with leaders is. */
+  /**
+   * The catalog stores the replica assignments, and is on disk only if a keyspace with leaders is.
+   */
   private void expectCatalogOnDisk(boolean areOnDisk) {
     for (String at : copiedOnDisk) {
       problems.expect(
@@ -173,7 +175,7 @@ final class KeyspaceEntries {
     }
   }
 
-  /** What becomes of versions that were written at once. */
+  /** How concurrent versions of a key are merged. */
   private enum Merge {
     LAST,
     SIBLINGS

@@ -69,7 +69,7 @@ public record Limits(
   }
 
   /**
-   * Limits what each shard keeps in addition to its data, such as its log.
+   * Limits the bytes that each shard keeps in addition to its data, such as its log.
    *
    * @param part all shards together get one {@code part}th of {@code memory}
    */

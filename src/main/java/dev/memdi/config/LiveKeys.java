@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class LiveKeys {
   private static final String ORIGIN = "the cluster's settings";
-  private static final String COMMAND = "an order";
+  private static final String COMMAND = "a command";
 
   private static final Set<String> SINGLE =
       Set.of(
@@ -103,9 +103,8 @@ final class LiveKeys {
   }
 
   /**
-   * A keyspace without leaders with these settings, checked like those in the configuration. It is
-   * checked by itself: whether the cluster has room for it, a disk and no other one of that name is
-   * decided with the catalog.
+   * Builds a leaderless keyspace from these settings, and checks it like a configured one. The
+   * catalog checks the rest: room in the cluster, a disk, and a free name.
    *
    * @throws InvalidConfigException names settings as {@code settings} does
    */
@@ -250,7 +249,7 @@ final class LiveKeys {
     return "reference.conf".equals(config.getValue(key).origin().resource());
   }
 
-  /** As the key would be reported in a file. */
+  /** Reports an unknown key in the same words as for a configuration file. */
   private static String unknown(Config config, String key) {
     try {
       Settings.from(config.withValue(key, ConfigValueFactory.fromAnyRef("", ORIGIN)));

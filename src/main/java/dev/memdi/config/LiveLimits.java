@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * The smallest values that settings can have for a whole running cluster. With less, its requests
  * would fail or its leaders and replicas would move without end. Most such values lack their unit.
- * The configuration of a node may have them, because whoever wrote it can restart the node.
+ * The configuration of a node may have them, because a restart can correct it.
  */
 final class LiveLimits {
   /**

@@ -18,17 +18,17 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The settings in force on this node. Readers ask each time, because {@linkplain LiveKeys some} can
- * change while the node runs: those that are set for the cluster go before the configuration file,
- * and not before the command line.
+ * The settings in force on this node. Read them anew each time, because {@linkplain LiveKeys some}
+ * can change while the node runs. The command line overrides a cluster-wide value, which overrides
+ * the configuration file.
  */
 public final class LiveSettings implements Supplier<Settings> {
   private final Optional<Config> own;
   private volatile InForce inForce;
 
   /**
-   * What the cluster has agreed on: its settings, the keyspaces created at run time, and the quotas
-   * of the others.
+   * The catalog's part: the cluster-wide settings, the keyspaces created at run time, and the
+   * quotas of the others.
    */
   private record Agreed(
       SortedMap<String, String> settings, List<Keyspace> created, Map<String, Quota> quotas) {

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
  * The settings in {@code memdi.node}.
  *
  * @param name unique in the cluster, and the same when the node restarts
- * @param zone what the node fails together with, such as a rack; empty if that is not known
- * @param warmUp for how long a server rehearses requests before it starts
+ * @param zone the node's failure domain, such as a rack; empty if that is not known
+ * @param warmUp the length of the training run before a server starts
  */
 public record NodeSettings(
     String name, String zone, Storage storage, Http http, Resp resp, Duration warmUp) {

@@ -19,7 +19,7 @@ public record PlacementConfig(
     long rate,
     Duration reportInterval) {
 
-  /** The balancer asks so often while something changes. */
+  /** The balancer's interval while something changes. */
   private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
 
   private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(10);
@@ -48,7 +48,7 @@ public record PlacementConfig(
         "must be from 1s to 10s");
   }
 
-  /** The balancer does not take a node for silent before three of its reports are missing. */
+  /** The balancer counts a node as silent only when three of its reports are missing. */
   private void checkSilence(Problems problems, String key, Duration value) {
     Duration shortest = reportInterval.multipliedBy(3);
     problems.expect(

@@ -15,7 +15,7 @@ final class ReceiverNumbers {
   /** The most receivers of a link. */
   static final int MOST = 10_000;
 
-  /** What makes two references equal. */
+  /** The fields by which two references are equal. */
   private record Identity(ActorPath path, int uid) {
     static Identity of(ActorRef<?> receiver) {
       return new Identity(receiver.path(), receiver.path().uid());

@@ -103,7 +103,7 @@ final class LeaderReports {
         origin);
   }
 
-  /** What was only sent does not count: it may be sent again and again without any effect. */
+  /** Counts only acknowledged chunks: a chunk may be sent again and again without effect. */
   private static int chunksHeld(Progress progress) {
     return progress.mode() instanceof Progress.Mode.Installing installing
         ? installing.acknowledged()

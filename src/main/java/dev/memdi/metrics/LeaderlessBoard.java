@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** What keyspaces without leaders tell of themselves. Thread-safe. */
+/** The state that this node's leaderless keyspaces report. Thread-safe. */
 final class LeaderlessBoard {
   private static final int MOST = 256;
   private static final int MOST_BYTES = 64 << 10;
@@ -44,7 +44,7 @@ final class LeaderlessBoard {
     return catchingUp.stream().findFirst();
   }
 
-  /** Keeps a write that was replaced by another one of the same time, and forgets the oldest. */
+  /** Keeps a write that was replaced by a concurrent one, and forgets the oldest. */
   synchronized void replaced(Status.Loss write) {
     lost++;
     writes.add(write);
@@ -54,7 +54,7 @@ final class LeaderlessBoard {
     }
   }
 
-  /** Adds them to what the replicas of shards have removed. */
+  /** Adds the replaced writes to those that the replicas of shards have lost. */
   synchronized Status.NodeLosses and(Status.NodeLosses others) {
     List<Status.Loss> all = new ArrayList<>(others.losses());
     all.addAll(writes);

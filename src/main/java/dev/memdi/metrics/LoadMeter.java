@@ -13,11 +13,11 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Measures what this node does between two questions about it. So a node that nobody asks has no
- * work with it. Thread-safe.
+ * Measures this node's load between two requests for it, so it costs nothing while nobody asks.
+ * Thread-safe.
  */
 final class LoadMeter {
-  /** Questions that follow each other faster than that get the same answer. */
+  /** Requests within this time get the same answer. */
   static final Duration SHORTEST = Duration.ofSeconds(1);
 
   private record Reading(long nanos, long requests, long cpuNanos, Latencies.Counts latencies) {}
@@ -52,7 +52,7 @@ final class LoadMeter {
     return latencies;
   }
 
-  /** What the node did since the last question, or since its start. */
+  /** The load since the last call, or since the node's start. */
   synchronized NodeLoad look() {
     if (clock.nanos() - last.nanos >= SHORTEST.toNanos()) {
       Reading now = read();

@@ -249,7 +249,7 @@ final class ReplicaBoard implements StoreListener {
     return bytes;
   }
 
-  /** What the replica takes: its table in memory and, if it has a log, about as much on disk. */
+  /** The space of the replica: its table in memory and, if it has a log, about as much on disk. */
   Space space(boolean onDisk) {
     long tableAndLog = footprint.get() + logBytes();
     return new Space(tableAndLog, onDisk ? bytes + logBytes() : 0);
@@ -259,7 +259,7 @@ final class ReplicaBoard implements StoreListener {
     requests = counter;
   }
 
-  /** Adds this replica, and its shard if it leads that, to what the node tells the balancer. */
+  /** Adds this replica, and its shard if it leads that, to the node's report for the balancer. */
   PlacementReport addTo(PlacementReport report, boolean onDisk, ClusterView view, long now) {
     Seen last = seen;
     RequestCounter counter = requests;

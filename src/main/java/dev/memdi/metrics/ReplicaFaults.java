@@ -4,7 +4,7 @@ import dev.memdi.api.Status;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What keeps one replica from its work. Its actors write it; any thread reads it. */
+/** The faults of one replica. Its actors write them; any thread reads them. */
 final class ReplicaFaults {
   private final int shard;
   private volatile @Nullable Throwable failure;
@@ -49,7 +49,7 @@ final class ReplicaFaults {
     leaderMissing = reason;
   }
 
-  /** What the replica is waiting for, if it has had no leader for long. */
+  /** The reason why the replica has had no leader for long, if so. */
   Optional<String> leaderMissing() {
     return leaderMissing;
   }

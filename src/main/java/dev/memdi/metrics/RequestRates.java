@@ -46,7 +46,7 @@ final class RequestRates {
     return measuredAt != since;
   }
 
-  /** Whether the rates say more than what some seconds happened to be like. */
+  /** Whether the rates cover enough time to be more than noise. */
   boolean isSteady() {
     return measuredAt - since >= SMOOTH_NANOS;
   }

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The skips that a replica has appended, so that the lag of a member leaves them out. It remembers
- * them beyond a compaction, since a member that needs a snapshot lags most.
+ * The ranges of indices that a replica's log has skipped, which do not count as a member's lag. It
+ * remembers them beyond a compaction, since a member that needs a snapshot lags most.
  *
  * @param knownAfter all skips after this index are known
  * @param usedBefore at least this many indices up to {@code knownAfter} were not skipped

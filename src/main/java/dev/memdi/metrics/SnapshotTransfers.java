@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how fast the leader of one shard copies it to new replicas. The replicator's thread
- * writes, and any thread reads.
+ * Measures how fast the leader of one shard sends snapshots to new replicas. The replicator's
+ * thread writes, and any thread reads.
  */
 final class SnapshotTransfers {
   /** The speed is the mean over this time or up to twice as long. */
@@ -65,7 +65,7 @@ final class SnapshotTransfers {
   }
 
   /**
-   * All copies under way.
+   * All transfers under way.
    *
    * @param bytes the size of the shard
    */

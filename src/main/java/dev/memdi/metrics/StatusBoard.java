@@ -142,7 +142,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     return leaderless.keyspaces();
   }
 
-  /** What clients can't write at the moment. */
+  /** The writes that the cluster refuses at the moment. */
   public ClusterLimits limits() {
     return limits;
   }
@@ -316,7 +316,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     return new Status.Memory(memory.used(), memory.limit());
   }
 
-  /** What this node tells the balancer. */
+  /** This node's report to the balancer. */
   public PlacementReport placement(ClusterView view) {
     PlacementReport own = new PlacementReport(self.name(), Space.NONE, List.of());
     for (Shard each : shards.values()) {

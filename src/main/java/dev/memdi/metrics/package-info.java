@@ -1,4 +1,7 @@
-/** State and metrics of a node's replicas. */
+/**
+ * The latest state of a node's replicas, for {@code /status}, the balancer and Prometheus. Replicas
+ * write to the {@link dev.memdi.metrics.StatusBoard}, and any thread reads it.
+ */
 @NullMarked
 package dev.memdi.metrics;
 

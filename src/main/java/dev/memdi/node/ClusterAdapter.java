@@ -99,7 +99,7 @@ final class ClusterAdapter implements MembershipActions {
   }
 
   /**
-   * Keeps the node's replicas from their data until the other nodes have checked its directory.
+   * Starts admission: replicas open no log until the other nodes have checked the data directory.
    * Call it before the replicas start.
    */
   ActorRef<AdmissionController.Command> startAdmission(
@@ -126,7 +126,7 @@ final class ClusterAdapter implements MembershipActions {
   /**
    * Joins the cluster, and reports its members and closed connections to the node's actors.
    *
-   * @param memory of the cluster in which this node was before
+   * @param memory reads the node's earlier cluster from its disk
    */
   void follow(
       ActorRef<NodeGuardian.Command> guardian,
@@ -223,7 +223,10 @@ final class ClusterAdapter implements MembershipActions {
     }
   }
 
-  /** No links if the application itself has encrypted Pekko's remoting: links would not be. */
+  /**
+   * Disables links if the application encrypts Pekko's remoting by itself, because links would stay
+   * unencrypted.
+   */
   private Behavior<PeerLinks.Command> links() {
     Config artery = system.settings().config().getConfig("pekko.remote.artery");
     String transport = Tls.of(system).isOn() ? "tls-tcp" : "tcp";

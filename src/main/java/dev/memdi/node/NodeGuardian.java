@@ -63,8 +63,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  *     ├─ session-0 … session-n  this node's requests (dev.memdi.routing)
  *     ├─ catalog, …             the cluster's nodes and operations (dev.memdi.catalog)
  *     ├─ balancer               where replicas belong (dev.memdi.placement)
- *     ├─ administrator          requests of operators (dev.memdi.routing)
- *     ├─ broadcaster            publish and subscribe (dev.memdi.routing)
+ *     ├─ administrator          commands of operators (dev.memdi.admin)
+ *     ├─ broadcaster            publish and subscribe (dev.memdi.pubsub)
  *     └─ bulk                   large messages from other nodes (dev.memdi.cluster)
  * </pre>
  */
@@ -92,8 +92,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   public record Settle(ActorRef<Done> replyTo) implements Command {}
 
   /**
-   * Which nodes should hold the replicas of a shard, by the number of the shard. Shards without an
-   * entry may be on any.
+   * The replica assignments, by the number of the shard. A shard without one may be on any nodes.
    *
    * @param draining the names of nodes that an operator wants empty
    */
@@ -157,8 +156,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private SortedSet<NodeId> unwanted = Collections.unmodifiableSortedSet(new TreeSet<>());
 
   /**
-   * All that operators removed. A removal ends without asking whether the catalog's shard has taken
-   * part, so that shard may be late.
+   * All nodes that operators have removed. A removal does not wait for the catalog's shard, so that
+   * shard may act on it late.
    */
   private final SortedSet<NodeId> removed = new TreeSet<>();
 

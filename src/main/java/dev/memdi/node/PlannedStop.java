@@ -23,7 +23,7 @@ record PlannedStop(
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  /** Registers the steps of the stop: transfer all leaderships first, settle the logs last. */
+  /** Registers the steps of the stop: transfer all leaderships first, fsync the logs last. */
   void prepare() {
     CoordinatedShutdown.get(system)
         .addTask(

@@ -182,7 +182,7 @@ class CrashDetectorTest {
     dead.expectMessage(OTHER);
   }
 
-  /** The third refusal is where a node would be called vacant. */
+  /** The third refusal is where a node would be reported as dead. */
   private static void refusesThrice(Closeable begin) {
     LoggingTestKit.warn("its process was not seen to end")
         .expect(

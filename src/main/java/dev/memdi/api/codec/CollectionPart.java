@@ -7,7 +7,7 @@ import dev.memdi.api.Result;
 import java.util.List;
 
 /**
- * Elements of a collection in a copy of a shard or in a backup. There, an entry has them as its
+ * Elements of a collection in a snapshot of a shard or in a backup. There, an entry has them as its
  * value. A large collection takes several entries that follow each other.
  *
  * @param first whether these are the collection's first elements

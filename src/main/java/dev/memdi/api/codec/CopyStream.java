@@ -7,8 +7,8 @@ import java.io.InputStream;
 import java.util.List;
 
 /**
- * The format in which a node sends a copy of one shard to a client. It consists of a head, pages
- * and an end, as {@link CheckedRecords}. A copy without its end is incomplete.
+ * The format in which a node sends a snapshot of one shard to a client. It consists of a head,
+ * pages and an end, as {@link CheckedRecords}. A snapshot without its end is incomplete.
  *
  * <pre>
  *   head = version 1 | shard | shards | revision | made at, signed
@@ -34,8 +34,8 @@ public final class CopyStream {
    *
    * @param shards the number of shards in all keyspaces with leaders or, for a partition of a
    *     leaderless keyspace, the number of its partitions
-   * @param revision the copy has every change up to this revision, and no later one
-   * @param madeAtMillis when the copy was made, by the wall clock of the sending node, in
+   * @param revision the snapshot has every change up to this revision, and no later one
+   * @param madeAtMillis when the snapshot was taken, by the wall clock of the sending node, in
    *     milliseconds since 1970
    */
   public record Head(int shard, int shards, long revision, long madeAtMillis) implements Part {}
@@ -62,7 +62,7 @@ public final class CopyStream {
     }
   }
 
-  /** Marks the end of a complete copy and states its number of keys. */
+  /** Marks the end of a complete snapshot and states its number of keys. */
   public record End(long keys) implements Part {}
 
   /** Encodes the parts of one stream, in order. Not thread-safe. */

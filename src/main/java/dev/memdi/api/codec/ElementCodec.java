@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes and decodes what is read and changed of collections, as a tag and fields. Edits are
- * stored on disk, so tags must never change their meaning.
+ * Encodes and decodes queries and edits of collections, as a tag and fields. Edits are stored on
+ * disk, so tags must never change their meaning.
  */
 final class ElementCodec {
   private static final int SIZE = 1;

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Decides whether this node takes part in its cluster, and what its directory notes.
+ * Decides whether this node may take part in its cluster, and which identity its directory stores.
  *
  * <pre>
  *   waiting ── all have answered, or are silent ──► admitted ── a majority agrees ──► confirmed
@@ -29,7 +29,10 @@ final class Admission {
   /** While a node writes, its version grows this often. */
   static final Duration VERSION_EVERY = Duration.ofSeconds(2);
 
-  /** More than a directory ever counts, so that a restored one overtakes all that others know. */
+  /**
+   * More than a directory's version ever reaches, so that a restored one overtakes all known
+   * versions.
+   */
   private static final long RESTORE_JUMP = 1L << 32;
 
   private final AdmissionRules rules;
@@ -60,7 +63,9 @@ final class Admission {
     this.shown = decided;
   }
 
-  /** What this node reports. It has the latest that the node knows of others. */
+  /**
+   * The handshake that this node sends. It includes the latest known versions of other directories.
+   */
   Handshake own() {
     Identity now = shown.identity();
     return shown.with(
@@ -84,7 +89,7 @@ final class Admission {
     hasWritten |= rules.countsWrites();
   }
 
-  /** Decides what follows from the view and the greetings. */
+  /** Decides what follows from the view and the handshakes. */
   void review(Duration now) {
     if (refusal.isPresent()) {
       return;
@@ -114,8 +119,8 @@ final class Admission {
   }
 
   /**
-   * With the ID come the directories that were there when it was drawn. Their versions do not: a
-   * greeting that is on its way would look like that of an older copy.
+   * Adopts the cluster ID of a node, and the directories that the node knows. Their versions are
+   * not adopted: a handshake that is still on its way would look like that of an older copy.
    */
   private void adopt(Handshake node) {
     Identity own = decided.identity().inCluster(node.cluster());
@@ -170,7 +175,7 @@ final class Admission {
     }
   }
 
-  /** What a waiting node waits for; empty if it may take part. */
+  /** The reason why this node still waits; empty if it may take part. */
   Optional<String> obstacle(Duration now) {
     Identity own = decided.identity();
     if (!own.hasCluster() && !own.inherited() && own.known().isEmpty()) {
@@ -258,8 +263,8 @@ final class Admission {
   }
 
   /**
-   * The node whose ID this one takes. Nodes that have met are in one cluster, even if they drew two
-   * IDs, at the same time or with a power failure in between.
+   * The node whose cluster ID this one adopts. Nodes that have met are in one cluster, even if they
+   * generated two IDs: at the same time, or with a power failure in between.
    */
   private Optional<Handshake> leading() {
     return peers.sameCluster(decided).stream()
@@ -281,7 +286,7 @@ final class Admission {
             : node.isConfirmed());
   }
 
-  /** The first node draws an ID when all expected nodes are there, and none of them has one. */
+  /** The first node generates an ID when all expected nodes are there, and none of them has one. */
   private Optional<String> newClusterId() {
     List<ClusterView.Node> nodes = peers.view().nodes();
     boolean generates =
@@ -299,7 +304,7 @@ final class Admission {
     return generates ? Optional.of(newId()) : Optional.empty();
   }
 
-  /** What to write to the directory now, if anything. */
+  /** The identity to write to the directory now, if any. */
   Optional<Identity> toSave(Duration now) {
     if (refusal.isPresent() || saving.isPresent() || decided.stage() == Stage.WAITING) {
       return Optional.empty();
@@ -340,7 +345,7 @@ final class Admission {
 
   /**
    * The write has ended. A node with a full disk has to serve, so it goes on after a failure. But
-   * it reports no ID or version of its directory that a restart might take back.
+   * it reports no ID or version of its directory that a restart might undo.
    */
   void saved(boolean isDurable) {
     Handshake written = saving.orElseThrow();

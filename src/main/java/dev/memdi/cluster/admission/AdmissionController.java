@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Keeps foreign, copied and older data directories out of the cluster. It exchanges greetings with
+ * Keeps foreign, copied and older data directories out of the cluster. It exchanges handshakes with
  * the other nodes, lets {@link Admission} decide, and shows the result through the {@link
  * AdmissionStatus} and in the views that it passes on.
  */
@@ -32,7 +32,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
   private static final String NAME = "memdi-gatekeeper";
   private static final Duration ROUND = Duration.ofMillis(250);
 
-  /** Greetings of other nodes arrive as text. */
+  /** A local message. The handshakes of other nodes arrive as text instead. */
   public sealed interface Command {}
 
   /** The view of Pekko Cluster. */
@@ -49,7 +49,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
   private record Saved(Optional<String> failure) implements Command {}
 
   /**
-   * Who this node is.
+   * This node and its settings.
    *
    * @param clusterName {@code memdi.cluster.name}
    * @param expect {@code memdi.cluster.expect}
@@ -64,7 +64,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
       IdentityFile file) {}
 
   /**
-   * What this actor can do.
+   * The effects of this actor's decisions.
    *
    * @param views receives the views for the node's actors
    * @param stop stops this node, for that reason
@@ -127,7 +127,10 @@ public final class AdmissionController extends AbstractBehavior<Object> {
             writer(node.file(), context.getSelf()), "writer", DispatcherSelector.blocking());
   }
 
-  /** Closes the gate and starts the actor. Call it before the node's replicas start. */
+  /**
+   * Starts the actor, and forbids the use of data until it decides. Call it before the node's
+   * replicas start.
+   */
   public static ActorRef<Command> start(
       ActorSystem<?> system, Node node, Clock clock, AdmissionRules rules, Actions actions) {
     Behavior<Object> behavior =
@@ -140,7 +143,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
     return actor.narrow();
   }
 
-  /** A disk that hangs must not stop greetings and views. */
+  /** Writes in an actor of its own, so that a hanging disk delays no handshakes and views. */
   private static Behavior<Identity> writer(IdentityFile file, ActorRef<Object> controller) {
     return Behaviors.receiveMessage(identity -> {
       try {
@@ -242,7 +245,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
     }
   }
 
-  /** Without anybody to ask, nothing wakes this actor. */
+  /** Sends the handshakes that are due. The timer runs only while there is a node to ask. */
   private void requestHandshake(boolean isOpen, Map<String, Trust> trust, Duration now) {
     SortedSet<String> due = new TreeSet<>(handshakes.due(admitted, trust));
     due.addAll(status.missed());

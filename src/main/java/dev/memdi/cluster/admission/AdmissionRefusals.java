@@ -3,7 +3,7 @@ package dev.memdi.cluster.admission;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides whether this node has to stop because of its data directory, and words the reason. */
+/** Decides whether this node has to stop because of its data directory, and explains why. */
 record AdmissionRefusals(AdmissionRules rules, KnownPeers peers, Handshake own) {
   private static final String REMEDY =
       " Nothing was deleted. Start this node with the right directory (memdi.node.data), or with an"
@@ -53,8 +53,8 @@ record AdmissionRefusals(AdmissionRules rules, KnownPeers peers, Handshake own) 
   }
 
   /**
-   * Whether that node's cluster is the one that this node has joined. If both have their
-   * majorities, a node without company gives way. Otherwise the two ignore each other.
+   * Whether this node must stop in favour of that node's cluster. If both clusters have a majority,
+   * the node that is alone stops. Otherwise the two ignore each other.
    */
   private boolean prevails(Handshake other) {
     if (!rules.isForeign(own, other)

@@ -106,8 +106,8 @@ final class AdmissionReport {
   }
 
   /**
-   * The addresses of silent members whose places other processes have taken, each once. Pekko lets
-   * no node restart while a member is silent, and shards keep its seat.
+   * The addresses of silent members that other processes have replaced, each once. While such a
+   * member stays, Pekko lets no restarted node join, and shards keep it as a member.
    */
   List<String> superseded(Handshake own) {
     downed.removeIf(node -> peers.view().node(node).isEmpty());

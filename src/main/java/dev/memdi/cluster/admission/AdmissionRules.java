@@ -24,7 +24,7 @@ public interface AdmissionRules {
         .isPresent();
   }
 
-  /** Of two processes with the same directory, exactly one gives way to the other. */
+  /** Of two processes with the same directory, exactly one stops. */
   default boolean givesWay(Handshake node, Handshake other) {
     return node.identity().isSameDirectory(other.identity())
         && !node.address().equals(other.address())

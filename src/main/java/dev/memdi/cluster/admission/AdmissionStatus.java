@@ -14,8 +14,8 @@ import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * Shows the decisions of the {@link AdmissionController} to a node's actors: whether they may use
- * the data directory, and with which nodes they may work. Without a gatekeeper, all is allowed.
- * Thread-safe.
+ * the data directory, and with which nodes they may work. Without a controller, everything is
+ * allowed. Thread-safe.
  */
 public final class AdmissionStatus implements Extension {
   private static final ExtensionId<AdmissionStatus> ID =
@@ -28,8 +28,8 @@ public final class AdmissionStatus implements Extension {
 
   /**
    * @param trust by address
-   * @param others that of nodes which have not greeted and are not in the view
-   * @param contacted the addresses from which a node has greeted
+   * @param others the trust in nodes that have sent no handshake and are not in the view
+   * @param contacted the addresses from which a handshake has arrived
    */
   record Decisions(boolean isOpen, Map<String, Trust> trust, Trust others, Set<String> contacted) {}
 
@@ -61,7 +61,7 @@ public final class AdmissionStatus implements Extension {
     }
   }
 
-  /** Whether replicas may send to the node at that address: it has greeted, and is trusted. */
+  /** Whether replicas may send to the node at that address: its handshake has been accepted. */
   public boolean maySendTo(String address) {
     Decisions now = decisions;
     if (now.trust().getOrDefault(address, now.others()) == Trust.TRUSTED) {
@@ -72,8 +72,8 @@ public final class AdmissionStatus implements Extension {
   }
 
   /**
-   * Whether replicas may take a message from that address. Its sender has checked this node's
-   * greeting, so its own greeting may still be on its way.
+   * Whether replicas may take a message from that address. The sender has checked this node's
+   * handshake, and its own handshake may still be on its way.
    */
   public boolean mayHear(String address) {
     Decisions now = decisions;
@@ -92,13 +92,15 @@ public final class AdmissionStatus implements Extension {
     }
   }
 
-  /** Whether the node at that address has another name of the cluster. Asks it if need be. */
+  /**
+   * Whether the node at that address has another cluster name. Requests its handshake if necessary.
+   */
   public boolean hasOtherClusterName(Address node) {
     Decisions now = decisions;
     String address = node.toString();
     boolean hasOtherClusterName = now.trust().get(address) == Trust.OTHER_NAME;
     if (hasOtherClusterName || !now.contacted().contains(address)) {
-      requestHandshake(address); // another node may have taken a stranger's address
+      requestHandshake(address); // another node may have that address now
     }
     return hasOtherClusterName;
   }
@@ -118,7 +120,7 @@ public final class AdmissionStatus implements Extension {
     }
   }
 
-  /** Allows nothing until the gatekeeper decides. */
+  /** Allows nothing until the controller decides. */
   void close(Consumer<AdmissionController.Command> receiver, boolean hasName) {
     decisions = new Decisions(false, new HashMap<>(), Trust.UNDECIDED, Set.of());
     controller = receiver;

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The view that a node's actors get. Nodes that this one shuns are missing. Nodes that it has not
- * judged yet are unreachable, so that no shard is founded without their veto.
+ * The view that a node's actors get. Excluded nodes are missing. Nodes that this one has not
+ * checked yet are unreachable, so that no shard is bootstrapped before they can veto it.
  */
 final class AdmittedView {
   private final KnownPeers peers;
@@ -22,7 +22,7 @@ final class AdmittedView {
     this.peers = peers;
   }
 
-  /** What replicas may do at each address. */
+  /** Decides which addresses replicas may talk to. */
   AdmissionStatus.Decisions decisions(Handshake own, Map<String, Trust> contacted) {
     Map<String, Trust> trust = new HashMap<>();
     for (ClusterView.Node node : peers.members()) {

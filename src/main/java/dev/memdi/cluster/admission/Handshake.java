@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * What a node reports of itself, so that another one can decide whether to work with it.
+ * A node's description of itself, from which another node decides whether to work with it.
  *
  * @param clusterName its {@code memdi.cluster.name}
  * @param started when its process started, by its wall clock
@@ -75,14 +75,14 @@ public record Handshake(
   }
 
   /**
-   * A greeting on its way. It is sent as text, since earlier releases have no serializer for it:
+   * A handshake on the wire. It is sent as text, since earlier releases have no serializer for it:
    *
    * <pre>
    *   hello 4 2 asks n2 77c1e0aa41b3905d 10.0.0.2:25521 1766205000000 CONFIRMED shop
    *   (the lines of the identity)
    * </pre>
    *
-   * @param number grows with each change of the greeting that others have to know
+   * @param number grows with each change of the handshake that others have to know
    * @param seen the latest number of the receiver that the sender has, or 0
    * @param asks whether the sender wants an answer
    */

@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
-/** Sends this node's greeting, again and again until each reachable member has the latest one. */
+/** Repeats this node's handshake until each reachable member has the latest one. */
 final class HandshakeSender {
   private final KnownPeers peers;
   private final BiConsumer<String, String> post;
@@ -24,7 +24,9 @@ final class HandshakeSender {
     this.post = post;
   }
 
-  /** Tells all nodes that have greeted if more has changed than what this node knows of others. */
+  /**
+   * Sends a changed handshake to all known peers, unless only the versions of other nodes changed.
+   */
   void update(Handshake now) {
     boolean isNews =
         now.stage() != own.stage()
@@ -56,7 +58,7 @@ final class HandshakeSender {
     contacted.clear();
   }
 
-  /** The members that lack the latest greeting, or that this node does not trust. */
+  /** The members that lack the latest handshake, or that this node does not trust. */
   SortedSet<String> due(AdmittedView view, Map<String, Trust> trust) {
     SortedSet<String> due = new TreeSet<>();
     for (ClusterView.Node node : peers.members()) {

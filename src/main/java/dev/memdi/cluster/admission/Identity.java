@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Says which cluster a data directory belongs to, which directory it is, and how new it is. A node
- * without a directory has an identity for the life of its process.
+ * The identity of a data directory: its cluster, its own ID and its version. A node without a
+ * directory has an identity for the life of its process.
  *
  * <pre>
  *   cluster 5f3a09c1d2e4b677
@@ -33,10 +33,10 @@ public record Identity(
     boolean inherited,
     List<Known> known) {
 
-  /** That of an empty directory, or of a node without one. */
+  /** The identity of an empty directory, or of a node without one. */
   public static final Identity NONE = new Identity("", "", Version.FIRST, "", false, List.of());
 
-  /** That of a directory with the data of an earlier release. */
+  /** The identity of a directory with the data of an earlier release. */
   public static final Identity INHERITED = new Identity("", "", Version.FIRST, "", true, List.of());
 
   private static final int MOST_KNOWN = 256;
@@ -86,7 +86,7 @@ public record Identity(
     return !directory.isEmpty() && directory.equals(other.directory);
   }
 
-  /** What this directory has noted of another one. */
+  /** This directory's record of another one. */
   Optional<Known> of(Identity other) {
     return known.stream().filter(each -> each.directory().equals(other.directory)).findFirst();
   }
@@ -111,7 +111,7 @@ public record Identity(
     return new Identity(cluster, directory, version, now, inherited, known);
   }
 
-  /** The same, but its data count as those of the cluster that it meets. */
+  /** This identity without the mark {@code inherited}, so that any cluster accepts its data. */
   Identity accepted() {
     return inCluster(cluster);
   }

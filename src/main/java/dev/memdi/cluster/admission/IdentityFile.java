@@ -16,7 +16,7 @@ public interface IdentityFile {
         public void write(Identity identity) {}
       };
 
-  /** What the directory had when the node started. */
+  /** The identity that the directory had when the node started. */
   Identity found();
 
   /** Replaces the identity, which is durable when this returns. Waits for the disk. */

@@ -11,8 +11,8 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * The other nodes: those in Pekko Cluster's view, and the latest greeting of each process. A node
- * may greet without being in the view, because Pekko lets no restarted node in while a member is
+ * The other nodes: those in Pekko Cluster's view, and the latest handshake of each process. A node
+ * may send one without being in the view, because Pekko lets no restarted node in while a member is
  * silent. Its replicas have to vote all the same.
  */
 final class KnownPeers {
@@ -71,7 +71,7 @@ final class KnownPeers {
     return view.node(node.process()).isPresent();
   }
 
-  /** Nodes of earlier releases never greet. */
+  /** Nodes of earlier releases send no handshakes. */
   static boolean sendsHandshakes(ClusterView.Node node) {
     return node.level() >= ClusterView.Node.HANDSHAKES;
   }
@@ -92,14 +92,14 @@ final class KnownPeers {
     return Optional.ofNullable(lastAt.get(address)).map(heard::get);
   }
 
-  /** The latest greeting from each address. */
+  /** The latest handshake from each address. */
   List<Handshake> all() {
     List<Handshake> all = new ArrayList<>();
     lastAt.values().forEach(process -> of(process).ifPresent(all::add));
     return all;
   }
 
-  /** Those of them that have the same name of the cluster, and do not stop. */
+  /** The latest handshakes of the nodes that have the same cluster name and are not stopping. */
   List<Handshake> sameCluster(Handshake own) {
     return all().stream()
         .filter(node -> node.clusterName().equals(own.clusterName()))
@@ -107,7 +107,7 @@ final class KnownPeers {
         .toList();
   }
 
-  /** Judges the sender of the latest greeting from each address. */
+  /** Judges the sender of the latest handshake from each address. */
   Map<String, Trust> trust(Handshake own) {
     List<Handshake> rivals = new ArrayList<>(sameCluster(own));
     rivals.add(own);

@@ -39,7 +39,7 @@ record Bootstrap(Address self, List<Address> seeds, int expect, Duration patienc
    * the list report that they are in none. If it is the only one, it starts a cluster at once.
    *
    * @param answers the result of a connection to each of the other seeds
-   * @param members the seeds that are in a cluster, by their own word
+   * @param members the seeds that are in a cluster, by their own report
    */
   List<Address> ask(Map<Address, Event> answers, Set<Address> members, Duration waited) {
     boolean waits = waited.compareTo(patience) < 0;
@@ -78,7 +78,7 @@ record Bootstrap(Address self, List<Address> seeds, int expect, Duration patienc
     return seeds.size() - unknown < needed();
   }
 
-  /** So many seeds, this one included, must be certainly in no cluster. */
+  /** The number of seeds, this one included, that must be certainly in no cluster. */
   private int needed() {
     return Math.min((seeds.size() + 1) / 2, expect);
   }

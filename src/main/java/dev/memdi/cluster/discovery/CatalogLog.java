@@ -16,14 +16,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a node's log of the catalog's shard says when the node starts.
+ * A summary of a node's log of the catalog's shard, read when the node starts.
  *
- * @param replica whose log it is; the node itself if it has none
+ * @param replica the owner of the log; the node itself if it has none
  * @param generation the latest of the catalog's that the node has accepted
  * @param term that of the last entry
  * @param index that of the last entry; 0 if there is none
- * @param voters those of the latest configuration in the log; if it is blank, the founders that the
- *     node knows of
+ * @param voters those of the latest configuration in the log; if it is blank, the initial voters
+ *     that the node knows of
  */
 public record CatalogLog(
     NodeId replica,
@@ -32,7 +32,7 @@ public record CatalogLog(
     long term,
     long index,
     SortedSet<NodeId> voters) {
-  /** What there is of a log. */
+  /** The state of a log. */
   public enum Content {
     /** The log of a replica. */
     KEPT,
@@ -44,7 +44,7 @@ public record CatalogLog(
     UNREADABLE
   }
 
-  /** As Raft compares logs. */
+  /** Orders logs by generation, and then as Raft does: by last term and last index. */
   static final Comparator<CatalogLog> ORDER =
       Comparator.comparingInt(CatalogLog::generation)
           .thenComparingLong(CatalogLog::term)
@@ -64,12 +64,12 @@ public record CatalogLog(
     return new CatalogLog(replica, generation, Content.KEPT, term, index, new TreeSet<>(voters));
   }
 
-  /** That of a node that never had one. */
+  /** The log of a node that never had a replica. */
   public static CatalogLog blank(NodeId self, int generation, Collection<NodeId> initialVoters) {
     return new CatalogLog(self, generation, Content.BLANK, 0, 0, new TreeSet<>(initialVoters));
   }
 
-  /** That of a node whose log is gone or can't be read. */
+  /** A log that is gone or can't be read. */
   public static CatalogLog without(Content content, NodeId self, int generation) {
     return new CatalogLog(self, generation, content, 0, 0, Collections.emptySortedSet());
   }

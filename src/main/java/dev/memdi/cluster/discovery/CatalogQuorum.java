@@ -11,31 +11,30 @@ import java.util.stream.Stream;
 
 /**
  * Whether nodes that were in a cluster may start it again after an outage: only if they could elect
- * a leader of the catalog's shard. So one of them has a log by which more than half of the voters
- * are here, and the logs of these are no later than its own.
+ * a leader of the catalog's shard. So one of them must have a log that lists a majority of present
+ * voters, whose logs are no newer than its own.
  *
- * <p><b>Why two groups without a common node never both may.</b> Each could then elect a leader,
- * and these could commit different entries at the same index. Raft rules that out, also while
- * voters change and if a leader wrote down a change that nobody else has. The rule needs no other
- * facts than an election does: each log is read from the node's own disk when it starts, and the
- * catalog's shard acknowledges nothing that is not on disk. It asks for the last entry of a log and
- * not for the latest change of voters, since a change may be in the log of a leader that was
- * replaced.
+ * <p><b>Why two disjoint groups never both start.</b> Each could then elect a leader, and these
+ * could commit different entries at the same index. Raft rules that out, also while voters change
+ * and if a leader wrote down a change that nobody else has. The rule needs no other facts than an
+ * election does: each log is read from the node's own disk when it starts, and the catalog's shard
+ * acknowledges nothing that is not on disk. It asks for the last entry of a log and not for the
+ * latest change of voters, since a change may be in the log of a leader that was replaced.
  *
- * <p>The founders of a shard may have lost power before all of them had written down that it
- * exists. If no log has an entry, and no node has a copy of such a catalog, a majority of the
- * founders is enough, by their names: nothing can have been committed without them. A founder whose
- * log was discarded or can't be read does not count, since it may have committed something.
+ * <p>The initial voters of a shard may have lost power before all of them had written down that it
+ * exists. If no log has an entry, and no node has cached such a catalog, a majority of the initial
+ * voters is enough, by their names: nothing can have been committed without them. A voter whose log
+ * was discarded or can't be read does not count, since it may have committed something.
  *
- * @param logs those of the nodes that can tell
- * @param copied the latest generation of which a node has a copy; -1 if there is none
+ * @param logs the logs of the nodes that report one
+ * @param copied the latest generation that a node has cached; -1 if there is none
  */
 record CatalogQuorum(List<CatalogLog> logs, int copied) {
   CatalogQuorum {
     logs = List.copyOf(logs);
   }
 
-  /** What is missing; empty if the nodes may start a cluster. */
+  /** The reason why the nodes may not start a cluster; empty if they may. */
   Optional<String> obstacle() {
     List<CatalogLog> candidates = candidates();
     if (candidates.isEmpty()) {
@@ -99,8 +98,8 @@ record CatalogQuorum(List<CatalogLog> logs, int copied) {
   }
 
   /**
-   * Whether that founder has never accepted an entry. If only notes say who the founders are, its
-   * own must agree: the others may have founded the shard otherwise since.
+   * Whether that initial voter has never accepted an entry. If only notes name the initial voters,
+   * its own note must agree: the others may have bootstrapped the shard with another set since.
    */
   private static boolean isUntouched(CatalogLog log, CatalogLog candidate) {
     return log.generation() < candidate.generation()

@@ -3,7 +3,7 @@ package dev.memdi.cluster.discovery;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a node's disk says of the cluster in which it was before. */
+/** Reads from a node's disk in which cluster the node was before. */
 @FunctionalInterface
 public interface ClusterMemory {
   /**
@@ -11,7 +11,7 @@ public interface ClusterMemory {
    */
   record Answer(FormerCluster former, Optional<String> problem) {}
 
-  /** That of a node without a disk. */
+  /** For a node without a disk. */
   ClusterMemory NONE =
       receiver -> receiver.accept(new Answer(FormerCluster.NONE, Optional.empty()));
 

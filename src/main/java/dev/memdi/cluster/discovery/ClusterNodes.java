@@ -22,7 +22,7 @@ public final class ClusterNodes {
 
   private ClusterNodes() {}
 
-  /** Those that this node reaches; none if it is in no cluster. */
+  /** The members that this node reaches; none if it is in no cluster. */
   public static List<NodeRegistry.Entry> of(ActorSystem<?> system) {
     if (!system.settings().config().getString("pekko.actor.provider").equals("cluster")) {
       return List.of();

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * How a node gets into a cluster with the nodes that a registry or DNS names. It asks all of them
- * to let it join, again and again. In addition, the first of them asks the others in rounds whether
- * they agree that it starts a cluster ({@link Formation}).
+ * Decides how a node gets into a cluster with the nodes that a registry or DNS lists. The node asks
+ * all of them to let it join, again and again. In addition, the first of them asks the others in
+ * rounds whether they agree that it starts a cluster ({@link Formation}).
  *
  * <p>It has no clock: each call gets the time since this node started.
  */
@@ -22,7 +22,7 @@ final class ClusterSearch {
   static final Duration CONFIRMED_FOR = Duration.ofSeconds(3);
 
   /**
-   * What to do in a round.
+   * The actions of one round.
    *
    * @param begins whether this node starts a cluster, and the search is over
    * @param ask the nodes to ask for their {@link Answer}, with the number of this round
@@ -53,8 +53,8 @@ final class ClusterSearch {
   }
 
   /**
-   * This node's disk says in which cluster it was before. Until then the node starts none, and no
-   * other node counts on it.
+   * This node has read from its disk in which cluster it was before. Until then the node starts
+   * none, and no other node counts on it.
    */
   void remembers(FormerCluster cluster) {
     former = Optional.of(cluster);
@@ -84,7 +84,7 @@ final class ClusterSearch {
     }
   }
 
-  /** What this node says to others that ask, while it is in no cluster. */
+  /** This node's answer to other nodes, while it is in no cluster. */
   Answer own(Duration now) {
     update(now);
     return new Answer(
@@ -102,12 +102,12 @@ final class ClusterSearch {
     }
   }
 
-  /** What kept this node from starting a cluster in the last round. */
+  /** The reason why this node started no cluster in the last round. */
   Optional<String> obstacle() {
     return obstacle;
   }
 
-  /** What did not count in the last round, because an operator gave up the missing nodes. */
+  /** The obstacle that {@code memdi.cluster.others-lost} overruled in the last round. */
   Optional<String> overruled() {
     return overruled;
   }

@@ -101,7 +101,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
    * @param expect the number of nodes that are needed to serve
    * @param othersLost whether an operator says that the missing nodes of an earlier cluster never
    *     return
-   * @param memory of the cluster in which this node was before
+   * @param memory reads the node's earlier cluster from its disk
    */
   public static Behavior<Command> create(
       Clock clock, NodeSource source, int expect, boolean othersLost, ClusterMemory memory) {
@@ -167,7 +167,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
     }
   }
 
-  /** A DNS name may also lead to nodes with another name of their cluster. */
+  /** A DNS name may also lead to nodes with another cluster name. */
   private boolean hasOtherClusterName(Address node) {
     return !member && !node.equals(self) && admission.hasOtherClusterName(node);
   }

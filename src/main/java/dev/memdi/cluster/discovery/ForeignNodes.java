@@ -21,7 +21,7 @@ final class ForeignNodes {
   private Duration nextReport = Duration.ZERO;
 
   /**
-   * What to log, if it is time.
+   * Returns a warning, if one is due.
    *
    * @param nodes all that are in the registry and not in the cluster
    */

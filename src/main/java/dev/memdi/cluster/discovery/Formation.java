@@ -21,9 +21,10 @@ import java.util.stream.Stream;
  *
  * <p>A cluster can be larger than two such groups. If all its nodes were down, and the network is
  * split when they return, {@code expect} alone would not prevent a second cluster. So a majority of
- * the catalog's voters must be there ({@link CatalogQuorum}), by what those nodes say that can tell
- * who votes. If some can't, more than half as many nodes as the cluster had must be there as well,
- * by the latest that any of them remembers. If none can, the number of nodes alone decides.
+ * the catalog's voters must be there ({@link CatalogQuorum}), according to the nodes that have its
+ * log. If some have no log, more than half as many nodes as the cluster had must be there as well;
+ * the newest cached catalog gives that number. If none has a log, the number of nodes alone
+ * decides.
  *
  * @param expect the number of nodes that are needed to serve
  * @param steady how long all must have found the same nodes
@@ -40,14 +41,14 @@ record Formation(Address self, int expect, Duration steady, boolean othersLost) 
   enum Standing {
     /** It is in no cluster, and knows of none. */
     FREE,
-    /** It still reads what its disk says of an earlier cluster. */
+    /** It is still reading its earlier cluster from its disk. */
     READING,
     /** It is in a cluster, or a later release has another reason. */
     MEMBER
   }
 
   /**
-   * What a node says of itself.
+   * A node's report of its own state.
    *
    * @param found the nodes that it finds, itself included, in order
    * @param unchanged for how long it has found the same
@@ -70,9 +71,9 @@ record Formation(Address self, int expect, Duration steady, boolean othersLost) 
   }
 
   /**
-   * What this node waits for before it starts a cluster; empty if it starts one.
+   * The reason why this node starts no cluster yet; empty if it starts one.
    *
-   * @param own what this node says of itself
+   * @param own this node's own report
    * @param answers those of the others to the latest question
    */
   Optional<String> obstacle(Answer own, Map<Address, Answer> answers) {
@@ -107,7 +108,7 @@ record Formation(Address self, int expect, Duration steady, boolean othersLost) 
                 : minority(own, answers).map(why -> why + WAY_OUT));
   }
 
-  /** What would keep this node from starting a cluster if no operator had given up the others. */
+  /** The obstacle that would apply without {@code memdi.cluster.others-lost}. */
   Optional<String> overruled(Answer own, Map<Address, Answer> answers) {
     return givesUpOthers(own, answers) ? minority(own, answers) : Optional.empty();
   }

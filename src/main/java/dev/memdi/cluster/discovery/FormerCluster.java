@@ -19,12 +19,12 @@ public record FormerCluster(long age, int nodes, Optional<CatalogLog> log) {
 
   public static final FormerCluster NONE = new FormerCluster(0, 0, Optional.empty());
 
-  /** The generation of the catalog of which the node has a copy; -1 if it has none. */
+  /** The generation of the catalog that the node has cached; -1 if it has none. */
   int generation() {
     return age == 0 ? -1 : (int) (age >>> GENERATION_SHIFT);
   }
 
-  /** The latest of what several nodes remember. */
+  /** The newest of the clusters that several nodes report. */
   static FormerCluster latest(Stream<FormerCluster> remembered) {
     return remembered.max(Comparator.comparingLong(FormerCluster::age)).orElse(NONE);
   }

@@ -60,7 +60,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
   private final AdmissionStatus admission;
   private final List<Address> configured;
   private final int expect;
-  private SeedReport report; // of the seeds that are no strangers
+  private SeedReport report; // without seeds of another cluster name
   private final Address self;
   private Optional<Bootstrap> bootstrap; // present on the first seed
   private final long begun;
@@ -104,7 +104,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
         : Optional.empty();
   }
 
-  /** Seeds with another name of their cluster count as if they were not in the list. */
+  /** Seeds with another cluster name count as if they were not in the list. */
   private void dropSeedsOfOtherClusters() {
     List<Address> seeds =
         configured.stream()
@@ -193,7 +193,10 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     membership.join(sent);
   }
 
-  /** While some seeds may be strangers, this node asks the others, and starts no cluster. */
+  /**
+   * While some seeds may have another cluster name, this node asks only the rest, and starts no
+   * cluster.
+   */
   private List<Address> allowed(List<Address> seeds) {
     List<Address> allowed =
         seeds.stream().filter(seed -> !seed.equals(self) && admission.mayJoin(seed)).toList();

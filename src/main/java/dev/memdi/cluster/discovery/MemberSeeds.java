@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The seeds that are in a cluster, by their own word. It counts until the seed says otherwise, or
- * its port refuses connections, since its process has ended then. A seed that falls silent may
- * still be in its cluster.
+ * The seeds that have reported that they are in a cluster. A report counts until the seed reports
+ * otherwise or its port refuses connections, which shows that its process has ended. A seed that
+ * falls silent may still be in its cluster.
  */
 final class MemberSeeds {
   private final Set<Address> members = new TreeSet<>(Address.ORDER);
@@ -50,7 +50,7 @@ final class MemberSeeds {
     return Collections.unmodifiableSet(members);
   }
 
-  /** What an operator can do about them, as a line of a report; empty if there are none. */
+  /** Advice for the operator, as a line of a report; empty if there are none. */
   String text() {
     if (members.isEmpty()) {
       return "";

@@ -21,7 +21,7 @@ import org.apache.pekko.cluster.JoinConfigCompatChecker$;
  */
 final class MembershipProbe {
   /**
-   * What a node answers.
+   * The answer of a node.
    *
    * @param isMember whether it is in a cluster, even if that lets nobody in at the moment
    */

@@ -25,7 +25,7 @@ public final class NodeRegistry {
    */
   public static final Duration MEMBER_REPORTS_EVERY = Duration.ofSeconds(3);
 
-  /** After so many missed reports, a node is removed. */
+  /** The number of missed reports after which a node is removed. */
   private static final int MISSED = 3;
 
   private static final int MOST = 10_000;
@@ -76,7 +76,7 @@ public final class NodeRegistry {
     return List.copyOf(all.values());
   }
 
-  /** The nodes that the reporting one may join: those with the same name of their cluster. */
+  /** The nodes that the reporting one may join: those with the same cluster name. */
   public List<Entry> listFor(Entry reporting, Duration now) {
     return list(now).stream()
         .filter(entry -> entry.clusterName().equals(reporting.clusterName()))

@@ -37,6 +37,6 @@ public interface NodeSource {
    */
   void ask(Address address, Optional<String> cluster, Consumer<Answer> receiver);
 
-  /** Whether the nodes of a cluster go on to ask, because the source knows them only so. */
+  /** Whether members must go on asking, because the source forgets a node that does not report. */
   boolean needsReports();
 }

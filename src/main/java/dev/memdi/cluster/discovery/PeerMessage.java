@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What nodes ask each other before they start a cluster ({@link Formation}). It is sent as text,
- * which any release can read, since the name of a service may also lead to nodes of older ones:
+ * A message that nodes exchange before they start a cluster ({@link Formation}). It is sent as
+ * text, which any release can read, since the name of a service may also lead to nodes of older
+ * ones:
  *
  * <pre>
  *   question 17 10.0.0.1:25521

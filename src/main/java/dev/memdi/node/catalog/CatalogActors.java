@@ -42,10 +42,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * The actors of the catalog on this node.
  *
  * @param generations decides which catalog is valid after one was lost
- * @param removals lets nodes go that operators remove
- * @param router of its keyspace
- * @param follower puts the settings of the cluster in force
- * @param cached this node's copy of it
+ * @param removals starts the removal of nodes that operators remove
+ * @param router the router of the catalog's keyspace
+ * @param follower applies the cluster-wide settings
+ * @param cached this node's cached catalog
  */
 public record CatalogActors(
     CatalogReplica shard,
@@ -105,7 +105,7 @@ public record CatalogActors(
             SettingsFollower.create(
                 parts.live(), LogLevels.ofProcess(), router, parts.self().id().name()),
             "settings");
-    // not the seats: replicas may have moved since, and would be moved back
+    // not the assignments: replicas may have moved since, and would be moved back
     stored.ifPresent(catalog -> {
       settings.tell(new SettingsFollower.CatalogChanged(catalog));
       restored.accept(catalog);
@@ -154,7 +154,7 @@ public record CatalogActors(
         }
       }
       case CatalogReplica.Followed(ClusterCatalog catalog) -> {
-        // only now: other nodes conclude from its answers that this node serves a new keyspace
+        // not earlier: other nodes conclude from the revision that this node serves a new keyspace
         generations.tell(new Generations.CatalogChanged(catalog));
         cached.changed(catalog);
         if (catalog.has(self)) {

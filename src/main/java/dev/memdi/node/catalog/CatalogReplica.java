@@ -36,16 +36,16 @@ import org.apache.pekko.actor.typed.Behavior;
  * </pre>
  */
 public final class CatalogReplica {
-  /** What happens to this node's part in the catalog. */
+  /** An event of this node's replica of the catalog. */
   public sealed interface Event {}
 
-  /** This node has to take part in that generation. */
+  /** This node must switch to that generation. */
   public record Valid(PersistedGeneration generation) implements Event {}
 
-  /** This node has a copy of that generation, or a later copy. */
+  /** This node has read the catalog of that generation, or a change of it. */
   public record Received(int generation, ClusterCatalog catalog) implements Event {}
 
-  /** The whole node knows of that copy. */
+  /** All parts of the node have acted on that catalog. */
   public record Followed(ClusterCatalog catalog) implements Event {}
 
   /** The replica of an earlier generation has stopped. */
@@ -71,7 +71,7 @@ public final class CatalogReplica {
 
   /**
    * @param generation the one that this node took part in before
-   * @param stored the copy of the catalog that it had
+   * @param stored the cached catalog on its disk
    */
   CatalogReplica(
       EventContext<?, Event> context,
@@ -112,12 +112,15 @@ public final class CatalogReplica {
     return parts.generations().isWhole(ofGeneration, catalog.generation());
   }
 
-  /** Serves requests to the valid catalog, once this node has a copy of it. */
+  /** Serves requests to the valid catalog, once this node has cached it. */
   Router router() {
     return router;
   }
 
-  /** Takes part in that generation only. Returns what has started, if the node is ready for it. */
+  /**
+   * Switches to that generation. Returns the new replica's start, unless an earlier replica must
+   * stop first.
+   */
   Optional<Generations.Started> follow(PersistedGeneration valid) {
     if (isStopping) {
       return Optional.empty();
@@ -154,7 +157,10 @@ public final class CatalogReplica {
     old.tell(new ShardReplica.Drop());
   }
 
-  /** A replica of an earlier generation has ended. Returns what has started then. */
+  /**
+   * Handles the end of an earlier generation's replica. Returns the new replica's start, if that
+   * follows.
+   */
   Optional<Generations.Started> ended(ActorRef<ShardReplica.Command> old) {
     ending.remove(old);
     return startIfFree();
@@ -216,8 +222,7 @@ public final class CatalogReplica {
   }
 
   /**
-   * This node has a copy of that generation. Returns whether it can be used: a rebuilt catalog can
-   * when it has all entries.
+   * Returns whether a received catalog can be used. A rebuilt one can once it has all its entries.
    */
   boolean received(int ofGeneration, ClusterCatalog catalog) {
     boolean isValid = ofGeneration == generation && isWhole(catalog, generation);
@@ -233,7 +238,7 @@ public final class CatalogReplica {
     session.actor().tell(new ShardSession.ViewChanged(changed.view()));
   }
 
-  /** The node is stopping: it begins nothing more. */
+  /** The node is stopping: it starts no further replica. */
   public void stepAside() {
     isStopping = true;
   }

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Submits requests of an application that may begin before its node has seen the cluster. What
- * depends on the other nodes waits for that, as everything else waits for a leader.
+ * Delays requests for hashes and sets until the node has its first view of the cluster. Only the
+ * view shows whether all nodes support them, and an application may send requests earlier.
  *
  * @param seen completes when the node has seen the cluster
  */

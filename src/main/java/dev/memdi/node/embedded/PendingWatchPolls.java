@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The questions for changes that watches in this JVM have asked its node. Refuses them when the
- * node stops, since it does not answer any more. Thread-safe.
+ * The pending long polls of the watches in this JVM. They are refused when the node stops, since it
+ * will not answer them. Thread-safe.
  */
 public final class PendingWatchPolls {
   private final Routers routers;

@@ -38,7 +38,7 @@ import javax.net.ssl.SSLParameters;
 public final class RegistryClient implements NodeSource, AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Less than the time for which an answer counts. */
+  /** Shorter than the time for which discovery trusts an answer. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private static final long LONGEST_ANSWER = 8 << 20;
@@ -97,7 +97,7 @@ public final class RegistryClient implements NodeSource, AutoCloseable {
     return client.build();
   }
 
-  /** The client for the certificates of the moment. */
+  /** Returns the HTTP client, or a new one if the certificates were replaced. */
   private synchronized HttpClient http() {
     Optional<SSLContext> now = tls.get();
     if (!now.equals(used)) {
@@ -138,9 +138,9 @@ public final class RegistryClient implements NodeSource, AutoCloseable {
   }
 
   /**
-   * A registry with a second certificate shows that of its node only if it is asked for {@code
-   * nodeName}. The JDK's client sends this server name only to an IP address. So that is tried if
-   * TLS fails with a host name.
+   * A registry with a second certificate presents its node certificate only for the server name
+   * {@code nodeName}. The JDK's client sends this server name only to an IP address. So that is
+   * tried if TLS fails with a host name.
    */
   private CompletableFuture<HttpResponse<String>> send(Address registry, String report) {
     if (askedByAddress.contains(registry)) {

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A process that is a registry of nodes and nothing else. */
+/** Runs {@code memdi registry}: a process that serves a registry of nodes and stores no data. */
 public final class RegistryServer {
   private static final Logger LOG = LoggerFactory.getLogger(RegistryServer.class);
 

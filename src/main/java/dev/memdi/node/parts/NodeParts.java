@@ -32,18 +32,18 @@ import java.util.random.RandomGenerator;
  * @param board reports on the replicas, as {@code replicaListener} and {@code storeListeners} see
  *     them
  * @param memory the memory that the data of all shards takes; the listeners keep it up to date
- * @param limits what clients can't write at the moment
+ * @param limits the writes that the cluster refuses at the moment
  * @param membership removes nodes from the cluster when an operator asks for it
  * @param cpuLoad the share of CPU time that all processes used since the last call, from 0 to 1;
  *     negative if it is unknown
  * @param transport sends the messages of the data path to other nodes, where there is a link
  * @param keyspaceRecords keeps the keyspaces that are created at run time
- * @param orderlyStart whether one node founds a new shard and one campaigns at once, while the
- *     others hold back. Without it all compete, which tests use
+ * @param orderlyStart whether one node bootstraps a new shard and one campaigns at once, while the
+ *     others wait. Otherwise all compete, which tests use
  * @param hasCatalog whether the node takes part in the cluster's catalog
- * @param catalogFiles what the node keeps of it, if it has a disk
+ * @param catalogFiles the node's files about the catalog, if it has a disk
  * @param generations decides which catalog is valid after one was lost
- * @param description what the node tells the balancer; empty for a node that never balances
+ * @param description the node's report to the balancer; empty for a node that never balances
  */
 public record NodeParts(
     Peer self,
@@ -70,7 +70,7 @@ public record NodeParts(
   /** The name of the system actor that is the parent of a node's actors. */
   public static final String GUARDIAN = "memdi";
 
-  /** What the nodes can take together has perhaps changed. */
+  /** Updates the limits that depend on the other nodes. */
   public void limitsFollow(ClusterView view) {
     memory.viewChanged(view);
     limits.viewChanged(view);

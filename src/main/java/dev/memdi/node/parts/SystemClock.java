@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 /**
  * The machine's monotonic clock and wall clock. Only the wall clock runs while the machine is
  * suspended, so a wall clock that jumps ahead indicates a suspension. Setting the wall clock looks
- * the same, which costs no more than a lease.
+ * the same, which only ends the current leases.
  */
 public final class SystemClock implements Clock {
   private static final long NANOS_PER_MILLI = 1_000_000;

@@ -15,23 +15,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says in the log and in the metric {@code memdi_ready} when this node can't serve, whatever it
- * waits for. Also logs its findings. Otherwise only a status request would show them.
+ * Reports in the log and in the metric {@code memdi_ready} when this node can't serve. Also logs
+ * the node's findings. Otherwise only a status request would show them.
  */
 public final class ReadinessMonitor {
-  /** A node that starts or loses a leader is usually ready again before the second look. */
+  /** A node that starts or loses a leader is usually ready again before the second poll. */
   static final Duration PERIOD = Duration.ofSeconds(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(ReadinessMonitor.class);
 
   private final FindingLog findingLog = new FindingLog(LOG::warn, LOG::info);
-  private boolean wasReady = true; // at the last look
+  private boolean wasReady = true; // at the last poll
   private String told = ""; // why it is not ready, as the log has it
   private volatile boolean ready;
 
   ReadinessMonitor() {}
 
-  /** Looks at the node until its actor system stops. */
+  /** Polls the node until its actor system stops. */
   public static void start(
       ActorSystem<?> system,
       Administration administration,
@@ -61,7 +61,7 @@ public final class ReadinessMonitor {
             });
   }
 
-  /** Returns what the log should say. Only one look follows after another. */
+  /** Returns the line to log, if there is news. Calls never overlap. */
   Optional<String> seen(Status.Node node) {
     boolean isLasting = !wasReady && !node.ready();
     wasReady = node.ready();
@@ -75,7 +75,7 @@ public final class ReadinessMonitor {
 
   /**
    * Logs a finding when it appears, and when no finding of its kind is left. Every start has a
-   * moment without a quorum, so that is logged only if it lasts until the next look.
+   * moment without a quorum, so that is logged only if it lasts until the next poll.
    */
   static final class FindingLog {
     private final Consumer<String> appeared;

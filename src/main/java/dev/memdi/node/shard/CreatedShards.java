@@ -64,7 +64,7 @@ public final class CreatedShards {
   private final Map<Integer, RunningKeyspace> running = new TreeMap<>(); // by the first shard
   private final Set<Integer> gone = new HashSet<>(); // the first shards of dropped keyspaces
   private final Map<String, CreatedRouter> routers = new HashMap<>(); // also of dropped keyspaces
-  private CreatedKeyspaces counted; // as the catalog last counted
+  private CreatedKeyspaces counted; // the catalog's latest list
   private boolean unsaved;
   private boolean lost;
   private volatile UsableRouters live;
@@ -92,7 +92,7 @@ public final class CreatedShards {
 
   /**
    * The keyspaces of which this node has data, also those that the catalog does not list. Empty if
-   * it is not the catalog that numbered them.
+   * another catalog has numbered their shards.
    */
   public List<CreatedKeyspace> held(CreatedKeyspaces catalog) {
     return running.values().stream()
@@ -121,7 +121,7 @@ public final class CreatedShards {
     if (conflict.stopsNode(catalog) || catalog.isEmpty() || (catalog.equals(counted) && !unsaved)) {
       return false;
     }
-    if (!counted.isContinuedBy(catalog)) { // an old copy, or another catalog
+    if (!counted.isContinuedBy(catalog)) { // an outdated list, or another catalog
       if (!lost && !counted.origin().equals(catalog.origin())) {
         lost = true;
         context
@@ -145,7 +145,7 @@ public final class CreatedShards {
     List<CreatedKeyspace> added =
         catalog.inOrder().stream()
             .filter(created -> !running.containsKey(created.keyspace().first()))
-            .filter(created -> !gone.contains(created.keyspace().first())) // of an old copy
+            .filter(created -> !gone.contains(created.keyspace().first())) // in an outdated list
             .filter(this::isUsable)
             .toList();
     boolean saved = save(added);
@@ -156,7 +156,7 @@ public final class CreatedShards {
     return saved && !added.isEmpty();
   }
 
-  /** The keyspace has another quota, or another name since a rebuilt catalog has it again. */
+  /** Applies a new quota, or a new name that a rebuilt catalog has given to the keyspace. */
   private void change(CreatedKeyspace changed) {
     RunningKeyspace present = running.get(changed.keyspace().first());
     if (present != null && !present.dropping && !present.created.equals(changed)) {
@@ -328,7 +328,7 @@ public final class CreatedShards {
       shards.forEach(shard -> left.add(shard.number()));
     }
 
-    /** One without leaders. */
+    /** A leaderless keyspace. */
     RunningKeyspace(CreatedKeyspace created, KeyspacePartitions partitions) {
       this.created = created;
       this.shards = List.of();

@@ -8,7 +8,10 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Asks all replicas to settle their logs, and waits until each has done so or has stopped. */
+/**
+ * Asks all replicas to fsync their logs before the node stops, and waits until each has done so or
+ * has stopped.
+ */
 public final class LogsSettled {
   private LogsSettled() {}
 

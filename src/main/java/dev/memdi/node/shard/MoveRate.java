@@ -6,8 +6,8 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * How many bytes a second this node sends for moves of replicas: the configured rate, or less while
- * the machine has no CPU time to spare. Then clients go first, and moves take longer. Thread-safe.
+ * Throttles the bytes per second that this node sends to move replicas. The configured rate is
+ * lowered while the CPU is busy, so that clients go first. Thread-safe.
  */
 final class MoveRate implements LongSupplier {
   /** The share of the configured rate that is always left, so that each move ends. */

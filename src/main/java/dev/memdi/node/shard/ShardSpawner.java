@@ -43,7 +43,7 @@ public final class ShardSpawner {
       ActorRef<ShardSession.Command> session,
       DirectReads reads) {}
 
-  /** What sends this node's requests to a shard, or reads from a replica here. */
+  /** This node's session with a shard, and the direct reads from its replica here. */
   public record NodeSession(ActorRef<ShardSession.Command> actor, DirectReads reads) {}
 
   private final ActorContext<?> context;
@@ -73,7 +73,7 @@ public final class ShardSpawner {
   /**
    * Creates the actors of a keyspace's shards, in their order.
    *
-   * @param initialVoters the founders of the shards, if they are agreed on already
+   * @param initialVoters the initial voters of the shards, if the catalog names them
    * @param use counts what the replicas hold
    * @param leaders receives each change of a leader
    */
@@ -114,7 +114,7 @@ public final class ShardSpawner {
     return leader.filter(peer -> peer.id().name().equals(self)).isPresent();
   }
 
-  /** Creates what sends this node's requests to a shard. */
+  /** Creates this node's session with a shard. */
   public NodeSession session(int shard) {
     return new NodeSession(
         context.spawn(

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 /**
  * The routers of the created keyspaces that can be used, and those of leaderless ones.
  *
- * @param forClients those with leaders that clients can name
- * @param leaderless those without leaders, also the ones in the configuration
- * @param sequencer that of {@link Keyspace#REFEREE}, if there is one
+ * @param forClients the created keyspaces with leaders
+ * @param leaderless the leaderless keyspaces, both configured and created
+ * @param sequencer the sequencer's keyspace ({@link Keyspace#REFEREE}), if it exists
  */
 public record UsableRouters(
     List<Router> forClients, List<Router> leaderless, Optional<Router> sequencer) {

@@ -54,7 +54,7 @@ public final class ConfigurationCheck {
     }
   }
 
-  /** A seed may get its name later, so this is no problem. */
+  /** Only warns, because a seed's host name may be registered later. */
   private void checkSeeds() {
     settings.cluster().seeds().stream()
         .filter(seed -> NodeConfig.resolve(seed.host()).isEmpty())

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the first user of a new node, if {@code memdi.access.create-admin} is on. A node that has
+ * Creates the first user of a new node, if {@code memdi.access.create-admin} is on. A node that has
  * served without users goes on without them: its clients have no secret.
  */
 public final class InitialAccess {

@@ -16,7 +16,7 @@ import org.apache.pekko.dispatch.ExecutionContexts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The users of a node, from its start to its end. */
+/** Opens a node's access control, reloads its users, and checks for ports that need no sign-in. */
 public final class NodeAccess {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAccess.class);
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -36,9 +36,8 @@ public final class NodeAccess {
   }
 
   /**
-   * Of a second, the node's scheduler waits for another timer that is due soon, so this costs an
-   * idle node a single wake-up. The thread is not one of the node's others, since a network disk
-   * may keep it waiting.
+   * Reloads the users every second. The scheduler batches timers of that length, so an idle node
+   * wakes only once for it. The reload has its own thread, since a network disk may block it.
    */
   private static void tick(ActorSystem<?> system, AccessControl access) {
     ExecutorService thread =

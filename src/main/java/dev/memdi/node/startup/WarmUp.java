@@ -36,7 +36,7 @@ public final class WarmUp {
     }
   }
 
-  /** Operators would take the log lines of the rehearsal for those of their node. */
+  /** Operators would mistake the log lines of the training run for those of their node. */
   private static void runUnlogged(TrainingCluster cluster, Duration time)
       throws IOException, InterruptedException {
     Runnable resume = LogSilence.begin();

@@ -1,4 +1,7 @@
-/** Checks and preparations before a node starts: ports, configuration and the first user. */
+/**
+ * Prepares a node's start: builds Pekko's configuration, checks ports and users, and warms up the
+ * JVM.
+ */
 @NullMarked
 package dev.memdi.node.startup;
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * What a node with a disk keeps of the catalog besides its replica.
+ * The two files that a node with a disk keeps about the catalog, besides its replica.
  *
  * @param cached the whole catalog, as the node last knew it
  * @param generation which generation it takes part in

@@ -29,7 +29,7 @@ public final class IdentityOnDisk implements IdentityFile {
   private final Note note;
   private final Identity found;
 
-  /** Reads that of a data directory. */
+  /** Reads the identity of a data directory. */
   public IdentityOnDisk(Disk disk) throws IOException {
     this(Note.inFile(disk, NAME), new DataDirectory(disk).wasUsed());
   }
@@ -44,7 +44,10 @@ public final class IdentityOnDisk implements IdentityFile {
     this.found = intact.orElse(hasData || !text.isEmpty() ? Identity.INHERITED : Identity.NONE);
   }
 
-  /** That of the node's logs. A directory must be {@linkplain DataClaim claimed}. */
+  /**
+   * Returns the identity that is stored with the node's logs. A directory must be {@linkplain
+   * DataClaim claimed}.
+   */
   public static IdentityFile of(ActorSystem<?> system, Settings settings) {
 
     if (!settings.cluster().areOnDisk()) {
@@ -60,7 +63,7 @@ public final class IdentityOnDisk implements IdentityFile {
     }
   }
 
-  /** The warning of a start about the identity of that directory, if there is one. */
+  /** The warning that a start would log about that directory's identity, if any. */
   static Optional<String> preview(Disk disk) throws IOException {
     String text = Note.inFile(disk, NAME).read();
     return text.isEmpty() || decode(text).isPresent() ? Optional.empty() : Optional.of(DAMAGED);

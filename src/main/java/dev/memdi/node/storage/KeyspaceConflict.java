@@ -41,8 +41,8 @@ public final class KeyspaceConflict {
   }
 
   /**
-   * Whether this node stops, because its first copy of the catalog has such a keyspace. A later
-   * copy stops no node, since those that run may be the last ones with data in memory.
+   * Whether this node stops, because the first catalog that it reads has such a keyspace. A later
+   * change stops no node, since the running nodes may be the last ones with data in memory.
    */
   public boolean stopsNode(CreatedKeyspaces catalog) {
     if (isStarting) {

@@ -5,9 +5,9 @@ import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.routing.StoredData;
 import java.io.IOException;
 
-/** What a node keeps of the keyspaces that are created at run time, besides their shards. */
+/** Stores the list of keyspaces that were created at run time, and hears of their start and end. */
 public interface KeyspaceRecords {
-  /** Those of a node that keeps nothing. */
+  /** Stores nothing. */
   KeyspaceRecords NONE = new KeyspaceRecords() {};
 
   /** The keyspaces that the node had before it was started. */

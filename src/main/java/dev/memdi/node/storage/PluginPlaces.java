@@ -13,8 +13,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Checks that a setting has not parted a node from its journal or its snapshots. Without their
- * snapshots, logs count as damaged and are discarded. A snapshot alone passes for a whole log.
+ * Checks that a setting has not separated a node from its journal or its snapshots. Without their
+ * snapshots, logs count as damaged and are discarded. A snapshot without its journal would be
+ * mistaken for a whole log.
  *
  * @param data the node's data directory
  * @param journal where memdi's own journal has its files; empty if the node uses another plugin

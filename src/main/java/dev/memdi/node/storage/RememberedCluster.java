@@ -22,9 +22,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 
 /**
- * What a node's disk says of the cluster in which it was before. The voters come from the node's
- * own log of the catalog's shard, which is as new as what the node has acknowledged. Its copy of
- * the catalog may be older.
+ * Reads from a node's disk in which cluster the node was before. The voters come from the node's
+ * own log of the catalog's shard, which has all that the node has acknowledged. The cached catalog
+ * may be older.
  *
  * <p>The log does not change until the node is in a cluster, since its replica starts then.
  */

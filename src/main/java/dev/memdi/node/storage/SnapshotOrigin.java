@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Checks that the snapshots belong to the node's journal, if one of the two is not memdi's own.
- * With another journal, a snapshot would pass for a whole log and lack the writes after it.
+ * With another journal, a snapshot would be mistaken for a whole log and lack the writes after it.
  *
  * @param withSnapshots a note in the place of the snapshots; it says which journal they belong to
  */
@@ -28,13 +28,13 @@ record SnapshotOrigin(Note withSnapshots) {
     return noted.equals(OWN) ? refusal(OWN) : Optional.empty();
   }
 
-  /** The same with both of memdi's own plugins. It writes nothing. */
+  /** Returns why a node with both embedded plugins must not start, if so. Writes nothing. */
   Optional<String> checkOwnPlugins() throws IOException {
     return withSnapshots.read().equals(OTHER) ? refusal(OTHER) : Optional.empty();
   }
 
   /**
-   * The same with memdi's own journal and another snapshot store.
+   * Returns why a node with the embedded journal and another snapshot store must not start, if so.
    *
    * @param inDirectory is written first, so a directory without it is not that of the snapshots
    */

@@ -146,7 +146,9 @@ public final class StorageCheck {
     T run() throws IOException;
   }
 
-  /** The database may start at the same time as the node. */
+  /**
+   * Retries until the plugin answers, because its database may start at the same time as the node.
+   */
   private <T> T await(String plugin, Attempt<T> attempt) throws IOException {
     CompletableFuture<?> stopped = system.getWhenTerminated().toCompletableFuture();
     while (true) {
@@ -231,7 +233,7 @@ public final class StorageCheck {
         .flatMap(had -> layout.breakWith(had, "in " + storage.journal(), "in memdi.keyspaces"));
   }
 
-  /** The node needs no storage, so it starts whatever it finds there. */
+  /** Only warns of unused data: a node without keyspaces on disk starts whatever it finds. */
   private StoredData.Source inMemory() {
     String place = storage.hasEmbeddedJournal() ? storage.data() : storage.journal();
     try {

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /** The keyspaces that were created at run time, as a node's data directory has them. */
 public record StoredKeyspaces(Optional<Place> place, CreatedKeyspaces found) {
-  /** Those of a node without data on disk. */
+  /** For a node without data on disk. */
   static final StoredKeyspaces NONE = new StoredKeyspaces(Optional.empty(), CreatedKeyspaces.NONE);
 
   public record Place(DataDirectory directory, String node) {}
@@ -28,7 +28,7 @@ public record StoredKeyspaces(Optional<Place> place, CreatedKeyspaces found) {
     }
   }
 
-  /** Why they can't be beside the configured ones, if they can't. */
+  /** The conflict with a configured keyspace of the same name, if there is one. */
   Optional<String> conflict(Predicate<String> isConfigured) {
     return KeyspaceConflict.name(found, isConfigured)
         .map(name ->

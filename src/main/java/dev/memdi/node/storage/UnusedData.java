@@ -52,7 +52,7 @@ final class UnusedData implements StoredData.Source {
   /**
    * Prepares the logs for this configuration. Call it before the partitions start. Blocks.
    *
-   * @param blocking runs the deletions that operators order
+   * @param blocking runs the deletions that operators request
    */
   UnusedData(Note note, Logs logs, List<LeaderlessKeyspace> keyspaces, Executor blocking)
       throws IOException {

@@ -107,7 +107,7 @@ class CatalogQuorumTest {
     assertThat(obstacleWithoutCopies(blank("d"), blank("e"))).isEmpty();
   }
 
-  /** Power failed before the others had written down that they are founders. */
+  /** Power failed before the others had written down that they are initial voters. */
   @Test
   void initialVotersWithoutAnyEntryCountByName() {
     CatalogLog a = log("a", 0, 0, "a", "b", "c");
@@ -156,7 +156,7 @@ class CatalogQuorumTest {
         .hasValueSatisfying(why -> assertThat(why).endsWith("; it can't be read at: b"));
   }
 
-  /** Power failed while an operator had the catalog rebuilt. The order can be given again. */
+  /** Power failed while an operator had the catalog rebuilt. The command can be repeated. */
   @Test
   void interruptedRebuildKeepsNoClusterFromStarting() {
     CatalogLog old = log("d", 0, 7, 99, "a", "d", "x");
@@ -167,7 +167,7 @@ class CatalogQuorumTest {
     assertThat(obstacle(a, old)).isPresent();
     assertThat(obstacle(a, blank("b", 0), old)).isEmpty(); // had not heard of the order
     assertThat(obstacle(log("a", 1, 0, 0, "a", "b", "c"), b, old)).isEmpty();
-    // the nodes were in a cluster since, where b may have founded the catalog with others
+    // the nodes were in a cluster since, where b may have bootstrapped the catalog with others
     assertThat(obstacle(a, blank("b", 1), old)).isPresent();
     assertThat(new CatalogQuorum(List.of(a, b, old), 1).obstacle()).isPresent();
   }
