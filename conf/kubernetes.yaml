@@ -39,8 +39,8 @@ spec:
     - name: redis
       port: 6379
 ---
-# Nodes trust whoever reaches their other ports, so only pods of memdi may. This needs a network plugin that
-# enforces policies, such as Calico or Cilium. Otherwise, encrypt: see docs/tls.md.
+# Nodes trust every process that reaches their other ports, so only memdi's pods may connect. This needs a
+# network plugin that enforces policies, such as Calico or Cilium. Otherwise, encrypt: see docs/tls.md.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
