@@ -17,6 +17,7 @@ import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.data.KeyOperations;
 import dev.memdi.leaderless.data.PartitionCopy;
 import dev.memdi.leaderless.log.PartitionDisk;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.replication.AntiEntropy;
 import dev.memdi.leaderless.replication.AssignmentFollower;
 import dev.memdi.leaderless.replication.AwaitedReports;
@@ -41,40 +42,37 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * replicas of its writes, and sends them what they lack. Until it has all that they have, it passes
  * requests on to them.
  */
-public final class Partition extends AbstractBehavior<Partition.Command> {
-  public sealed interface Command
-      permits PartitionMessage,
-          PartitionLogMessage,
-          Submit,
-          OpenCopy,
-          ViewChanged,
-          MembersChanged,
-          SeatsChanged,
-          Partition.Flush,
-          Partition.Tick,
-          Expire,
-          Drop,
-          Resume {}
+public final class Partition extends AbstractBehavior<PartitionCommand> {
+  /** A message from this node. */
+  sealed interface Local extends PartitionCommand {}
 
   /** {@code whenDone} runs on this actor's thread. */
-  public record Submit(Request request, Consumer<Outcome> whenDone) implements Command {}
+  public record Submit(Request request, Consumer<Outcome> whenDone) implements Local {}
 
   /**
    * Asks for a copy of all keys. There is none while this replica gets what it has missed. {@code
    * whenDone} runs on this actor's thread.
    */
-  public record OpenCopy(Consumer<Optional<PartitionCopy>> whenDone) implements Command {}
+  public record OpenCopy(Consumer<Optional<PartitionCopy>> whenDone) implements Local {}
 
-  public record ViewChanged(ClusterView view) implements Command {}
+  public record ViewChanged(ClusterView view) implements Local {}
 
-  public record MembersChanged(CatalogMembers members) implements Command {}
+  public record MembersChanged(CatalogMembers members) implements Local {}
 
   /** Only for partitions that are not on every node. */
-  public record SeatsChanged(PartitionAssignment seats, TargetAssignment goal) implements Command {}
+  public record SeatsChanged(PartitionAssignment seats, TargetAssignment goal) implements Local {}
 
-  record Flush() implements Command {}
+  /** The keyspace was dropped: the partition frees its data, and stops. */
+  public record Drop() implements Local {}
 
-  record Tick() implements Command {}
+  record Expire() implements Local {}
+
+  /** Runs code on this actor's thread. */
+  record Resume(Runnable code) implements Local {}
+
+  record Flush() implements Local {}
+
+  record Tick() implements Local {}
 
   private static final int KEYS_AT_ONCE = 500;
   private static final long PAGE_BYTES = 4 << 20;
@@ -100,8 +98,8 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
   private int reportedCount; // of replicas
 
   Partition(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      ActorContext<PartitionCommand> context,
+      TimerScheduler<PartitionCommand> timers,
       PartitionParts parts,
       PartitionDisk disk,
       boolean readsLog) {
@@ -125,18 +123,18 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
     this.seats = new AssignmentFollower(parts, nodes, disk, readsLog);
   }
 
-  public static Behavior<Command> create(PartitionParts parts) {
+  public static Behavior<PartitionCommand> create(PartitionParts parts) {
     PartitionDisk no = PartitionDisk.none(parts);
     return Behaviors.withTimers(
         timers -> Behaviors.setup(context -> new Partition(context, timers, parts, no, false)));
   }
 
   @Override
-  public Receive<Command> createReceive() {
+  public Receive<PartitionCommand> createReceive() {
     return newReceiveBuilder().onAnyMessage(this::on).build();
   }
 
-  private Behavior<Command> on(Command command) {
+  private Behavior<PartitionCommand> on(PartitionCommand command) {
     if (command instanceof PartitionMessage message && nodes.heard(message.from(), clock.nanos())) {
       nodesChanged();
     }
@@ -224,6 +222,7 @@ public final class Partition extends AbstractBehavior<Partition.Command> {
       case PartitionMessage.Slice slice ->
           nodes.take(slice).ifPresent(getContext().getSelf()::tell);
       case PartitionMessage.SliceTaken taken -> nodes.taken(taken);
+      default -> throw new IllegalArgumentException("unknown message: " + command);
     }
     parts.table().endChanges(); // of pages
     flushLater();

@@ -4,10 +4,11 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.log.PartitionEvent;
 import dev.memdi.leaderless.log.StoredPartition;
+import dev.memdi.leaderless.message.PartitionCommand;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What a partition hears of its log. */
-public sealed interface PartitionLogMessage extends Partition.Command {
+public sealed interface PartitionLogMessage extends PartitionCommand {
   /**
    * The log was read, and can be written. That happens again after each failure.
    *

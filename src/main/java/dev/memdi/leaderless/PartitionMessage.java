@@ -12,11 +12,12 @@ import dev.memdi.leaderless.core.RetiredWriters;
 import dev.memdi.leaderless.core.replication.PageOutline;
 import dev.memdi.leaderless.core.replication.ReplicaStatus;
 import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.message.PartitionCommand;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** What the replicas of a partition send each other. */
-public sealed interface PartitionMessage extends Partition.Command {
+public sealed interface PartitionMessage extends PartitionCommand {
   /** For all but keys and values. */
   int OTHER_BYTES = 512;
 

@@ -13,6 +13,7 @@ import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.leaderless.data.TableListener;
 import dev.memdi.leaderless.data.VersionTable;
 import dev.memdi.leaderless.data.WatchedTable;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.replication.AssignmentRequests;
 import dev.memdi.leaderless.replication.PartitionTransport;
 import java.time.Duration;
@@ -56,7 +57,7 @@ public record PartitionParts(
   }
 
   /** The keyspace was dropped: frees the memory. */
-  Behavior<Partition.Command> end() {
+  Behavior<PartitionCommand> end() {
     listener.knows(ReadQuorum.NONE);
     table.clear();
     return Behaviors.stopped();

@@ -14,6 +14,7 @@ import dev.memdi.leaderless.log.PartitionLog;
 import dev.memdi.leaderless.log.PartitionPages;
 import dev.memdi.leaderless.log.PartitionStorage;
 import dev.memdi.leaderless.log.StoredPartition;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.request.RequestChecks;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * A partition while its log is read. Requests wait. Messages of other nodes are dropped: they come
  * again.
  */
-public final class PartitionRecovery extends AbstractBehavior<Partition.Command> {
+public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> {
   /** What is read before other partitions get their turn. */
   private static final int AT_A_TIME = 16;
 
@@ -42,20 +43,20 @@ public final class PartitionRecovery extends AbstractBehavior<Partition.Command>
   private record Waiting(Partition.Submit submit, long deadline) {}
 
   private final PartitionParts parts;
-  private final TimerScheduler<Partition.Command> timers;
+  private final TimerScheduler<PartitionCommand> timers;
   private final PartitionStorage storage;
   private final ActorRef<Object> opener;
   private final List<Waiting> waiting = new ArrayList<>();
-  private Optional<Partition.Command> view = Optional.empty();
-  private Optional<Partition.Command> members = Optional.empty();
-  private Optional<Partition.Command> seats = Optional.empty();
+  private Optional<PartitionCommand> view = Optional.empty();
+  private Optional<PartitionCommand> members = Optional.empty();
+  private Optional<PartitionCommand> seats = Optional.empty();
   private Optional<PartitionLogMessage.Opened> opened = Optional.empty();
   private PartitionState state;
   private int read; // of the chunks
 
   private PartitionRecovery(
-      ActorContext<Partition.Command> context,
-      TimerScheduler<Partition.Command> timers,
+      ActorContext<PartitionCommand> context,
+      TimerScheduler<PartitionCommand> timers,
       PartitionParts parts,
       PartitionStorage storage) {
     super(context);
@@ -71,17 +72,17 @@ public final class PartitionRecovery extends AbstractBehavior<Partition.Command>
   }
 
   /** A partition that keeps its data on disk. */
-  public static Behavior<Partition.Command> create(PartitionParts parts, PartitionStorage storage) {
+  public static Behavior<PartitionCommand> create(PartitionParts parts, PartitionStorage storage) {
     return Behaviors.withTimers(timers ->
         Behaviors.setup(context -> new PartitionRecovery(context, timers, parts, storage)));
   }
 
   @Override
-  public Receive<Partition.Command> createReceive() {
+  public Receive<PartitionCommand> createReceive() {
     return newReceiveBuilder().onAnyMessage(this::on).build();
   }
 
-  private Behavior<Partition.Command> on(Partition.Command command) {
+  private Behavior<PartitionCommand> on(PartitionCommand command) {
     switch (command) {
       case PartitionLogMessage.Opened now -> {
         opened = Optional.of(now);
@@ -102,7 +103,7 @@ public final class PartitionRecovery extends AbstractBehavior<Partition.Command>
               new Waiting(submit, parts.clock().nanos() + submit.request().timeout().toNanos()));
       case Partition.OpenCopy copy -> copy.whenDone().accept(Optional.empty());
       case PartitionLogMessage.Settle settle -> settle.whenDone().run();
-      case Drop drop -> {
+      case Partition.Drop drop -> {
         Outcome dropped = new Outcome.Refused(RequestChecks.dropped());
         waiting.forEach(each -> each.submit().whenDone().accept(dropped));
         parts.listener().catchesUp(false);
@@ -135,7 +136,7 @@ public final class PartitionRecovery extends AbstractBehavior<Partition.Command>
     });
   }
 
-  private Behavior<Partition.Command> readOn(PartitionLogMessage.Opened log) {
+  private Behavior<PartitionCommand> readOn(PartitionLogMessage.Opened log) {
     try {
       if (!readSome(log.found())) {
         getContext().getSelf().tell(new PartitionLogMessage.GoOn());

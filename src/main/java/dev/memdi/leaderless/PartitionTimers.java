@@ -1,5 +1,6 @@
 package dev.memdi.leaderless;
 
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.replication.QuorumReads;
 import java.time.Duration;
 import java.util.Optional;
@@ -7,7 +8,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /** Wakes a partition as long as it has something to do, and only then. */
-record PartitionTimers(TimerScheduler<Partition.Command> scheduler) {
+record PartitionTimers(TimerScheduler<PartitionCommand> scheduler) {
   private static final Duration TICK = Duration.ofMillis(500);
 
   boolean areTicking() {
@@ -21,14 +22,14 @@ record PartitionTimers(TimerScheduler<Partition.Command> scheduler) {
   /** Runs this code when reads of other replicas are late. */
   void reviewReads(Runnable code) {
     if (!scheduler.isTimerActive(QuorumReads.class)) {
-      scheduler.startSingleTimer(QuorumReads.class, new Resume(code), QuorumReads.LATE);
+      scheduler.startSingleTimer(QuorumReads.class, new Partition.Resume(code), QuorumReads.LATE);
     }
   }
 
   /** Runs this code when replicas for which nobody waits should get the latest writes. */
   void sendLater(Duration wait, Runnable code) {
     if (!scheduler.isTimerActive(wait)) { // a longer one does not replace a shorter one
-      scheduler.startSingleTimer(wait, new Resume(code), wait);
+      scheduler.startSingleTimer(wait, new Partition.Resume(code), wait);
     }
   }
 
@@ -36,10 +37,11 @@ record PartitionTimers(TimerScheduler<Partition.Command> scheduler) {
    * @param untilExpiry empty if nothing expires
    */
   void expire(Supplier<Optional<Duration>> untilExpiry) {
-    if (!scheduler.isTimerActive(Expire.class)) {
+    if (!scheduler.isTimerActive(Partition.Expire.class)) {
       untilExpiry
           .get()
-          .ifPresent(wait -> scheduler.startSingleTimer(Expire.class, new Expire(), wait));
+          .ifPresent(wait ->
+              scheduler.startSingleTimer(Partition.Expire.class, new Partition.Expire(), wait));
     }
   }
 }

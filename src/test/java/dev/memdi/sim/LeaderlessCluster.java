@@ -12,6 +12,7 @@ import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionPlan;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.replication.CatalogMembers;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.sim.engine.FaultScript;
 import dev.memdi.sim.engine.Nemesis;
 import dev.memdi.sim.engine.PacketFate;
@@ -93,7 +94,7 @@ final class LeaderlessCluster implements AutoCloseable {
     absent.remove(machine.name());
     NodeId id = new NodeId(machine.name(), random.nextLong());
     machine.start(
-        Behaviors.<Partition.Command>setup(context -> {
+        Behaviors.<PartitionCommand>setup(context -> {
           SimReplica node = SimReplica.spawn(context, machine, id, plan, run, seats::move, checks);
           lives.put(machine.name(), node);
           node.changed(view(Set.of(machine.name()))); // not in yet

@@ -9,6 +9,7 @@ import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.PartitionRecovery;
 import dev.memdi.leaderless.log.PartitionStorage;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.sim.engine.DiskFaultPlan;
 import dev.memdi.sim.engine.DiskFaultScript;
 import dev.memdi.sim.engine.DiskNemesis;
@@ -37,7 +38,7 @@ record LeaderlessDisks(Durability durability) {
     return durability != Durability.MEMORY;
   }
 
-  Behavior<Partition.Command> partition(PartitionParts parts) {
+  Behavior<PartitionCommand> partition(PartitionParts parts) {
     return isPresent()
         ? PartitionRecovery.create(
             parts,

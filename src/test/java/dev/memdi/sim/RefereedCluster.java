@@ -20,6 +20,7 @@ import dev.memdi.leaderless.PartitionPlan;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.replication.TreeKeyTable;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.replication.AssignmentRequests;
 import dev.memdi.leaderless.replication.PartitionTransport;
 import dev.memdi.linearizability.ClientHistory;
@@ -49,7 +50,7 @@ final class RefereedCluster implements AutoCloseable {
       new PartitionPlan("locks", 0, 1, 3, LeaderlessKeyspace.EVERYWHERE, Siblings.HIDDEN);
 
   /** One life of a node. */
-  private record Life(NodeId id, int level, ActorRef<Partition.Command> partition) {}
+  private record Life(NodeId id, int level, ActorRef<PartitionCommand> partition) {}
 
   /**
    * How the nodes begin.
@@ -117,14 +118,14 @@ final class RefereedCluster implements AutoCloseable {
     int level = level(machine);
     NodeId id = new NodeId(machine.name(), random.nextLong());
     machine.start(
-        Behaviors.<Partition.Command>setup(context -> {
+        Behaviors.<PartitionCommand>setup(context -> {
           ActorLocator locator = new ActorLocator(context.getSystem());
           PartitionTransport post =
               (address, message) ->
                   locator
                       .<PartitionMessage>actorAt(address, "/user/" + PLAN.actorName())
                       .tell(message);
-          ActorRef<Partition.Command> partition =
+          ActorRef<PartitionCommand> partition =
               context.spawn(
                   disks.partition(
                       new PartitionParts(
@@ -241,7 +242,7 @@ final class RefereedCluster implements AutoCloseable {
     return outcomes.getFirst();
   }
 
-  private ActorRef<Partition.Command> anyPartition() {
+  private ActorRef<PartitionCommand> anyPartition() {
     List<Life> nodes = List.copyOf(lives.values());
     return nodes.get(random.nextInt(nodes.size())).partition();
   }

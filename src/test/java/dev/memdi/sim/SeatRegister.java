@@ -3,6 +3,7 @@ package dev.memdi.sim;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.core.replication.PartitionAssignment;
 import dev.memdi.leaderless.core.replication.TargetAssignment;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ final class SeatRegister {
   private final World world;
   private final RandomGenerator random;
   private final Set<String> members;
-  private final Supplier<Collection<ActorRef<Partition.Command>>> partitions;
+  private final Supplier<Collection<ActorRef<PartitionCommand>>> partitions;
   private PartitionAssignment seats;
   private TargetAssignment goal;
 
@@ -33,7 +34,7 @@ final class SeatRegister {
       World world,
       RandomGenerator random,
       Set<String> members,
-      Supplier<Collection<ActorRef<Partition.Command>>> partitions) {
+      Supplier<Collection<ActorRef<PartitionCommand>>> partitions) {
     this.world = world;
     this.random = random;
     this.members = members;
@@ -75,7 +76,7 @@ final class SeatRegister {
   }
 
   /** A node that starts hears of the seats as they are then, or later. */
-  void tell(ActorRef<Partition.Command> partition) {
+  void tell(ActorRef<PartitionCommand> partition) {
     Partition.SeatsChanged changed = new Partition.SeatsChanged(seats, goal);
     world.schedule(Duration.ofMillis(random.nextInt(1_000)), () -> partition.tell(changed));
   }

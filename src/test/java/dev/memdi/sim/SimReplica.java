@@ -10,6 +10,7 @@ import dev.memdi.leaderless.PartitionPlan;
 import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.leaderless.data.SharedTable;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.replication.AssignmentRequests;
 import dev.memdi.leaderless.request.DigestMessage;
 import dev.memdi.leaderless.request.DigestReads;
@@ -21,7 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** One life of a simulated node with a replica. */
 record SimReplica(
-    NodeId id, ActorRef<Partition.Command> partition, ActorRef<DigestReads.Command> reads) {
+    NodeId id, ActorRef<PartitionCommand> partition, ActorRef<DigestReads.Command> reads) {
   /** The transport drops what is larger. */
   private static final int LARGEST_FRAME = 256 << 10;
 
@@ -60,7 +61,7 @@ record SimReplica(
             orders,
             Sequencer.NONE,
             checks.listener(machine.name(), published));
-    ActorRef<Partition.Command> partition =
+    ActorRef<PartitionCommand> partition =
         context.spawn(run.disks().partition(parts), plan.actorName());
     ActorRef<DigestReads.Command> reads =
         context.spawn(

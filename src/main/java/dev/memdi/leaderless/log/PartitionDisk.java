@@ -2,7 +2,6 @@ package dev.memdi.leaderless.log;
 
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
-import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionLogMessage;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.Page;
@@ -12,6 +11,7 @@ import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.replication.StoredWrites;
 import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.message.PartitionCommand;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -187,8 +187,8 @@ public final class PartitionDisk {
    *
    * @param partition as it is
    */
-  public Behavior<Partition.Command> settle(
-      Map<Key, DotSet> written, Runnable whenDone, Behavior<Partition.Command> partition) {
+  public Behavior<PartitionCommand> settle(
+      Map<Key, DotSet> written, Runnable whenDone, Behavior<PartitionCommand> partition) {
     if (log.isEmpty()) {
       whenDone.run();
       return partition;
@@ -197,7 +197,7 @@ public final class PartitionDisk {
     return settle(whenDone);
   }
 
-  private Behavior<Partition.Command> settle(Runnable whenDone) {
+  private Behavior<PartitionCommand> settle(Runnable whenDone) {
     if (log.orElseThrow().settle(complete())) {
       whenDone.run();
       return Behaviors.ignore();

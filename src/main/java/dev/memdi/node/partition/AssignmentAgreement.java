@@ -17,6 +17,7 @@ import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.core.RendezvousHashing;
 import dev.memdi.leaderless.core.replication.PartitionAssignment;
 import dev.memdi.leaderless.core.replication.TargetAssignment;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
   private final TimerScheduler<Command> timers;
   private final LeaderlessKeyspace keyspace;
   private final int expect;
-  private final List<ActorRef<Partition.Command>> partitions;
+  private final List<ActorRef<PartitionCommand>> partitions;
   private final Router router;
   private final Set<Key> underWay = new HashSet<>();
   private ClusterCatalog catalog = ClusterCatalog.NONE;
@@ -70,7 +71,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
       TimerScheduler<Command> timers,
       LeaderlessKeyspace keyspace,
       int expect,
-      List<ActorRef<Partition.Command>> partitions,
+      List<ActorRef<PartitionCommand>> partitions,
       Router router) {
     super(context);
     this.timers = timers;
@@ -93,7 +94,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
   static Behavior<Command> create(
       LeaderlessKeyspace keyspace,
       int expect,
-      List<ActorRef<Partition.Command>> partitions,
+      List<ActorRef<PartitionCommand>> partitions,
       Router router) {
     return Behaviors.withTimers(timers ->
         Behaviors.setup(context ->

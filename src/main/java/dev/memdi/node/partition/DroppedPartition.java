@@ -2,8 +2,8 @@ package dev.memdi.node.partition;
 
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
-import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.log.PartitionStorage;
+import dev.memdi.leaderless.message.PartitionCommand;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -21,7 +21,7 @@ final class DroppedPartition {
 
   /** Stops when nothing is left. */
   static Behavior<Object> create(
-      ActorRef<Partition.Command> partition, Optional<PartitionStorage> log) {
+      ActorRef<PartitionCommand> partition, Optional<PartitionStorage> log) {
     return Behaviors.setup(context -> {
       context.watchWith(partition, new Ended());
       return Behaviors.receive(Object.class)

@@ -25,6 +25,7 @@ import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.leaderless.log.PartitionStorage;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.replication.PartitionTransport;
 import dev.memdi.leaderless.request.DigestMessage;
 import dev.memdi.leaderless.request.DigestReads;
@@ -46,7 +47,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 /** This node's part in one keyspace without leaders. */
 public final class KeyspacePartitions {
   private final LeaderlessKeyspace keyspace;
-  private final List<ActorRef<Partition.Command>> partitions = new ArrayList<>();
+  private final List<ActorRef<PartitionCommand>> partitions = new ArrayList<>();
   private final List<PartitionStorage> logs = new ArrayList<>(); // empty if there is no disk
   private final List<ActorRef<ShardSession.Command>> sessions = new ArrayList<>();
   private final List<LocalReads> reads = new ArrayList<>();
@@ -121,7 +122,7 @@ public final class KeyspacePartitions {
       if (keyspace.isOnDisk()) {
         logs.add(storage(plan));
       }
-      ActorRef<Partition.Command> partition =
+      ActorRef<PartitionCommand> partition =
           context.spawn(
               keyspace.isOnDisk()
                   ? PartitionRecovery.create(of, logs.getLast())
@@ -198,7 +199,7 @@ public final class KeyspacePartitions {
     partitions.forEach(partition -> partition.tell(new Partition.MembersChanged(members)));
   }
 
-  List<ActorRef<Partition.Command>> partitions() {
+  List<ActorRef<PartitionCommand>> partitions() {
     return List.copyOf(partitions);
   }
 

@@ -5,10 +5,10 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.cluster.transport.MessageSender;
-import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionLogMessage;
 import dev.memdi.leaderless.PartitionPlan;
 import dev.memdi.leaderless.core.replication.CatalogMembers;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
@@ -120,13 +120,13 @@ public final class LeaderlessPartitions {
    * they lack.
    */
   public void settle(ActorRef<Done> replyTo) {
-    List<ActorRef<Partition.Command>> partitions =
+    List<ActorRef<PartitionCommand>> partitions =
         keyspaces.stream().flatMap(keyspace -> keyspace.partitions().stream()).toList();
     AtomicInteger left = new AtomicInteger(partitions.size());
     if (partitions.isEmpty()) {
       replyTo.tell(Done.getInstance());
     }
-    for (ActorRef<Partition.Command> partition : partitions) {
+    for (ActorRef<PartitionCommand> partition : partitions) {
       partition.tell(
           new PartitionLogMessage.Settle(() -> {
             if (left.decrementAndGet() == 0) {

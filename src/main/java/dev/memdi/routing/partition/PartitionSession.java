@@ -2,10 +2,10 @@ package dev.memdi.routing.partition;
 
 import dev.memdi.api.Copies;
 import dev.memdi.api.Refusal;
-import dev.memdi.leaderless.Drop;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.data.PartitionCopy;
 import dev.memdi.leaderless.data.PartitionHistory;
+import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
 import java.time.Duration;
@@ -27,13 +27,13 @@ public final class PartitionSession {
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
 
   private final ActorContext<ShardSession.Command> context;
-  private final ActorRef<Partition.Command> partition;
+  private final ActorRef<PartitionCommand> partition;
   private final PartitionHistory history;
   private final AtomicInteger openSnapshots = new AtomicInteger();
 
   private PartitionSession(
       ActorContext<ShardSession.Command> context,
-      ActorRef<Partition.Command> partition,
+      ActorRef<PartitionCommand> partition,
       PartitionHistory history) {
     this.context = context;
     this.partition = partition;
@@ -41,7 +41,7 @@ public final class PartitionSession {
   }
 
   public static Behavior<ShardSession.Command> create(
-      ActorRef<Partition.Command> partition, PartitionHistory history) {
+      ActorRef<PartitionCommand> partition, PartitionHistory history) {
     return Behaviors.setup(
         context -> Behaviors.receiveMessage(new PartitionSession(context, partition, history)::on));
   }
@@ -56,7 +56,7 @@ public final class PartitionSession {
       case ShardSession.ReadReplicas read ->
           read.whenDone().accept(new Copies(read.voters().size(), List.of()));
       case ShardSession.Dropped(String keyspace) -> {
-        partition.tell(new Drop());
+        partition.tell(new Partition.Drop());
         return ShardSession.refusing(0, Refusal.Invalid.noKeyspace(keyspace));
       }
       default -> {} // about shards
