@@ -15,13 +15,15 @@ import dev.memdi.leaderless.core.replication.ReplicaStatus;
 import dev.memdi.leaderless.core.replication.TargetAssignment;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.data.KeyOperations;
-import dev.memdi.leaderless.data.PartitionCopy;
-import dev.memdi.leaderless.log.PartitionDisk;
+import dev.memdi.leaderless.data.PartitionSnapshot;
+import dev.memdi.leaderless.log.LocalReplica;
+import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.message.PartitionCommand;
+import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.leaderless.replication.AntiEntropy;
 import dev.memdi.leaderless.replication.AssignmentFollower;
-import dev.memdi.leaderless.replication.AwaitedReports;
 import dev.memdi.leaderless.replication.PartitionNodes;
+import dev.memdi.leaderless.replication.PendingAcks;
 import dev.memdi.leaderless.replication.ReceivedPages;
 import dev.memdi.leaderless.replication.WriteFanOut;
 import dev.memdi.leaderless.request.Coordinator;
@@ -53,14 +55,15 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
    * Asks for a copy of all keys. There is none while this replica gets what it has missed. {@code
    * whenDone} runs on this actor's thread.
    */
-  public record OpenCopy(Consumer<Optional<PartitionCopy>> whenDone) implements Local {}
+  public record OpenSnapshot(Consumer<Optional<PartitionSnapshot>> whenDone) implements Local {}
 
   public record ViewChanged(ClusterView view) implements Local {}
 
   public record MembersChanged(CatalogMembers members) implements Local {}
 
   /** Only for partitions that are not on every node. */
-  public record SeatsChanged(PartitionAssignment seats, TargetAssignment goal) implements Local {}
+  public record AssignmentChanged(PartitionAssignment assignment, TargetAssignment target)
+      implements Local {}
 
   /** The keyspace was dropped: the partition frees its data, and stops. */
   public record Drop() implements Local {}
@@ -87,11 +90,11 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   private final OtherReplicas others;
   private final Coordinator coordinator;
   private final RequestsOfOthers ofOthers;
-  private final AntiEntropy comparisons;
+  private final AntiEntropy antiEntropy;
   private final ReceivedPages pages;
-  private final AssignmentFollower seats;
-  private final PartitionDisk disk;
-  private final AwaitedReports reports;
+  private final AssignmentFollower assignment;
+  private final LocalReplica disk;
+  private final PendingAcks reports;
   private final WriteFanOut fanOut;
   private ClusterView view = ClusterView.EMPTY;
   private boolean flushing;
@@ -101,30 +104,30 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       ActorContext<PartitionCommand> context,
       TimerScheduler<PartitionCommand> timers,
       PartitionParts parts,
-      PartitionDisk disk,
+      LocalReplica disk,
       boolean readsLog) {
     super(context);
     this.parts = parts;
     this.self = parts.self();
-    this.nodes = PartitionNodes.of(parts, disk.isPresent());
+    this.nodes = PartitionNodes.of(parts, disk.isOnDisk());
     this.clock = parts.clock();
     this.timers = new PartitionTimers(timers);
     this.disk = disk;
-    this.reports = new AwaitedReports(disk);
+    this.reports = new PendingAcks(disk);
     this.state = disk.state();
-    this.operations = KeyOperations.of(parts, disk, nodes.past(), PAGE_BYTES);
+    this.operations = KeyOperations.of(parts, disk, nodes.retired(), PAGE_BYTES);
     this.others = disk.others();
     Executor thread = code -> context.getSelf().tell(new Resume(code));
     this.ofOthers = new RequestsOfOthers(parts.rules());
     this.coordinator = new Coordinator(parts, nodes, disk, operations, thread, this::merge);
-    this.comparisons = new AntiEntropy(self.name(), nodes, state, others, KEYS_AT_ONCE);
+    this.antiEntropy = new AntiEntropy(self.name(), nodes, state, others, KEYS_AT_ONCE);
     this.pages = new ReceivedPages(parts, nodes, disk);
     this.fanOut = new WriteFanOut(parts, nodes, others, state);
-    this.seats = new AssignmentFollower(parts, nodes, disk, readsLog);
+    this.assignment = new AssignmentFollower(parts, nodes, disk, readsLog);
   }
 
   public static Behavior<PartitionCommand> create(PartitionParts parts) {
-    PartitionDisk no = PartitionDisk.none(parts);
+    LocalReplica no = LocalReplica.none(parts);
     return Behaviors.withTimers(
         timers -> Behaviors.setup(context -> new Partition(context, timers, parts, no, false)));
   }
@@ -135,15 +138,18 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   }
 
   private Behavior<PartitionCommand> on(PartitionCommand command) {
-    if (command instanceof PartitionMessage message && nodes.heard(message.from(), clock.nanos())) {
+    if (command instanceof PartitionMessage message
+        && nodes.onMessageFrom(message.from(), clock.nanos())) {
       nodesChanged();
     }
-    switch (command instanceof PartitionMessage sent ? nodes.open(sent) : command) {
+    switch (command instanceof PartitionMessage sent ? nodes.expand(sent) : command) {
       case Submit(Request request, Consumer<Outcome> whenDone) ->
           coordinator.submit(request, whenDone);
-      case OpenCopy(Consumer<Optional<PartitionCopy>> whenDone) ->
+      case OpenSnapshot(Consumer<Optional<PartitionSnapshot>> whenDone) ->
           whenDone.accept(
-              others.isComplete() ? Optional.of(operations.copy(PAGE_BYTES)) : Optional.empty());
+              others.isComplete()
+                  ? Optional.of(operations.snapshot(PAGE_BYTES))
+                  : Optional.empty());
       case ViewChanged(ClusterView changed) -> {
         view = changed;
         nodes.changed(view);
@@ -153,18 +159,18 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
         nodes.absent().changed(members);
         replicasChanged();
       }
-      case SeatsChanged changed when seats.changed(changed) -> replicasChanged();
-      case SeatsChanged known -> {}
+      case AssignmentChanged changed when assignment.changed(changed) -> replicasChanged();
+      case AssignmentChanged known -> {}
       case Flush flush -> {
         flush();
         return this;
       }
       case Drop drop -> {
         coordinator.end();
-        seats.end();
+        assignment.end();
         return parts.end();
       }
-      case PartitionLogMessage.Settle settle -> {
+      case PartitionLogMessage.Shutdown settle -> {
         return disk.settle(fanOut.sendAll(operations.takeWritten()), settle.whenDone(), this);
       }
       case PartitionLogMessage about -> {
@@ -173,60 +179,60 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
           coordinator.review();
         }
       }
-      case Tick tick when seats.mayForget() && coordinator.isIdle() -> {
-        return beginAnew();
+      case Tick tick when assignment.isHandoffComplete() && coordinator.isIdle() -> {
+        return reset();
       }
       case Tick tick -> tick();
       case Expire expire -> expire();
       case Resume(Runnable code) -> code.run();
-      case PartitionMessage.States states -> {
+      case PartitionMessage.Replicate states -> {
         merge(states.put());
-        heard(states.from(), states.heard());
-        reports.add(states.from(), states.heard().forDisk());
+        status(states.from(), states.status());
+        reports.add(states.from(), states.status().forDisk());
       }
-      case PartitionMessage.ReplicaAck have -> {
-        heard(have.from(), have.heard());
-        if (have.asks()) {
-          reports.add(have.from(), have.heard().forDisk());
+      case PartitionMessage.ReplicaAck ack -> {
+        status(ack.from(), ack.status());
+        if (ack.asks()) {
+          reports.add(ack.from(), ack.status().forDisk());
         }
       }
-      case PartitionMessage.Outline outline -> pages.take(outline);
-      case PartitionMessage.Wanted wanted -> comparisons.send(wanted);
-      case PartitionMessage.Compare compare -> pages.take(compare);
-      case PartitionMessage.PageTaken taken -> {
-        heard(taken.from(), taken.heard());
-        comparisons.answered(taken);
+      case PartitionMessage.SyncDigest digest -> pages.take(digest);
+      case PartitionMessage.SyncRequest wanted -> antiEntropy.send(wanted);
+      case PartitionMessage.SyncPage sync -> pages.take(sync);
+      case PartitionMessage.SyncAck ack -> {
+        status(ack.from(), ack.status());
+        antiEntropy.answered(ack);
       }
       case PartitionMessage.Forwarded asked when !ofOthers.execute(asked) -> {}
       case PartitionMessage.Forwarded asked ->
-          coordinator.passedOn(
+          coordinator.executeForwarded(
               asked.request(),
               outcome ->
                   nodes.send(
                       asked.from(),
                       new PartitionMessage.Answered(self.name(), asked.number(), outcome)));
       case PartitionMessage.Answered answered -> coordinator.answered(answered);
-      case PartitionMessage.ReadRequest look -> {
-        coordinator.quorumReads().answer(look);
+      case PartitionMessage.ReadRequest read -> {
+        coordinator.quorumReads().onRequest(read);
         return this; // nothing has changed
       }
-      case PartitionMessage.ReadResponse seen -> {
-        Put news = seen.put().newsFor(state);
+      case PartitionMessage.ReadResponse response -> {
+        Put news = response.put().newsFor(state);
         merge(news);
-        if (coordinator.quorumReads().isNews(seen)) {
-          heard(seen.from(), seen.heard());
+        if (coordinator.quorumReads().isNews(response)) {
+          status(response.from(), response.status());
         }
-        coordinator.quorumReads().seen(seen, !news.items().isEmpty());
+        coordinator.quorumReads().onResponse(response, !news.items().isEmpty());
       }
-      case PartitionMessage.Brief unclear -> reports.add(unclear.from(), false);
+      case PartitionMessage.Compressed unclear -> reports.add(unclear.from(), false);
       case PartitionMessage.Slice slice ->
-          nodes.take(slice).ifPresent(getContext().getSelf()::tell);
-      case PartitionMessage.SliceTaken taken -> nodes.taken(taken);
+          nodes.onSlice(slice).ifPresent(getContext().getSelf()::tell);
+      case PartitionMessage.SliceAck ack -> nodes.onSliceAck(ack);
       default -> throw new IllegalArgumentException("unknown message: " + command);
     }
     parts.table().endChanges(); // of pages
     flushLater();
-    seats.report();
+    assignment.report();
     parts.listener().stepped(state);
     return this;
   }
@@ -237,9 +243,9 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     parts.table().endChanges();
   }
 
-  private void heard(String from, ReplicaStatus heard) {
-    fanOut.heard(from, heard.clock());
-    comparisons.heard(from, heard);
+  private void status(String from, ReplicaStatus status) {
+    fanOut.onAck(from, status.versionVector());
+    antiEntropy.onStatus(from, status);
     coordinator.review();
   }
 
@@ -254,20 +260,20 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   private void flush() {
     operations.expiry().dropTombstones();
     Map<Key, DotSet> written = operations.takeWritten();
-    disk.await(coordinator.waitsForDisk() || seats.waitForDisk());
+    disk.awaitDisk(coordinator.waitsForDisk() || assignment.waitForDisk());
     others.wrote();
-    reports.heard(fanOut.send(written, coordinator.takeAwaited()));
-    disk.write(written, reports.waitForDisk());
+    reports.sentTo(fanOut.send(written, coordinator.takeAwaited()));
+    disk.save(written, reports.waitForDisk());
     if (others.counted() < reportedCount) { // quorums shrink when all have heard of that
       nodes.others().forEach(node -> reports.add(node, false));
     }
     reportedCount = others.counted();
     for (String node : reports.take()) {
-      nodes.send(node, new PartitionMessage.ReplicaAck(self.name(), others.own(), false));
+      nodes.send(node, new PartitionMessage.ReplicaAck(self.name(), others.ownStatus(), false));
     }
     flushing = false;
     if (fanOut.isBehind()) {
-      timers.sendLater(fanOut.restAfter(), () -> reports.heard(fanOut.sendRest()));
+      timers.sendLater(fanOut.restAfter(), () -> reports.sentTo(fanOut.sendRest()));
     }
     rest();
   }
@@ -275,7 +281,10 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   /** Without anything to do, nothing wakes this actor. */
   private void rest() {
     if (!timers.areTicking()
-        && (!coordinator.isIdle() || !nodes.areAtRest() || !seats.isAtRest() || countsTooMany())) {
+        && (!coordinator.isIdle()
+            || !nodes.areAtRest()
+            || !assignment.isAtRest()
+            || countsTooMany())) {
       timers.tick();
     }
     if (coordinator.reads()) {
@@ -292,8 +301,8 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   }
 
   private void nodesChanged() {
-    nodes.tell(others);
-    comparisons.retain(nodes.reachable());
+    nodes.update(others);
+    antiEntropy.retain(nodes.reachable());
     pages.retain(nodes.reachable());
   }
 
@@ -301,11 +310,12 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     if (nodes.review(clock.nanos())) {
       nodesChanged();
     }
-    nodes.probe(clock.nanos(), new PartitionMessage.ReplicaAck(self.name(), others.own(), true));
+    nodes.probe(
+        clock.nanos(), new PartitionMessage.ReplicaAck(self.name(), others.ownStatus(), true));
     askForReports();
     coordinator.review();
-    comparisons.mend();
-    seats.askForMoves();
+    antiEntropy.repair();
+    assignment.requestMoves();
   }
 
   private void replicasChanged() {
@@ -318,21 +328,22 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
 
   /** Whether nodes have left, and quorums still count them. */
   private boolean countsTooMany() {
-    return !view.nodes().isEmpty() && others.copies() > nodes.copies();
+    return !view.nodes().isEmpty() && others.replicaCount() > nodes.replicaCount();
   }
 
   private void askForReports() {
     if (countsTooMany()) {
-      PartitionMessage question = new PartitionMessage.ReplicaAck(self.name(), others.own(), true);
+      PartitionMessage question =
+          new PartitionMessage.ReplicaAck(self.name(), others.ownStatus(), true);
       nodes.others().forEach(node -> nodes.send(node, question));
     }
   }
 
   /** Forgets everything, as if the node had restarted. */
-  private Partition beginAnew() {
+  private Partition reset() {
     PartitionParts own = parts.anew();
     Partition next = new Partition(getContext(), timers.scheduler(), own, disk.anew(own), false);
-    next.on(seats.present());
+    next.on(assignment.present());
     next.on(new ViewChanged(view));
     nodes.absent().members().map(MembersChanged::new).ifPresent(next::on);
     return next;

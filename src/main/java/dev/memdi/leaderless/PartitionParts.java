@@ -4,18 +4,20 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.PartitionHistory;
+import dev.memdi.leaderless.data.PartitionListener;
 import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.leaderless.data.TableListener;
 import dev.memdi.leaderless.data.VersionTable;
 import dev.memdi.leaderless.data.WatchedTable;
 import dev.memdi.leaderless.message.PartitionCommand;
+import dev.memdi.leaderless.message.PartitionTransport;
 import dev.memdi.leaderless.replication.AssignmentRequests;
-import dev.memdi.leaderless.replication.PartitionTransport;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -29,7 +31,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * @param isFull whether the node has no memory for more data
  * @param answerBytes the largest answer to one request
  * @param recentBytes see {@link PartitionState}
- * @param referee decides between conditional writes
+ * @param sequencer decides between conditional writes
  */
 public record PartitionParts(
     NodeId self,
@@ -40,9 +42,9 @@ public record PartitionParts(
     BooleanSupplier isFull,
     long answerBytes,
     LongSupplier recentBytes,
-    PartitionTransport post,
-    AssignmentRequests seatOrders,
-    Sequencer referee,
+    PartitionTransport transport,
+    AssignmentRequests moves,
+    Sequencer sequencer,
     PartitionListener listener) {
   public PartitionState emptyState() {
     return new PartitionState(self.incarnation(), recentBytes, table, rules);
@@ -58,7 +60,7 @@ public record PartitionParts(
 
   /** The keyspace was dropped: frees the memory. */
   Behavior<PartitionCommand> end() {
-    listener.knows(ReadQuorum.NONE);
+    listener.quorumChanged(ReadQuorum.NONE);
     table.clear();
     return Behaviors.stopped();
   }
@@ -76,9 +78,9 @@ public record PartitionParts(
         isFull,
         answerBytes,
         recentBytes,
-        post,
-        seatOrders,
-        referee,
+        transport,
+        moves,
+        sequencer,
         listener);
   }
 
@@ -96,9 +98,9 @@ public record PartitionParts(
       BooleanSupplier isFull,
       long answerBytes,
       LongSupplier recentBytes,
-      PartitionTransport post,
-      AssignmentRequests seatOrders,
-      Sequencer referee,
+      PartitionTransport transport,
+      AssignmentRequests moves,
+      Sequencer sequencer,
       PartitionListener listener,
       PartitionHistory history,
       PublishedKeys published) {
@@ -112,9 +114,9 @@ public record PartitionParts(
         isFull,
         answerBytes,
         recentBytes,
-        post,
-        seatOrders,
-        referee,
+        transport,
+        moves,
+        sequencer,
         listener);
   }
 }

@@ -8,10 +8,11 @@ import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.StoredChange;
+import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.log.LogOpener;
-import dev.memdi.leaderless.log.PartitionDisk;
+import dev.memdi.leaderless.log.PartitionChunks;
 import dev.memdi.leaderless.log.PartitionLog;
-import dev.memdi.leaderless.log.PartitionPages;
+import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.log.PartitionStorage;
 import dev.memdi.leaderless.log.StoredPartition;
 import dev.memdi.leaderless.message.PartitionCommand;
@@ -37,7 +38,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   /** What is read before other partitions get their turn. */
   private static final int AT_A_TIME = 16;
 
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT_CHECK = Duration.ofSeconds(1);
   private static final Duration REVIEW = Duration.ofMinutes(1);
 
   private record Waiting(Partition.Submit submit, long deadline) {}
@@ -49,7 +50,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   private final List<Waiting> waiting = new ArrayList<>();
   private Optional<PartitionCommand> view = Optional.empty();
   private Optional<PartitionCommand> members = Optional.empty();
-  private Optional<PartitionCommand> seats = Optional.empty();
+  private Optional<PartitionCommand> assignment = Optional.empty();
   private Optional<PartitionLogMessage.Opened> opened = Optional.empty();
   private PartitionState state;
   private int read; // of the chunks
@@ -68,7 +69,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
         context.spawn(LogOpener.create(storage, context.getSelf().narrow()), "log-opener");
     parts.listener().catchesUp(true);
     timers.startTimerWithFixedDelay(
-        PartitionLogMessage.GoOn.class, new PartitionLogMessage.GoOn(), LOOK);
+        PartitionLogMessage.Continue.class, new PartitionLogMessage.Continue(), TIMEOUT_CHECK);
   }
 
   /** A partition that keeps its data on disk. */
@@ -88,7 +89,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
         opened = Optional.of(now);
         return readOn(now);
       }
-      case PartitionLogMessage.GoOn again -> {
+      case PartitionLogMessage.Continue again -> {
         refuseLate();
         if (opened.isPresent()) {
           return readOn(opened.get());
@@ -97,12 +98,12 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
       case PartitionLogMessage.Lost lost -> beginAgain();
       case Partition.ViewChanged changed -> view = Optional.of(changed);
       case Partition.MembersChanged changed -> members = Optional.of(changed);
-      case Partition.SeatsChanged changed -> seats = Optional.of(changed);
+      case Partition.AssignmentChanged changed -> assignment = Optional.of(changed);
       case Partition.Submit submit ->
           waiting.add(
               new Waiting(submit, parts.clock().nanos() + submit.request().timeout().toNanos()));
-      case Partition.OpenCopy copy -> copy.whenDone().accept(Optional.empty());
-      case PartitionLogMessage.Settle settle -> settle.whenDone().run();
+      case Partition.OpenSnapshot copy -> copy.whenDone().accept(Optional.empty());
+      case PartitionLogMessage.Shutdown settle -> settle.whenDone().run();
       case Partition.Drop drop -> {
         Outcome dropped = new Outcome.Refused(RequestChecks.dropped());
         waiting.forEach(each -> each.submit().whenDone().accept(dropped));
@@ -139,7 +140,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   private Behavior<PartitionCommand> readOn(PartitionLogMessage.Opened log) {
     try {
       if (!readSome(log.found())) {
-        getContext().getSelf().tell(new PartitionLogMessage.GoOn());
+        getContext().getSelf().tell(new PartitionLogMessage.Continue());
         return this;
       }
     } catch (RuntimeException e) { // a damaged snapshot
@@ -148,12 +149,12 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
       return this;
     }
     timers.startTimerWithFixedDelay(
-        PartitionLogMessage.GoOn.class, new PartitionLogMessage.GoOn(), REVIEW);
-    seats.ifPresent(getContext().getSelf()::tell);
+        PartitionLogMessage.Continue.class, new PartitionLogMessage.Continue(), REVIEW);
+    assignment.ifPresent(getContext().getSelf()::tell);
     view.ifPresent(getContext().getSelf()::tell);
     members.ifPresent(getContext().getSelf()::tell);
     waiting.forEach(each -> getContext().getSelf().tell(each.submit()));
-    AdmissionStatus gate = AdmissionStatus.of(getContext().getSystem());
+    AdmissionStatus admission = AdmissionStatus.of(getContext().getSystem());
     PartitionLog written =
         new PartitionLog(
             storage,
@@ -163,14 +164,15 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
                 .messageAdapter(
                     DurableLog.Reply.class,
                     reply -> {
-                      gate.wrote();
+                      admission.wrote();
                       return new PartitionLogMessage.Replied(reply);
                     }),
             log);
-    boolean isFirst = !log.found().state().hasBegun() && !log.isAnew();
-    StoredChange.Complete found = isFirst ? parts.plan().found() : log.found().state().complete();
-    PartitionDisk disk =
-        PartitionDisk.of(state, written, opener, storage.isSync(), found, parts.plan().expect());
+    boolean isFirst = !log.found().state().hasBegun() && !log.replacesDamaged();
+    StoredChange.Complete found =
+        isFirst ? parts.plan().initialCompleteness() : log.found().state().complete();
+    LocalReplica disk =
+        LocalReplica.of(state, written, opener, storage.isSync(), found, parts.plan().expect());
     return new Partition(getContext(), timers, parts, disk, true);
   }
 
@@ -179,7 +181,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     int chunks = found.chunks().map(Chunked.Chunks::count).orElse(0);
     for (int i = 0; i < AT_A_TIME; i++) {
       if (read < chunks) {
-        state.merge(PartitionPages.read(found.chunks().orElseThrow().chunk(read++)));
+        state.merge(PartitionChunks.read(found.chunks().orElseThrow().chunk(read++)));
         continue;
       }
       Optional<StoredChange> next = found.state().next();
@@ -194,7 +196,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   private void apply(StoredChange change) {
     switch (change) {
       case StoredChange.Keys keys -> state.merge(keys.put());
-      case StoredChange.Compared compared -> state.merge(compared.page());
+      case StoredChange.Synced synced -> state.merge(synced.page());
       case StoredChange.Begun begun -> {}
       case StoredChange.Complete complete -> {}
     }

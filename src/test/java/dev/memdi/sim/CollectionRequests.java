@@ -21,7 +21,7 @@ final class CollectionRequests {
   private static final List<Bytes> FIELDS = List.of(Bytes.utf8("x"), Bytes.utf8("y"), COUNTER);
 
   /** The places of what is changed. */
-  static final List<Key> PLACES =
+  static final List<Key> ROWS =
       Stream.concat(
               Stream.of(HASH),
               FIELDS.stream().map(name -> TableKeys.element(HASH, CollectionType.HASH, name)))

@@ -12,14 +12,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A hash in a keyspace without leaders, which is deleted by one write, while everything fails. */
 class DeletedHashesTest {
-  private static class DeletedAtOnce extends LeaderlessRun.ShortClocks {
+  private static class DeletedAtOnce extends LeaderlessRun.CompressedVectors {
     @Override
     public int deletedOneByOne(int most) {
       return 0;
     }
 
     @Override
-    public int leavesOutFrom(int writers) {
+    public int compressesFrom(int writers) {
       return 1;
     }
   }

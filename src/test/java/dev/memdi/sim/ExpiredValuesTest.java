@@ -103,8 +103,8 @@ class ExpiredValuesTest {
     SimNode any = cluster.world().nodes().getFirst();
     boolean exists = cluster.ask(any, new Operation.Contains(KEY), Ack.ONE) instanceof Result.Found;
     for (PartitionState state : cluster.checks().states().values()) {
-      for (Key place : List.of(KEY, TableKeys.element(KEY, CollectionType.SET, MEMBER))) {
-        assertThat(exists || state.get(place).isAbsent()).as("nothing is left").isTrue();
+      for (Key row : List.of(KEY, TableKeys.element(KEY, CollectionType.SET, MEMBER))) {
+        assertThat(exists || state.get(row).isAbsent()).as("nothing is left").isTrue();
       }
     }
     return exists;

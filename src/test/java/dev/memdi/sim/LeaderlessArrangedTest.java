@@ -182,7 +182,7 @@ class LeaderlessArrangedTest {
         world.run(Duration.ofMillis(100));
         most = Math.max(most, world.network().bytes() - before);
       }
-      assertThat(cluster.checks().states().get("n3").clock().size()).isEqualTo(300);
+      assertThat(cluster.checks().states().get("n3").versionVector().size()).isEqualTo(300);
       return most;
     }
   }

@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.WriteHistory;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
+import dev.memdi.leaderless.core.version.CounterEntry;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.KeyVersions;
-import dev.memdi.leaderless.core.version.Share;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.core.version.VisibleVersions;
+import dev.memdi.leaderless.data.PartitionListener;
 import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.sim.engine.SimNode;
 import java.util.ArrayList;
@@ -39,8 +39,7 @@ final class LeaderlessChecks {
   private record Checked(DotSet seen, KeyVersions versions) {}
 
   private final List<Key> keys =
-      Stream.concat(LeaderlessClients.CHECKED.stream(), CollectionRequests.PLACES.stream())
-          .toList();
+      Stream.concat(LeaderlessClients.CHECKED.stream(), CollectionRequests.ROWS.stream()).toList();
   private final boolean checksEachStep;
   private final Consumer<Throwable> whenBroken;
   private final WriteHistory history = new WriteHistory();
@@ -84,10 +83,10 @@ final class LeaderlessChecks {
     DotSet[] others = {DotSet.NONE};
     states.forEach((node, state) -> {
       if (!node.equals(machine.name())) {
-        others[0] = others[0].and(state.clock());
+        others[0] = others[0].union(state.versionVector());
       }
     });
-    return others[0].hasAll(acknowledged);
+    return others[0].containsAll(acknowledged);
   }
 
   /**
@@ -97,8 +96,8 @@ final class LeaderlessChecks {
     catchingUp.remove(node); // in an earlier life
     return new PartitionListener() {
       @Override
-      public void knows(ReadQuorum quorum) {
-        published.know(quorum);
+      public void quorumChanged(ReadQuorum quorum) {
+        published.quorumChanged(quorum);
       }
 
       @Override
@@ -125,7 +124,7 @@ final class LeaderlessChecks {
           history.wrote(dot, key, deletes, seen);
           note(dot, key, stamp);
         } else if (key.equals(LeaderlessClients.BRIEF) && !deletes) {
-          lastBrief.removeIf(seen::has);
+          lastBrief.removeIf(seen::contains);
           lastBrief.add(dot);
           stamps.put(dot, stamp);
         }
@@ -194,7 +193,7 @@ final class LeaderlessChecks {
     }
     Key key = LeaderlessClients.BRIEF;
     for (Version shown : VisibleVersions.of(state.get(key).versions(), 0, false)) {
-      assertThat(lastBrief.stream().filter(state.seen(key)::has).map(stamps::get))
+      assertThat(lastBrief.stream().filter(state.seen(key)::contains).map(stamps::get))
           .as("ExpiryUncoversNothing: %s at %s", shown, node)
           .allMatch(stamp -> stamp <= shown.stamp());
     }
@@ -203,7 +202,7 @@ final class LeaderlessChecks {
   /** The versions of a key that a replica shows. */
   static Set<Dot> dots(PartitionState state, Key key) {
     return state.get(key).versions().stream()
-        .filter(version -> !version.isSpent())
+        .filter(version -> !version.isCancelled())
         .map(Version::dot)
         .collect(Collectors.toSet());
   }
@@ -211,8 +210,8 @@ final class LeaderlessChecks {
   /** That of a counter. */
   static long sum(PartitionState state, Key key) {
     return state.get(key).versions().stream()
-        .flatMap(version -> version.share().stream())
-        .mapToLong(Share::amount)
+        .flatMap(version -> version.counter().stream())
+        .mapToLong(CounterEntry::amount)
         .sum();
   }
 
@@ -239,13 +238,13 @@ final class LeaderlessChecks {
           default -> List.of();
         };
     if (done.size() == 1) { // else two nodes have used the same stamp
-      acknowledged = acknowledged.and(done.getFirst());
+      acknowledged = acknowledged.union(done.getFirst());
     }
   }
 
   /** What users are promised of a replica, when it has got everything. */
   void promisesAreKept(PartitionState state) {
-    assertThat(state.clock().hasAll(acknowledged)).as("AcknowledgedIsHeld").isTrue();
+    assertThat(state.versionVector().containsAll(acknowledged)).as("AcknowledgedIsHeld").isTrue();
     for (Key key : keys) {
       DotSet seen = state.seen(key); // also of writes that were lost with their nodes
       Set<Dot> shown = dots(state, key);
@@ -257,7 +256,7 @@ final class LeaderlessChecks {
       }
       assertThat(shown)
           .as("AcknowledgedIsHeld: %s", key)
-          .containsAll(history.visible(key, seen).stream().filter(acknowledged::has).toList());
+          .containsAll(history.visible(key, seen).stream().filter(acknowledged::contains).toList());
       assertThat(sum(state, key)).as("CountersAddUp: %s", key).isEqualTo(history.sum(key, seen));
     }
   }
@@ -266,21 +265,21 @@ final class LeaderlessChecks {
   private void lastIsNotReplaced(PartitionState state, Key key) {
     Optional<Dot> last =
         state.get(key).versions().stream()
-            .filter(version -> !version.isShare())
+            .filter(version -> !version.isCounter())
             .max(Version.BY_STAMP)
             .map(Version::dot);
     assertThat(last.flatMap(dot -> history.replacedBy(key, dot, state.seen(key))))
         .as("AcknowledgedIsHeld: what has replaced the last version of %s", key)
         .satisfiesAnyOf(
             by -> assertThat(by).isEmpty(),
-            by -> assertThat(acknowledged.has(by.orElseThrow())).isFalse(),
+            by -> assertThat(acknowledged.contains(by.orElseThrow())).isFalse(),
             by -> assertThat(dots(state, key)).doesNotContain(by.orElseThrow()));
   }
 
   /** All replicas show the same, and know that they have everything. */
   void replicasAgree(Set<String> nodes, long now, boolean siblings) {
     List<PartitionState> replicas = nodes.stream().map(states::get).toList();
-    assertThat(replicas.stream().map(PartitionState::clock).distinct())
+    assertThat(replicas.stream().map(PartitionState::versionVector).distinct())
         .as("ReplicasAgree: clocks")
         .hasSize(1);
     assertThat(replicas.stream().map(PartitionState::openHash).distinct())

@@ -16,8 +16,8 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.version.CounterEntry;
 import dev.memdi.leaderless.core.version.DotSet;
-import dev.memdi.leaderless.core.version.Share;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -240,8 +240,8 @@ final class LeaderlessClients {
   void countersAddUp(PartitionState state) {
     long sum =
         state.get(TOTAL).versions().stream()
-            .flatMap(version -> version.share().stream())
-            .mapToLong(Share::amount)
+            .flatMap(version -> version.counter().stream())
+            .mapToLong(CounterEntry::amount)
             .sum();
     assertThat(sum)
         .as("CountersAddUp: a quorum has increments of %d", total)

@@ -9,7 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.leaderless.Partition;
-import dev.memdi.leaderless.PartitionPlan;
+import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.replication.CatalogMembers;
 import dev.memdi.leaderless.message.PartitionCommand;
@@ -41,11 +41,11 @@ final class LeaderlessCluster implements AutoCloseable {
   private final PartitionPlan plan;
   private final RandomGenerator random;
   private final Nemesis nemesis;
-  private final SeatRegister seats;
+  private final AssignmentRegister assignment;
   private final Set<String> members = new TreeSet<>();
   private final Set<String> absent = new TreeSet<>(); // members that are in no view
   private final Set<String> removed = new TreeSet<>();
-  private final Map<String, SimReplica> lives = new TreeMap<>();
+  private final Map<String, SimReplica> running = new TreeMap<>();
   private final Map<String, Long> toldAt = new TreeMap<>(); // when the last view reaches a node
   private boolean deadNodesLeave;
   private boolean hasCatalog = true;
@@ -59,16 +59,16 @@ final class LeaderlessCluster implements AutoCloseable {
     this.plan = new PartitionPlan("carts", 0, 1, EXPECT, run.copies(), siblings);
     this.random = world.random().split();
     this.clients = new LeaderlessClients(random, checks, run.disks().quorum());
-    this.seats =
-        new SeatRegister(
+    this.assignment =
+        new AssignmentRegister(
             world,
             random,
             members,
-            () -> lives.values().stream().map(SimReplica::partition).toList());
+            () -> running.values().stream().map(SimReplica::partition).toList());
     for (int i = 1; i <= run.nodes(); i++) {
       SimNode machine = world.addNode("n" + i);
       machine.onKill(() -> {
-        lives.remove(machine.name());
+        running.remove(machine.name());
         checks.states().remove(machine.name());
         if (deadNodesLeave) {
           absent.add(machine.name());
@@ -86,7 +86,7 @@ final class LeaderlessCluster implements AutoCloseable {
             .mayCrash(machine ->
                 run.disks().isPresent()
                     || (checks.othersRemember(machine)
-                        && (!run.isSeated() || checks.isNobodyBehind())));
+                        && (!run.hasAssignment() || checks.isNobodyBehind())));
   }
 
   void start(SimNode machine) {
@@ -95,12 +95,13 @@ final class LeaderlessCluster implements AutoCloseable {
     NodeId id = new NodeId(machine.name(), random.nextLong());
     machine.start(
         Behaviors.<PartitionCommand>setup(context -> {
-          SimReplica node = SimReplica.spawn(context, machine, id, plan, run, seats::move, checks);
-          lives.put(machine.name(), node);
+          SimReplica node =
+              SimReplica.spawn(context, machine, id, plan, run, assignment::move, checks);
+          running.put(machine.name(), node);
           node.changed(view(Set.of(machine.name()))); // not in yet
           spread();
-          if (run.isSeated()) {
-            seats.tell(node.partition());
+          if (run.hasAssignment()) {
+            assignment.tell(node.partition());
           }
           return Behaviors.receiveMessage(message -> Behaviors.same());
         }),
@@ -109,7 +110,7 @@ final class LeaderlessCluster implements AutoCloseable {
 
   /** The names of the nodes that have a replica. */
   private Set<String> replicas() {
-    return run.isSeated() ? new TreeSet<>(seats.seats().nodes()) : members;
+    return run.hasAssignment() ? new TreeSet<>(assignment.assignment().nodes()) : members;
   }
 
   private ClusterView view(Set<String> names) {
@@ -118,7 +119,7 @@ final class LeaderlessCluster implements AutoCloseable {
             .filter(node -> names.contains(node.name()) && !absent.contains(node.name()))
             .map(node ->
                 new ClusterView.Node(
-                    Optional.ofNullable(lives.get(node.name()))
+                    Optional.ofNullable(running.get(node.name()))
                         .map(SimReplica::id)
                         .orElse(new NodeId(node.name(), 1)),
                     node.address().host().get() + ":" + node.address().port().get(),
@@ -132,13 +133,13 @@ final class LeaderlessCluster implements AutoCloseable {
     ClusterView view = view(members);
     CatalogMembers catalog = new CatalogMembers(members, removed);
     boolean tellsCatalog = hasCatalog && run.disks().isPresent();
-    lives.forEach((name, life) ->
+    running.forEach((name, replica) ->
         tell(
             name,
             () -> {
-              life.changed(view);
+              replica.changed(view);
               if (tellsCatalog) {
-                life.partition().tell(new Partition.MembersChanged(catalog));
+                replica.partition().tell(new Partition.MembersChanged(catalog));
               }
             }));
   }
@@ -177,9 +178,9 @@ final class LeaderlessCluster implements AutoCloseable {
     for (int client = 0; client < 5; client++) {
       next();
     }
-    if (run.isSeated()) {
+    if (run.hasAssignment()) {
       for (int second = 2; second < run.trouble().toSeconds(); second += 3) {
-        world.schedule(Duration.ofSeconds(second), seats::draw);
+        world.schedule(Duration.ofSeconds(second), assignment::draw);
       }
     }
     nemesis.play(
@@ -191,13 +192,13 @@ final class LeaderlessCluster implements AutoCloseable {
     nemesis.heal();
     world.network().heal();
     world.run(Duration.ofMinutes(1));
-    assertThat(lives).hasSize(run.nodes());
+    assertThat(running).hasSize(run.nodes());
     for (String node : replicas()) {
       checks.promisesAreKept(checks.states().get(node));
       clients.countersAddUp(checks.states().get(node));
     }
     comeToRest();
-    assertThat(seats.seats().epoch()).isGreaterThan(run.isSeated() ? 5 : 0);
+    assertThat(assignment.assignment().epoch()).isGreaterThan(run.hasAssignment() ? 5 : 0);
     assertThat(clients.done()).isGreaterThan(50);
     assertThat(checks.quorumReads()).isPositive();
   }
@@ -207,7 +208,7 @@ final class LeaderlessCluster implements AutoCloseable {
         Duration.ofMillis(random.nextLong(run.pause().toMillis())),
         () -> {
           if (world.nanos() < run.trouble().toNanos()) {
-            List<SimReplica> nodes = List.copyOf(lives.values());
+            List<SimReplica> nodes = List.copyOf(running.values());
             if (!nodes.isEmpty()) {
               SimReplica at = nodes.get(random.nextInt(nodes.size()));
               clients.submit(at::submit, run.collections());
@@ -222,7 +223,7 @@ final class LeaderlessCluster implements AutoCloseable {
     world.schedule(
         Duration.ofMillis(random.nextInt(2_000)),
         () -> {
-          List<SimReplica> nodes = List.copyOf(lives.values());
+          List<SimReplica> nodes = List.copyOf(running.values());
           if (world.nanos() < run.trouble().toNanos()) {
             if (!nodes.isEmpty()) {
               clients.setBriefly(nodes.get(random.nextInt(nodes.size()))::submit);
@@ -234,7 +235,7 @@ final class LeaderlessCluster implements AutoCloseable {
 
   /** Sends a request to a node. It answers while time goes on. */
   void submit(SimNode machine, Operation operation) {
-    clients.submit(lives.get(machine.name())::submit, operation, run.disks().quorum(), _ -> {});
+    clients.submit(running.get(machine.name())::submit, operation, run.disks().quorum(), _ -> {});
   }
 
   /** Sends a request to a node, and lets time go on until it is done. */
@@ -245,7 +246,7 @@ final class LeaderlessCluster implements AutoCloseable {
   /** Sends a request to a node, and lets time go on. Empty if it is not done in time. */
   Optional<Result> attempt(SimNode machine, Operation operation, Ack ack) {
     List<Result> results = new ArrayList<>();
-    clients.submit(lives.get(machine.name())::submit, operation, ack, results::add);
+    clients.submit(running.get(machine.name())::submit, operation, ack, results::add);
     world.runUntil(() -> !results.isEmpty(), Duration.ofSeconds(10));
     return results.stream().findFirst();
   }
@@ -254,7 +255,7 @@ final class LeaderlessCluster implements AutoCloseable {
   void restart(SimNode machine) {
     machine.kill();
     start(machine);
-    world.runUntil(() -> lives.containsKey(machine.name()), Duration.ofSeconds(1));
+    world.runUntil(() -> running.containsKey(machine.name()), Duration.ofSeconds(1));
   }
 
   World world() {
@@ -274,12 +275,12 @@ final class LeaderlessCluster implements AutoCloseable {
     world.network().cut(nodes.getFirst(), nodes.getLast());
     ClusterView all = view(members);
     String between = nodes.get(1).name();
-    lives.forEach((name, life) -> {
+    running.forEach((name, replica) -> {
       List<ClusterView.Node> seen =
           all.nodes().stream()
               .map(node -> withReachable(node, List.of(name, between).contains(node.id().name())))
               .toList();
-      life.changed(new ClusterView(seen));
+      replica.changed(new ClusterView(seen));
     });
   }
 
@@ -289,13 +290,13 @@ final class LeaderlessCluster implements AutoCloseable {
     world.network().split(side);
     Set<String> names = side.stream().map(SimNode::name).collect(Collectors.toSet());
     ClusterView all = view(members);
-    lives.forEach((name, life) -> {
+    running.forEach((name, replica) -> {
       List<ClusterView.Node> nodes =
           all.nodes().stream()
               .map(node ->
                   withReachable(node, names.contains(node.id().name()) == names.contains(name)))
               .toList();
-      life.changed(new ClusterView(nodes));
+      replica.changed(new ClusterView(nodes));
     });
   }
 

@@ -36,9 +36,9 @@ record LeaderlessRun(
       };
 
   /** Clocks leave out the writes of the first process that ends. */
-  static class ShortClocks implements LeaderlessRules {
+  static class CompressedVectors implements LeaderlessRules {
     @Override
-    public int leavesOutFrom(int writers) {
+    public int compressesFrom(int writers) {
       return 1;
     }
   }
@@ -48,7 +48,7 @@ record LeaderlessRun(
         seed,
         3,
         LeaderlessKeyspace.EVERYWHERE,
-        new ShortClocks(),
+        new CompressedVectors(),
         Duration.ofSeconds(20),
         Duration.ofMillis(100),
         true,
@@ -66,7 +66,7 @@ record LeaderlessRun(
         seed, nodes, other, rules, trouble, pause, checksEachStep, disks, collections);
   }
 
-  boolean isSeated() {
+  boolean hasAssignment() {
     return copies != LeaderlessKeyspace.EVERYWHERE;
   }
 

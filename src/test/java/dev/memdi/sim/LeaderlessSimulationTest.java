@@ -26,11 +26,11 @@ class LeaderlessSimulationTest {
   private static final Key KEY = Key.utf8("a");
 
   /** The core's own test breaks the other rules. */
-  private static final LeaderlessRules TAKES_OVER_CLOCKS =
+  private static final LeaderlessRules ADOPTS_WHOLE_VECTORS =
       new LeaderlessRules() {
         @Override
-        public DotSet learned(DotSet brings, DotSet theirClock) {
-          return theirClock;
+        public DotSet learned(DotSet brings, DotSet theirVector) {
+          return theirVector;
         }
       };
 
@@ -40,7 +40,7 @@ class LeaderlessSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void replicasBecomeAlikeAndLoseNothing(long seed) {
+  void replicasConvergeAndLoseNothing(long seed) {
     run(seed, LeaderlessRules.SOUND);
   }
 
@@ -49,7 +49,7 @@ class LeaderlessSimulationTest {
   void statesArriveInSlices(long seed) {
     run(
         seed,
-        new LeaderlessRun.ShortClocks() {
+        new LeaderlessRun.CompressedVectors() {
           @Override
           public long sentWhole(long bytes) {
             return 700;
@@ -58,11 +58,11 @@ class LeaderlessSimulationTest {
   }
 
   @Test
-  void clockWithAnotherPastIsNoticed() {
+  void vectorWithOtherRetiredEntriesIsNoticed() {
     LeaderlessRules broken =
-        new LeaderlessRun.ShortClocks() {
+        new LeaderlessRun.CompressedVectors() {
           @Override
-          public boolean isSamePast(boolean sameName) {
+          public boolean areSameRetired(boolean sameName) {
             return true;
           }
         };
@@ -122,7 +122,7 @@ class LeaderlessSimulationTest {
       assertThat(cluster.done()).as("writes that a quorum has").isEqualTo(3);
       assertThat(cluster.checks().states().values())
           .as("the node between passes on what it has")
-          .allSatisfy(state -> assertThat(state.clock().size()).isEqualTo(3));
+          .allSatisfy(state -> assertThat(state.versionVector().size()).isEqualTo(3));
     }
   }
 
@@ -161,7 +161,7 @@ class LeaderlessSimulationTest {
   @Test
   void brokenRuleIsNoticed() {
     new PlantedBug("takes over the sender's whole clock", "TableIsItsHistory", 0)
-        .assertCaught(20, seed -> run(seed, TAKES_OVER_CLOCKS));
+        .assertCaught(20, seed -> run(seed, ADOPTS_WHOLE_VECTORS));
   }
 
   private static void run(long seed, LeaderlessRules rules) {

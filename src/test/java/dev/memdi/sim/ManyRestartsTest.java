@@ -40,10 +40,10 @@ class ManyRestartsTest {
       cluster.ask(node, Operation.Set.of(KEY, Bytes.EMPTY), Ack.ALL);
       world.run(Duration.ofSeconds(5));
       assertThat(cluster.checks().states().values())
-          .extracting(PartitionState::clock)
+          .extracting(PartitionState::versionVector)
           .hasSize(3)
-          .allSatisfy(clock -> assertThat(clock.size()).isEqualTo(RESTARTS + 1))
-          .containsOnly(cluster.checks().states().get("n1").clock());
+          .allSatisfy(vector -> assertThat(vector.size()).isEqualTo(RESTARTS + 1))
+          .containsOnly(cluster.checks().states().get("n1").versionVector());
       long before = world.network().bytes();
       cluster.ask(node, Operation.Set.of(KEY, Bytes.EMPTY), Ack.ALL);
       world.run(Duration.ofSeconds(5));
@@ -59,7 +59,7 @@ class ManyRestartsTest {
     LeaderlessRules whole =
         new LeaderlessRules() {
           @Override
-          public int leavesOutFrom(int writers) {
+          public int compressesFrom(int writers) {
             return Integer.MAX_VALUE;
           }
         };

@@ -12,7 +12,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.leaderless.core.LeaderlessRules;
-import dev.memdi.sim.RefereedCluster.Setup;
+import dev.memdi.sim.SequencedCluster.Setup;
 import dev.memdi.sim.engine.SimNode;
 import java.time.Duration;
 import java.util.List;
@@ -37,12 +37,12 @@ class OutdatedDecisionsTest {
     return new Operation.Set(LOCK, Bytes.utf8(owner), Expiry.NEVER, Condition.ABSENT);
   }
 
-  private static SimNode first(RefereedCluster cluster) {
+  private static SimNode first(SequencedCluster cluster) {
     return cluster.world().nodes().getFirst(); // decides on the conditions of all
   }
 
   /** Whether Bob gets the lock. Any other failure than a held lock fails the test. */
-  private static boolean isFree(RefereedCluster cluster, SimNode node) {
+  private static boolean isFree(SequencedCluster cluster, SimNode node) {
     Outcome outcome = cluster.ask(node, lock("bob"), Ack.QUORUM);
     if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
       return false;
@@ -51,7 +51,7 @@ class OutdatedDecisionsTest {
     return true;
   }
 
-  private static void takeAndRelease(RefereedCluster cluster) {
+  private static void takeAndRelease(SequencedCluster cluster) {
     cluster.world().run(AT_REST);
     assertThat(cluster.ask(first(cluster), lock("alice"), Ack.ALL))
         .isInstanceOf(Outcome.Done.class);
@@ -59,7 +59,7 @@ class OutdatedDecisionsTest {
         .isInstanceOf(Outcome.Done.class);
   }
 
-  private static void upgradeOneByOne(RefereedCluster cluster) {
+  private static void upgradeOneByOne(SequencedCluster cluster) {
     for (SimNode node : cluster.world().nodes().reversed()) {
       cluster.upgrade(node);
       node.kill();
@@ -69,7 +69,7 @@ class OutdatedDecisionsTest {
   }
 
   private static boolean isFreeAfterRestart(LeaderlessRules rules, Setup setup) {
-    try (RefereedCluster cluster = new RefereedCluster(1, rules, setup)) {
+    try (SequencedCluster cluster = new SequencedCluster(1, rules, setup)) {
       takeAndRelease(cluster);
       cluster.world().nodes().forEach(cluster::upgrade);
       cluster.restartAll(cluster.world().nodes());
@@ -98,8 +98,8 @@ class OutdatedDecisionsTest {
 
   @Test
   void outdatedDecisionStaysAwayAfterARollingUpgrade() {
-    try (RefereedCluster cluster =
-        new RefereedCluster(1, LeaderlessRules.SOUND, Setup.EARLIER_RELEASE)) {
+    try (SequencedCluster cluster =
+        new SequencedCluster(1, LeaderlessRules.SOUND, Setup.EARLIER_RELEASE)) {
       takeAndRelease(cluster);
       cluster.restartAll(cluster.world().nodes());
       upgradeOneByOne(cluster);
@@ -107,42 +107,42 @@ class OutdatedDecisionsTest {
     }
   }
 
-  private static boolean refereeSeesData(LeaderlessRules rules, Setup setup) {
-    try (RefereedCluster cluster = new RefereedCluster(1, rules, setup)) {
+  private static boolean sequencerSeesData(LeaderlessRules rules, Setup setup) {
+    try (SequencedCluster cluster = new SequencedCluster(1, rules, setup)) {
       takeAndRelease(cluster);
-      return cluster.referee().hasStored("alice") || cluster.referee().hasStored("the lock");
+      return cluster.sequencer().hasStored("alice") || cluster.sequencer().hasStored("the lock");
     }
   }
 
   @Test
-  void refereeStoresNoKeysAndValues() {
-    assertThat(refereeSeesData(LeaderlessRules.SOUND, Setup.USUAL)).isFalse();
-    assertThat(refereeSeesData(PLAIN, Setup.USUAL)).isTrue();
+  void sequencerStoresNoKeysAndValues() {
+    assertThat(sequencerSeesData(LeaderlessRules.SOUND, Setup.USUAL)).isFalse();
+    assertThat(sequencerSeesData(PLAIN, Setup.USUAL)).isTrue();
   }
 
   @Test
   void decisionsStayReadableWhileANodeHasAnEarlierRelease() {
-    try (RefereedCluster cluster =
-        new RefereedCluster(1, LeaderlessRules.SOUND, Setup.EARLIER_RELEASE)) {
+    try (SequencedCluster cluster =
+        new SequencedCluster(1, LeaderlessRules.SOUND, Setup.EARLIER_RELEASE)) {
       cluster.world().nodes().subList(0, 2).forEach(cluster::upgrade);
       cluster.restartAll(cluster.world().nodes());
       takeAndRelease(cluster);
-      assertThat(cluster.referee().hasStored("alice")).isTrue();
+      assertThat(cluster.sequencer().hasStored("alice")).isTrue();
     }
   }
 
   /** The first node grants the lock with {@code ack=one}, and no other node hears of that. */
-  private static Outcome takeAlone(RefereedCluster cluster) {
-    cluster.referee().whenDecided(cluster.world().network()::mute);
+  private static Outcome takeAlone(SequencedCluster cluster) {
+    cluster.sequencer().whenDecided(cluster.world().network()::mute);
     Outcome outcome = cluster.ask(first(cluster), lock("alice"), Ack.ONE);
-    cluster.referee().whenDecided(_ -> {});
+    cluster.sequencer().whenDecided(_ -> {});
     cluster.world().run(AT_REST); // its messages are lost
     return outcome;
   }
 
   /** Only the referee has the lock when its node is upgraded, as the last one. */
   private static boolean isFreeAfterUpgrade(LeaderlessRules rules, boolean hasOtherKeys) {
-    try (RefereedCluster cluster = new RefereedCluster(1, rules, Setup.EARLIER_RELEASE)) {
+    try (SequencedCluster cluster = new SequencedCluster(1, rules, Setup.EARLIER_RELEASE)) {
       cluster.world().nodes().subList(1, 3).forEach(cluster::upgrade);
       cluster.restartAll(cluster.world().nodes());
       if (hasOtherKeys) {
@@ -177,11 +177,11 @@ class OutdatedDecisionsTest {
 
   /** The first node is cut off when it has read its keys, and before it creates its secret. */
   private static boolean isGrantedTwiceWithANewSecret(LeaderlessRules rules) {
-    try (RefereedCluster cluster = new RefereedCluster(1, rules)) {
+    try (SequencedCluster cluster = new SequencedCluster(1, rules)) {
       cluster.world().run(AT_REST);
-      cluster.referee().whenSecretIsDrawn(cluster.world().network()::mute);
+      cluster.sequencer().whenSecretIsDrawn(cluster.world().network()::mute);
       Outcome alice = cluster.ask(first(cluster), lock("alice"), Ack.ONE);
-      cluster.referee().whenSecretIsDrawn(_ -> {});
+      cluster.sequencer().whenSecretIsDrawn(_ -> {});
       cluster.world().run(AT_REST);
       first(cluster).kill();
       cluster.world().network().heal();
@@ -204,9 +204,9 @@ class OutdatedDecisionsTest {
     assertThat(isGrantedTwiceWithANewSecret(broken)).isTrue();
   }
 
-  private static boolean isGrantedTwiceWithARefereeInMemory(LeaderlessRules rules) {
+  private static boolean isGrantedTwiceWithASequencerInMemory(LeaderlessRules rules) {
     Setup setup = new Setup(new LeaderlessDisks(Durability.SYNC), false, true);
-    try (RefereedCluster cluster = new RefereedCluster(1, rules, setup)) {
+    try (SequencedCluster cluster = new SequencedCluster(1, rules, setup)) {
       cluster.world().run(AT_REST);
       Outcome alice = takeAlone(cluster);
       List<SimNode> others = cluster.world().nodes().subList(1, 3);
@@ -216,15 +216,15 @@ class OutdatedDecisionsTest {
   }
 
   @Test
-  void lockOnDiskDoesNotDependOnARefereeInMemory() {
-    assertThat(isGrantedTwiceWithARefereeInMemory(LeaderlessRules.SOUND)).isFalse();
+  void lockOnDiskDoesNotDependOnASequencerInMemory() {
+    assertThat(isGrantedTwiceWithASequencerInMemory(LeaderlessRules.SOUND)).isFalse();
     LeaderlessRules broken =
         new LeaderlessRules() {
           @Override
-          public boolean waitsForQuorum(boolean outlivesReferee) {
+          public boolean waitsForQuorum(boolean outlivesSequencer) {
             return false;
           }
         };
-    assertThat(isGrantedTwiceWithARefereeInMemory(broken)).isTrue();
+    assertThat(isGrantedTwiceWithASequencerInMemory(broken)).isTrue();
   }
 }

@@ -4,17 +4,17 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.leaderless.Partition;
-import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.PartitionParts;
-import dev.memdi.leaderless.PartitionPlan;
 import dev.memdi.leaderless.conditional.Sequencer;
+import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.leaderless.data.SharedTable;
 import dev.memdi.leaderless.message.PartitionCommand;
+import dev.memdi.leaderless.message.PartitionMessage;
+import dev.memdi.leaderless.read.DigestMessage;
+import dev.memdi.leaderless.read.DigestReads;
+import dev.memdi.leaderless.read.LocalReads;
 import dev.memdi.leaderless.replication.AssignmentRequests;
-import dev.memdi.leaderless.request.DigestMessage;
-import dev.memdi.leaderless.request.DigestReads;
-import dev.memdi.leaderless.request.LocalReads;
 import dev.memdi.sim.engine.SimNode;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -36,7 +36,7 @@ record SimReplica(
       NodeId id,
       PartitionPlan plan,
       LeaderlessRun run,
-      AssignmentRequests orders,
+      AssignmentRequests moves,
       LeaderlessChecks checks) {
     ActorLocator locator = new ActorLocator(context.getSystem());
     PublishedKeys published = new PublishedKeys();
@@ -58,7 +58,7 @@ record SimReplica(
                     .tell(message);
               }
             },
-            orders,
+            moves,
             Sequencer.NONE,
             checks.listener(machine.name(), published));
     ActorRef<PartitionCommand> partition =

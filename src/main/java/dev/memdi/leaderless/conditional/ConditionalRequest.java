@@ -8,13 +8,13 @@ import java.util.function.Consumer;
 
 /** A request that waits for a {@link Sequencer}. */
 final class ConditionalRequest {
-  private static final DryRun.Played NOT_PLAYED =
-      new DryRun.Played(new Outcome.Unknown("nobody has tried it"), false);
+  private static final DryRun.Effect NOT_RUN =
+      new DryRun.Effect(new Outcome.Unknown("nobody has tried it"), false);
 
   private final Request request;
   private final long deadline;
   private final Consumer<Outcome> whenDone;
-  private DryRun.Played played = NOT_PLAYED;
+  private DryRun.Effect effect = NOT_RUN;
   private boolean over;
 
   ConditionalRequest(Request request, long deadline, Consumer<Outcome> whenDone) {
@@ -36,12 +36,12 @@ final class ConditionalRequest {
   }
 
   /** What comes of it if the referee accepts the writes. */
-  DryRun.Played played() {
-    return played;
+  DryRun.Effect effect() {
+    return effect;
   }
 
-  void played(DryRun.Played result) {
-    played = result;
+  void effect(DryRun.Effect result) {
+    effect = result;
   }
 
   /** Whether it was answered already. */
@@ -78,7 +78,7 @@ final class ConditionalRequest {
    */
   void fail(String why, boolean isInDoubt) {
     answer(
-        isInDoubt && played.changes()
+        isInDoubt && effect.changes()
             ? new Outcome.Unknown(why)
             : new Outcome.Refused(new Refusal.Unavailable(why)));
   }

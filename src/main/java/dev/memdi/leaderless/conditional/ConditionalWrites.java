@@ -18,7 +18,7 @@ import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.data.KeyExpiry;
 import dev.memdi.leaderless.data.KeyOperations;
-import dev.memdi.leaderless.log.PartitionDisk;
+import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.replication.AwaitedWrites;
 import dev.memdi.leaderless.replication.PartitionNodes;
 import dev.memdi.leaderless.replication.QuorumReads;
@@ -76,7 +76,7 @@ public final class ConditionalWrites {
    */
   public ConditionalWrites(
       PartitionParts parts,
-      PartitionDisk disk,
+      LocalReplica disk,
       PartitionNodes nodes,
       QuorumReads reads,
       Executor thread,
@@ -91,10 +91,10 @@ public final class ConditionalWrites {
     this.expiry = operations.expiry();
     this.effects = effects;
     this.answers = answers;
-    this.log = new DecisionLog(parts.referee(), thread, parts.plan());
+    this.log = new DecisionLog(parts.sequencer(), thread, parts.plan());
     this.secrets = new DecisionSecrets(parts, state, others, nodes, operations.writes());
     this.waitsForQuorum =
-        parts.rules().waitsForQuorum(disk.isPresent() && !parts.referee().isOnDisk());
+        parts.rules().waitsForQuorum(disk.isOnDisk() && !parts.sequencer().isOnDisk());
     this.proposals = new ProposedWrites(state.writer());
     this.awaited = new AwaitedWrites(state);
   }
@@ -150,7 +150,7 @@ public final class ConditionalWrites {
       readQuorum(
           secrets.needs(found.value()),
           () -> {
-            if (!take(found, reads.clocks())) {
+            if (!take(found, reads.vectors())) {
               take(found.outdated());
             }
           });
@@ -158,7 +158,7 @@ public final class ConditionalWrites {
   }
 
   private boolean take(DecisionLog.Stored found, DotSet ofQuorum) {
-    Optional<Decisions> opened = secrets.open(found.value(), ofQuorum);
+    Optional<Decisions> opened = secrets.decode(found.value(), ofQuorum);
     opened.ifPresent(decisions -> take(new DecisionLog.Known(found.revision(), decisions)));
     return opened.isPresent();
   }
@@ -184,13 +184,13 @@ public final class ConditionalWrites {
 
   /** Afterwards this replica has every write that a quorum had acknowledged. */
   private void readKeys(DecisionLog.Known present) {
-    readQuorum(places(), () -> catchUp(present));
+    readQuorum(rows(), () -> catchUp(present));
   }
 
-  private void readQuorum(List<Key> places, Runnable whenRead) {
+  private void readQuorum(List<Key> rows, Runnable whenRead) {
     reads.begin(
         Consistency.QUORUM,
-        places,
+        rows,
         clock.nanos(),
         deadline(),
         failure -> failure.ifPresentOrElse(this::notRead, whenRead));
@@ -199,8 +199,8 @@ public final class ConditionalWrites {
   private void catchUp(DecisionLog.Known present) {
     boolean needsAll =
         round.stream().anyMatch(each -> ElementNeeds.dependsOnAll(each.write(), parts.table()));
-    DotSet writes = needsAll ? parts.rules().awaited(reads.clocks()) : DotSet.NONE;
-    awaited.await(writes, _ -> isRoundOver(), () -> play(present));
+    DotSet writes = needsAll ? parts.rules().awaited(reads.vectors()) : DotSet.NONE;
+    awaited.await(writes, _ -> isRoundOver(), () -> dryRun(present));
   }
 
   private boolean isRoundOver() {
@@ -208,9 +208,9 @@ public final class ConditionalWrites {
   }
 
   /** Those of all keys in the table. */
-  private List<Key> places() {
+  private List<Key> rows() {
     return round.stream()
-        .flatMap(request -> ElementNeeds.places(request.write()))
+        .flatMap(request -> ElementNeeds.rows(request.write()))
         .distinct()
         .toList();
   }
@@ -226,14 +226,14 @@ public final class ConditionalWrites {
     }
   }
 
-  private void play(DecisionLog.Known present) {
+  private void dryRun(DecisionLog.Known present) {
     round.removeIf(ConditionalRequest::isOver);
     if (round.isEmpty()) {
       next();
       return;
     }
-    places().forEach(expiry::expire);
-    DryRun rehearsal =
+    rows().forEach(expiry::expire);
+    DryRun dryRun =
         new DryRun(
             state,
             parts.table(),
@@ -241,13 +241,13 @@ public final class ConditionalWrites {
             clock.epochMillis(),
             parts.plan().siblings(),
             parts.isFull().getAsBoolean() ? WriteBounds.Room.FULL : WriteBounds.Room.FREE);
-    round.forEach(request -> request.played(rehearsal.play(request.write())));
-    rehearsal.propose(proposals);
+    round.forEach(request -> request.effect(dryRun.run(request.write())));
+    dryRun.propose(proposals);
     Put proposal = proposals.take();
     if (proposal.items().isEmpty()) {
       confirm(present);
     } else if (secrets.prepare()) {
-      decide(present, proposal, rehearsal.stamp());
+      decide(present, proposal, dryRun.stamp());
     } else {
       awaitsSecret = true;
     }
@@ -276,7 +276,7 @@ public final class ConditionalWrites {
     log.replace(
         present,
         next,
-        secrets.close(next),
+        secrets.encode(next),
         timeout(),
         after -> {
           known = after;
@@ -300,14 +300,14 @@ public final class ConditionalWrites {
 
   private void finish(DotSet writes) {
     for (ConditionalRequest request : endRound()) {
-      DryRun.Played played = request.played();
-      if (!(played.outcome() instanceof Outcome.Done(Result result, _))) {
-        request.answer(played.outcome());
+      DryRun.Effect effect = request.effect();
+      if (!(effect.outcome() instanceof Outcome.Done(Result result, _))) {
+        request.answer(effect.outcome());
       } else if (request.end()) {
         Ack ack = request.request().ack();
         answers.done(
             result,
-            played.changes() ? writes : DotSet.NONE,
+            effect.changes() ? writes : DotSet.NONE,
             waitsForQuorum && ack == Ack.ONE ? Ack.QUORUM : ack,
             request.deadline(),
             request.whenDone());

@@ -9,8 +9,8 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import dev.memdi.leaderless.PartitionPlan;
 import dev.memdi.leaderless.core.Decisions;
+import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.wire.DecisionsCodec;
 import java.time.Duration;
 import java.util.List;
@@ -33,21 +33,21 @@ final class DecisionLog {
     }
   }
 
-  private final Sequencer referee;
+  private final Sequencer sequencer;
   private final Executor thread;
   private final Key key;
 
   /**
    * @param thread where answers are handled
    */
-  DecisionLog(Sequencer referee, Executor thread, PartitionPlan plan) {
-    this.referee = referee;
+  DecisionLog(Sequencer sequencer, Executor thread, PartitionPlan plan) {
+    this.sequencer = sequencer;
     this.thread = thread;
     this.key = plan.decisions();
   }
 
   private void ask(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
-    referee.submit(operation, timeout, outcome -> thread.execute(() -> whenDone.accept(outcome)));
+    sequencer.submit(operation, timeout, outcome -> thread.execute(() -> whenDone.accept(outcome)));
   }
 
   void read(Duration timeout, Consumer<Optional<Stored>> whenRead, Consumer<Outcome> whenFailed) {

@@ -34,7 +34,7 @@ final class DecisionSecrets {
   private final OtherReplicas others;
   private final PartitionNodes nodes;
   private final LocalWrites writes;
-  private final Sequencer referee;
+  private final Sequencer sequencer;
   private final LeaderlessRules rules;
   private Optional<Secret> inUse = Optional.empty();
   private Optional<Dot> created = Optional.empty(); // the write of this replica's own secret
@@ -49,7 +49,7 @@ final class DecisionSecrets {
     this.others = others;
     this.nodes = nodes;
     this.writes = writes;
-    this.referee = parts.referee();
+    this.sequencer = parts.sequencer();
     this.rules = parts.rules();
   }
 
@@ -57,7 +57,7 @@ final class DecisionSecrets {
     return rules.encryptsDecisions(nodes.absent().areAllUpgraded());
   }
 
-  /** The keys to read from a quorum if this replica can't {@link #open} a value by itself. */
+  /** The keys to read from a quorum if this replica can't {@link #decode} a value by itself. */
   List<Key> needs(Bytes value) {
     return DecisionsCodec.secretName(value).map(TableKeys::secret).stream().toList();
   }
@@ -68,10 +68,10 @@ final class DecisionSecrets {
    *
    * @param ofQuorum the writes that other replicas have
    */
-  Optional<Decisions> open(Bytes value, DotSet ofQuorum) {
+  Optional<Decisions> decode(Bytes value, DotSet ofQuorum) {
     Optional<Long> name = DecisionsCodec.secretName(value);
     if (name.isEmpty()) {
-      DotSet known = state.clock().and(ofQuorum);
+      DotSet known = state.versionVector().union(ofQuorum);
       Decisions plain = DecisionsCodec.read(value);
       boolean isKnown = plain.writes().stream().anyMatch(put -> isKnown(put, known));
       return !encrypts() || rules.takesPlainDecisions(isKnown)
@@ -85,7 +85,8 @@ final class DecisionSecrets {
 
   /** Whether a decision builds on a write of the present data, or comes from a known replica. */
   private boolean isKnown(Put decision, DotSet writes) {
-    return !decision.clock().in(writes).isEmpty() || others.hasMet(ProposedWrites.author(decision));
+    return !decision.versionVector().intersect(writes).isEmpty()
+        || others.hasMet(ProposedWrites.author(decision));
   }
 
   private Optional<Secret> find(long name) {
@@ -94,16 +95,16 @@ final class DecisionSecrets {
         .map(version -> new Secret(name, version.value()));
   }
 
-  /** Whether decisions can be {@linkplain #close encoded} now. Creates a secret if none exists. */
+  /** Whether decisions can be {@linkplain #encode encoded} now. Creates a secret if none exists. */
   boolean prepare() {
     if (inUse.isPresent() || !encrypts()) {
       return true;
     }
     if (created.isEmpty()) {
-      Key place = TableKeys.secret(state.writer());
-      Bytes key = referee.random(DecisionsCodec.SECRET_BYTES);
-      writes.set(place, Replaced.of(DotSet.NONE), Version.NO_DEADLINE, key);
-      created = Optional.of(state.get(place).versions().getFirst().dot());
+      Key row = TableKeys.secret(state.writer());
+      Bytes key = sequencer.random(DecisionsCodec.SECRET_BYTES);
+      writes.set(row, Replaced.of(DotSet.NONE), Version.NO_DEADLINE, key);
+      created = Optional.of(state.get(row).versions().getFirst().dot());
     }
     if (rules.mayUseSecret(others.holders(DotSet.of(created.get()), false) >= others.quorum())) {
       inUse = find(state.writer());
@@ -112,10 +113,10 @@ final class DecisionSecrets {
   }
 
   /** Returns the value for the referee. {@link #prepare} must have succeeded in the same step. */
-  Bytes close(Decisions decisions) {
+  Bytes encode(Decisions decisions) {
     return encrypts()
         ? DecisionsCodec.write(
-            decisions, inUse.orElseThrow(), referee.random(DecisionsCodec.NONCE_BYTES))
+            decisions, inUse.orElseThrow(), sequencer.random(DecisionsCodec.NONCE_BYTES))
         : DecisionsCodec.write(decisions);
   }
 }

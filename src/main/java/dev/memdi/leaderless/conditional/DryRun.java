@@ -74,15 +74,15 @@ final class DryRun {
   }
 
   /** What has come of a write. */
-  record Played(Outcome outcome, boolean changes) {}
+  record Effect(Outcome outcome, boolean changes) {}
 
-  Played play(Operation.Write write) {
+  Effect run(Operation.Write write) {
     List<Key> named = write.keys().stream().distinct().toList();
     named.forEach(this::load);
     for (Key key : named) {
       Optional<Refusal> refusal = refuse(write, key);
       if (refusal.isPresent()) {
-        return new Played(new Outcome.Refused(refusal.get()), false);
+        return new Effect(new Outcome.Refused(refusal.get()), false);
       }
     }
     stamp = Math.max(stamp + 1, Version.stampAt(now));
@@ -96,13 +96,13 @@ final class DryRun {
         changed.put(key, stamp);
       }
     }
-    return new Played(outcome, take.isPresent() || !before.equals(after));
+    return new Effect(outcome, take.isPresent() || !before.equals(after));
   }
 
   /** Copies what a write needs of a key. Returns why it can't be done, if so. */
   private Optional<Refusal> refuse(Operation.Write write, Key key) {
     int values = versions.getOrDefault(key, 0);
-    if (SupportedOperations.isAnsweredByAny(write)) {
+    if (OperationTraits.isAnsweredByAny(write)) {
       return Optional.empty();
     }
     if (values > 1) {
@@ -190,18 +190,18 @@ final class DryRun {
     elements.propose(writes, changed.keySet(), stamp);
     changed.forEach((key, at) -> {
       @Nullable StoredValue stored = keys.get(key);
-      Key place = TableKeys.of(key);
-      List<Version> before = state.get(place).versions();
-      DotSet seen = state.seen(place);
+      Key row = TableKeys.of(key);
+      List<Version> before = state.get(row).versions();
+      DotSet seen = state.seen(row);
       if (stored != null && stored.isCollection()) {
         Timing old = VisibleCollection.timing(before);
         Timing timing =
             stored.deadline() == old.deadline() ? old : new Timing(stored.deadline(), at);
         Header header = new Header(stored.type(), timing.setAt());
-        writes.add(place, before, seen, at, timing.deadline(), header);
+        writes.add(row, before, seen, at, timing.deadline(), header);
       } else {
         writes.add(
-            place,
+            row,
             before,
             seen,
             at,

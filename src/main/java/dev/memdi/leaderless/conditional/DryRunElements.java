@@ -7,7 +7,7 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
-import dev.memdi.leaderless.conditional.ElementNeeds.Place;
+import dev.memdi.leaderless.conditional.ElementNeeds.ElementId;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ProposedWrites;
 import dev.memdi.leaderless.core.version.KeyTable;
@@ -41,8 +41,8 @@ final class DryRunElements {
   private final KeyTable table;
   private final DetachedKeys keys;
   private final long mostBytes;
-  private final Map<Place, Optional<Bytes>> before = new LinkedHashMap<>();
-  private final Map<Place, Optional<Bytes>> now = new HashMap<>();
+  private final Map<ElementId, Optional<Bytes>> before = new LinkedHashMap<>();
+  private final Map<ElementId, Optional<Bytes>> now = new HashMap<>();
   private final Set<Key> whole = new TreeSet<>(); // all of their elements are here
   private final Map<Key, List<Key>> hidden = new TreeMap<>(); // places of elements that don't show
 
@@ -64,14 +64,14 @@ final class DryRunElements {
     if (shown.isEmpty()) {
       whole.add(key);
     }
-    List<Key> places = new ArrayList<>();
+    List<Key> rows = new ArrayList<>();
     for (CollectionType type : CollectionType.values()) {
       if (!shown.equals(Optional.of(type))) {
-        places.addAll(ElementCells.places(table.contents(), key, type, MOST + 1));
+        rows.addAll(ElementCells.rows(table.contents(), key, type, MOST + 1));
       }
     }
-    if (!places.isEmpty()) {
-      hidden.put(key, places);
+    if (!rows.isEmpty()) {
+      hidden.put(key, rows);
     }
   }
 
@@ -81,27 +81,27 @@ final class DryRunElements {
   }
 
   /** Copies an element. Its key has to be there already. */
-  void load(Place place) {
-    if (!before.containsKey(place)) {
+  void load(ElementId row) {
+    if (!before.containsKey(row)) {
       Optional<Version> shown =
-          areInTable(place.key(), place.type())
-              ? VisibleVersions.of(table.get(place.inTable()), 0, false).stream().findFirst()
+          areInTable(row.key(), row.type())
+              ? VisibleVersions.of(table.get(row.inTable()), 0, false).stream().findFirst()
               : Optional.empty();
-      load(place, shown.map(Version::value));
+      load(row, shown.map(Version::value));
     }
   }
 
-  private void load(Place place, Optional<Bytes> value) {
-    before.put(place, value);
-    now.put(place, value);
-    value.ifPresent(found -> keys.put(place.key(), new Element(place.name(), found)));
+  private void load(ElementId row, Optional<Bytes> value) {
+    before.put(row, value);
+    now.put(row, value);
+    value.ifPresent(found -> keys.put(row.key(), new Element(row.name(), found)));
   }
 
   /** Loads the elements of a key that have the names of those of another one. */
   void loadAlike(Key other, Key key) {
     List.copyOf(before.keySet()).stream()
-        .filter(place -> place.key().equals(other))
-        .forEach(place -> load(new Place(key, place.type(), place.name())));
+        .filter(row -> row.key().equals(other))
+        .forEach(row -> load(new ElementId(key, row.type(), row.name())));
   }
 
   /** Copies all elements of a collection. Returns false if there are too many. */
@@ -116,9 +116,9 @@ final class DryRunElements {
       return false;
     }
     for (Element element : all) {
-      Place place = new Place(key, type, element.name());
-      if (!before.containsKey(place)) {
-        load(place, Optional.of(element.value()));
+      ElementId row = new ElementId(key, type, element.name());
+      if (!before.containsKey(row)) {
+        load(row, Optional.of(element.value()));
       }
     }
     whole.add(key);
@@ -127,8 +127,8 @@ final class DryRunElements {
 
   /** Notes what a write has changed of these keys. */
   void changed(List<Key> of) {
-    now.replaceAll((place, value) ->
-        of.contains(place.key()) ? keys.element(place.key(), place.type(), place.name()) : value);
+    now.replaceAll((row, value) ->
+        of.contains(row.key()) ? keys.element(row.key(), row.type(), row.name()) : value);
   }
 
   /** Whether a key has such elements that may not be here. */
@@ -154,13 +154,13 @@ final class DryRunElements {
     }
     List<Element> taken =
         elements.stream()
-            .filter(element -> !isGone(new Place(key, type, element.name())))
+            .filter(element -> !isGone(new ElementId(key, type, element.name())))
             .limit(sample.count())
             .toList();
     for (Element element : taken) {
-      Place place = new Place(key, type, element.name());
-      before.putIfAbsent(place, Optional.of(element.value()));
-      now.put(place, Optional.empty());
+      ElementId row = new ElementId(key, type, element.name());
+      before.putIfAbsent(row, Optional.of(element.value()));
+      now.put(row, Optional.empty());
       keys.remove(key, element.name());
     }
     if (gone + taken.size() == reader.count()) {
@@ -172,18 +172,18 @@ final class DryRunElements {
     return new Result.Elements(taken, false);
   }
 
-  private boolean isGone(Place place) {
-    return before.getOrDefault(place, Optional.empty()).isPresent() && value(place).isEmpty();
+  private boolean isGone(ElementId row) {
+    return before.getOrDefault(row, Optional.empty()).isPresent() && value(row).isEmpty();
   }
 
-  private Optional<Bytes> value(Place place) {
-    return now.getOrDefault(place, Optional.empty());
+  private Optional<Bytes> value(ElementId row) {
+    return now.getOrDefault(row, Optional.empty());
   }
 
   private int gone(Key key, CollectionType type) {
     int gone = 0;
-    for (Place place : before.keySet()) {
-      gone += place.key().equals(key) && place.type() == type && isGone(place) ? 1 : 0;
+    for (ElementId row : before.keySet()) {
+      gone += row.key().equals(key) && row.type() == type && isGone(row) ? 1 : 0;
     }
     return gone;
   }
@@ -202,17 +202,17 @@ final class DryRunElements {
         propose(writes, element.inTable(), stamp, after);
       }
     });
-    hidden.forEach((key, places) -> {
+    hidden.forEach((key, rows) -> {
       if (keys.contains(key)) {
-        places.stream()
-            .filter(place -> !written.contains(place))
-            .forEach(place -> propose(writes, place, stamp, Optional.empty()));
+        rows.stream()
+            .filter(row -> !written.contains(row))
+            .forEach(row -> propose(writes, row, stamp, Optional.empty()));
       }
     });
   }
 
-  private void propose(ProposedWrites writes, Key place, long stamp, Optional<Bytes> value) {
-    List<Version> versions = state.get(place).versions();
-    writes.add(place, versions, state.seen(place), stamp, Version.NO_DEADLINE, value);
+  private void propose(ProposedWrites writes, Key row, long stamp, Optional<Bytes> value) {
+    List<Version> versions = state.get(row).versions();
+    writes.add(row, versions, state.seen(row), stamp, Version.NO_DEADLINE, value);
   }
 }

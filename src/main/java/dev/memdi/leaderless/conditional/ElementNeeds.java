@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** Which elements of collections a conditional write depends on. */
 final class ElementNeeds {
   /** An element that may not exist. */
-  record Place(Key key, CollectionType type, Bytes name) {
+  record ElementId(Key key, CollectionType type, Bytes name) {
     Key inTable() {
       return TableKeys.element(key, type, name);
     }
@@ -52,23 +52,23 @@ final class ElementNeeds {
   }
 
   /** Those that it names. */
-  static Stream<Place> named(Operation.Write write) {
+  static Stream<ElementId> named(Operation.Write write) {
     return steps(write)
         .flatMap(step ->
             switch (step) {
-              case Step.Alter alter -> places(alter.key(), alter.type(), names(alter.edit()));
+              case Step.Alter alter -> rows(alter.key(), alter.type(), names(alter.edit()));
               case Step.Inspect(
                       Operation.Elements(
                           Key key,
                           var type,
                           ElementQuery.Named(List<Bytes> names))) ->
-                  places(key, type, names);
+                  rows(key, type, names);
               default -> Stream.empty();
             });
   }
 
-  private static Stream<Place> places(Key key, CollectionType type, List<Bytes> names) {
-    return names.stream().map(name -> new Place(key, type, name));
+  private static Stream<ElementId> rows(Key key, CollectionType type, List<Bytes> names) {
+    return names.stream().map(name -> new ElementId(key, type, name));
   }
 
   private static List<Bytes> names(ElementEdit edit) {
@@ -82,9 +82,9 @@ final class ElementNeeds {
   }
 
   /** The places in the table that it depends on, if they can be named. */
-  static Stream<Key> places(Operation.Write write) {
+  static Stream<Key> rows(Operation.Write write) {
     return Stream.concat(
-        write.keys().stream().map(TableKeys::of), named(write).map(Place::inTable));
+        write.keys().stream().map(TableKeys::of), named(write).map(ElementId::inTable));
   }
 
   /**
@@ -93,7 +93,7 @@ final class ElementNeeds {
    * @param table knows which keys hold collections
    */
   static boolean dependsOnAll(Operation.Write write, KeyTable table) {
-    return mayTellOfAny(write)
+    return mayReadAny(write)
         || write.keys().stream()
             .filter(key -> needsAll(write, key))
             .anyMatch(key -> mayBeCollection(table, key));
@@ -105,7 +105,7 @@ final class ElementNeeds {
         || ElementCells.any(table.contents(), key).isPresent();
   }
 
-  private static boolean mayTellOfAny(Operation.Write write) {
+  private static boolean mayReadAny(Operation.Write write) {
     return steps(write)
         .anyMatch(step ->
             switch (step) {

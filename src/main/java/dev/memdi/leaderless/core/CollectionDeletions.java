@@ -44,10 +44,10 @@ final class CollectionDeletions {
    *
    * @param others those that stay
    */
-  boolean delete(Key place, Set<Key> others) {
-    Key collection = TableKeys.collection(place);
+  boolean delete(Key row, Set<Key> others) {
+    Key collection = TableKeys.collection(row);
     long left = others.stream().mapToLong(key -> state.item(key, DotSet.NONE).bytes()).sum();
-    if (left > PartitionState.MOST_BYTES || contexts.divide(collection, place)) {
+    if (left > PartitionState.MOST_BYTES || contexts.divide(collection, row)) {
       return false;
     }
     table.removeElements(collection, (key, _) -> !others.contains(key));
@@ -58,7 +58,7 @@ final class CollectionDeletions {
   Page take(Put deletion, LeaderlessRules rules) {
     add(deletion);
     Page page = Page.of(deletion);
-    DotSet seen = deletion.clock().and(deletion.items().getFirst().state().open());
+    DotSet seen = deletion.versionVector().union(deletion.items().getFirst().state().open());
     Set<Key> left = new HashSet<>();
     page.items().forEach(item -> left.add(item.key()));
     table.removeElements(
@@ -66,7 +66,8 @@ final class CollectionDeletions {
         (key, versions) ->
             !left.contains(key)
                 && versions.get().stream()
-                    .allMatch(each -> rules.isReplaced(each, seen.has(each.dot()), List.of())));
+                    .allMatch(
+                        each -> rules.isReplaced(each, seen.contains(each.dot()), List.of())));
     return page;
   }
 
@@ -83,7 +84,7 @@ final class CollectionDeletions {
   }
 
   private static long bytes(Put deletion) {
-    return RecentWrites.BYTES_EACH + deletion.clock().bytes() + deletion.bytes();
+    return RecentWrites.BYTES_EACH + deletion.versionVector().bytes() + deletion.bytes();
   }
 
   /** Whether those among these writes can be sent as they were. */
@@ -96,31 +97,31 @@ final class CollectionDeletions {
   /**
    * What to send of a deletion.
    *
-   * @param place see {@link TableKeys#deletion}
+   * @param row see {@link TableKeys#deletion}
    */
-  Put get(Key place, DotSet dot) {
-    return Optional.ofNullable(states.get(dot.first())).orElseGet(() -> present(place, dot));
+  Put get(Key row, DotSet dot) {
+    return Optional.ofNullable(states.get(dot.first())).orElseGet(() -> present(row, dot));
   }
 
   /** The state of the collection as of now. */
-  Put present(Key place, DotSet dot) {
-    Key collection = TableKeys.collection(place);
+  Put present(Key row, DotSet dot) {
+    Key collection = TableKeys.collection(row);
     Set<Key> elements = contexts.elements(collection);
     table
         .contents()
         .scan(
             Optional.of(collection),
             (key, _) -> {
-              boolean isElement = key.compareTo(place) < 0;
+              boolean isElement = key.compareTo(row) < 0;
               if (isElement) {
                 elements.add(key);
               }
               return isElement;
             });
     List<Put.Item> items = new ArrayList<>();
-    items.add(new Put.Item(place, state.get(collection), dot));
+    items.add(new Put.Item(row, state.get(collection), dot));
     elements.forEach(key -> items.add(state.item(key, DotSet.NONE)));
-    return new Put(state.clock(), items);
+    return new Put(state.versionVector(), items);
   }
 
   void forget(DotSet dots) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends all keys of a replica to another one, page by page, as of one point in time. */
 public final class FullSync {
-  private final DotSet clock;
+  private final DotSet vector;
   private final KeyTable.View view;
   private final List<Range> ranges;
   private final NavigableMap<Key, DotSet> open; // of keys that were not sent
@@ -25,8 +25,8 @@ public final class FullSync {
   private Optional<Key> after = Optional.empty();
   private boolean over;
 
-  FullSync(DotSet clock, KeyTable.View view, List<Range> ranges, Map<Key, DotSet> open) {
-    this.clock = clock;
+  FullSync(DotSet vector, KeyTable.View view, List<Range> ranges, Map<Key, DotSet> open) {
+    this.vector = vector;
     this.view = view;
     this.ranges = List.copyOf(ranges);
     this.open = new TreeMap<>(open);
@@ -41,10 +41,10 @@ public final class FullSync {
    * The collection to which a place belongs, if it has open context. Then it is not divided: who
    * gets that context has to know which elements there are.
    */
-  private Optional<Key> undivided(Key place) {
-    return collections.isEmpty() || !TableKeys.isElement(place)
+  private Optional<Key> undivided(Key row) {
+    return collections.isEmpty() || !TableKeys.isElement(row)
         ? Optional.empty()
-        : Optional.of(TableKeys.collection(place)).filter(collections::containsKey);
+        : Optional.of(TableKeys.collection(row)).filter(collections::containsKey);
   }
 
   private boolean isDivided(List<Put.Item> items, Key next) {
@@ -77,7 +77,7 @@ public final class FullSync {
       takeAbsent(open, items);
     }
     Optional<Key> last = more[0] ? Optional.of(end(items)) : Optional.empty();
-    Page page = new Page(clock, ranges, after, last, items);
+    Page page = new Page(vector, ranges, after, last, items);
     after = last;
     over = last.isEmpty();
     return page;
@@ -98,7 +98,8 @@ public final class FullSync {
 
   private Put.Item item(Key key, List<Version> versions, @Nullable DotSet seen) {
     DotSet ofCollection = undivided(key).map(collections::get).orElse(DotSet.NONE);
-    DotSet all = Range.seen(ranges, key).and(ofCollection).and(seen == null ? DotSet.NONE : seen);
+    DotSet all =
+        Range.seen(ranges, key).union(ofCollection).union(seen == null ? DotSet.NONE : seen);
     return new Put.Item(key, new KeyVersions(versions, all), DotSet.NONE);
   }
 }

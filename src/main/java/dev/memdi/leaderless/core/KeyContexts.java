@@ -24,7 +24,7 @@ final class KeyContexts {
   }
 
   DotSet of(Key key) {
-    return open.of(key).and(shared(key));
+    return open.of(key).union(shared(key));
   }
 
   /** What a key takes into account together with others. */
@@ -34,40 +34,40 @@ final class KeyContexts {
       return seen;
     }
     Key collection = TableKeys.collection(key);
-    return collection.equals(key) ? seen : seen.and(open.of(collection));
+    return collection.equals(key) ? seen : seen.union(open.of(collection));
   }
 
   /** A key takes all of {@code seen} into account. */
-  void keep(Key key, DotSet seen, DotSet clock) {
-    open.put(key, rules.stillOpen(seen, clock.and(shared(key))));
+  void keep(Key key, DotSet seen, DotSet vector) {
+    open.put(key, rules.stillOpen(seen, vector.union(shared(key))));
   }
 
   /** All keys of a range take these writes into account. */
-  void add(Range range, DotSet clock) {
-    if (!covers(range, clock)) {
+  void add(Range range, DotSet vector) {
+    if (!covers(range, vector)) {
       ranges.removeIf(known -> known.isIn(range));
       ranges.add(range);
     }
   }
 
-  private boolean covers(Range range, DotSet clock) {
-    return clock.hasAll(range.seen()) || ranges.stream().anyMatch(range::isIn);
+  private boolean covers(Range range, DotSet vector) {
+    return vector.containsAll(range.seen()) || ranges.stream().anyMatch(range::isIn);
   }
 
   /** Whether all keys before a page take into account what it says of them. */
-  boolean precede(Page page, DotSet clock) {
+  boolean precede(Page page, DotSet vector) {
     if (page.after().isEmpty()) {
       return true;
     }
     Key end = page.after().get();
-    return covers(new Range(end, page.clock()), clock)
-        && page.open().stream().allMatch(range -> covers(range.upTo(end), clock));
+    return covers(new Range(end, page.versionVector()), vector)
+        && page.open().stream().allMatch(range -> covers(range.upTo(end), vector));
   }
 
   /** Forgets what the clock has caught up with. */
-  void close(DotSet clock) {
-    ranges.removeIf(range -> clock.hasAll(range.seen()));
-    open.close(clock);
+  void close(DotSet vector) {
+    ranges.removeIf(range -> vector.containsAll(range.seen()));
+    open.close(vector);
   }
 
   /** Forgets what the keys of a page take into account together. */

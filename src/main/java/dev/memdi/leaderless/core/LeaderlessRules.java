@@ -16,13 +16,13 @@ public interface LeaderlessRules {
    * Of another replica's clock, a message adds only the writes whose keys it has. The states of the
    * other keys are not there yet.
    */
-  default DotSet learned(DotSet brings, DotSet theirClock) {
+  default DotSet learned(DotSet brings, DotSet theirVector) {
     return brings;
   }
 
   /** What a key's versions take into account is kept until the replica's clock has it too. */
-  default DotSet stillOpen(DotSet seen, DotSet clock) {
-    return seen.without(clock);
+  default DotSet stillOpen(DotSet seen, DotSet vector) {
+    return seen.without(vector);
   }
 
   /**
@@ -54,7 +54,7 @@ public interface LeaderlessRules {
   }
 
   /** A write that nobody can name the key of makes the replicas compare all keys. */
-  default boolean comparesAllIfForgotten() {
+  default boolean syncsAllIfForgotten() {
     return true;
   }
 
@@ -64,7 +64,7 @@ public interface LeaderlessRules {
    * @param known whether every replica knows that it was taken
    * @param complete whether all increments that were made before that have arrived
    */
-  default boolean mayForgetTaken(boolean known, boolean complete) {
+  default boolean mayForgetCancelled(boolean known, boolean complete) {
     return known && complete;
   }
 
@@ -101,12 +101,12 @@ public interface LeaderlessRules {
   /**
    * Who knows of later seats does not count for earlier ones: a quorum of these may be out of date.
    */
-  default boolean countsForSeats(long theirEpoch, long epoch) {
+  default boolean countsForEpoch(long theirEpoch, long epoch) {
     return theirEpoch <= epoch;
   }
 
   /** The next seat moves when enough replicas have what earlier seats had acknowledged. */
-  default boolean maySeatsMove(boolean settled) {
+  default boolean mayAssignmentChange(boolean settled) {
     return settled;
   }
 
@@ -122,23 +122,23 @@ public interface LeaderlessRules {
    * Who has lost its seat and got one again has to hear from the others what it has missed, also if
    * it has never heard of that.
    */
-  default boolean staysComplete(boolean sameSeat) {
-    return sameSeat;
+  default boolean staysComplete(boolean stayedAssigned) {
+    return stayedAssigned;
   }
 
   /** A node that holds a write for those that have a seat does not count in a quorum. */
-  default boolean countsInQuorum(boolean hasSeat) {
-    return hasSeat;
+  default boolean countsInQuorum(boolean isAssigned) {
+    return isAssigned;
   }
 
   /** A node without a seat forgets what it has when every node with a seat has it. */
-  default boolean mayForget(boolean seatsHaveAll) {
-    return seatsHaveAll;
+  default boolean mayForget(boolean assignedHaveAll) {
+    return assignedHaveAll;
   }
 
   /** A replica that begins anew counts its writes under another name. */
   default long nextWriter(long writer) {
-    return NodeLives.next(writer);
+    return Incarnations.next(writer);
   }
 
   /** Replicas tell each other of writes that only open context has, since their writer is gone. */
@@ -173,8 +173,8 @@ public interface LeaderlessRules {
   }
 
   /** If the data outlive the referee, a conditional write is answered only when a quorum has it. */
-  default boolean waitsForQuorum(boolean outlivesReferee) {
-    return outlivesReferee;
+  default boolean waitsForQuorum(boolean outlivesSequencer) {
+    return outlivesSequencer;
   }
 
   /**
@@ -206,12 +206,12 @@ public interface LeaderlessRules {
   }
 
   /** Clocks leave out the writes of ended processes if there are so many of these. */
-  default int leavesOutFrom(int writers) {
+  default int compressesFrom(int writers) {
     return writers;
   }
 
   /** Writes that were left out of a clock are put back only by who has exactly these. */
-  default boolean isSamePast(boolean sameName) {
+  default boolean areSameRetired(boolean sameName) {
     return sameName;
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>The rule.</b> A version that both have stays. One that only one side has stays if the other
  * side has not seen its write. If it has, the version was replaced or deleted there.
  *
- * <p>{@link ShareMerge} joins the shares of a counter.
+ * <p>{@link CounterMerge} joins the shares of a counter.
  *
  * <p>It needs whole states: who knows a write knows all that the write has replaced.
  */
@@ -38,23 +38,23 @@ public final class Merge {
       LeaderlessRules rules) {
     List<Version> joined = new ArrayList<>();
     for (Version version : mine) {
-      if (version.isShare()) {
-        new ShareMerge(Optional.of(version), mineSeen, mine)
-            .join(new ShareMerge(share(theirs, version), theirsSeen, theirs), rules)
+      if (version.isCounter()) {
+        new CounterMerge(Optional.of(version), mineSeen, mine)
+            .join(new CounterMerge(counter(theirs, version), theirsSeen, theirs), rules)
             .ifPresent(joined::add);
       } else if (has(theirs, version.dot())
-          || !rules.isReplaced(version, theirsSeen.has(version.dot()), theirs)) {
+          || !rules.isReplaced(version, theirsSeen.contains(version.dot()), theirs)) {
         joined.add(version);
       }
     }
     for (Version version : theirs) {
-      if (version.isShare() && share(mine, version).isEmpty()) {
-        new ShareMerge(Optional.of(version), theirsSeen, theirs)
-            .join(new ShareMerge(Optional.empty(), mineSeen, mine), rules)
+      if (version.isCounter() && counter(mine, version).isEmpty()) {
+        new CounterMerge(Optional.of(version), theirsSeen, theirs)
+            .join(new CounterMerge(Optional.empty(), mineSeen, mine), rules)
             .ifPresent(joined::add);
-      } else if (!version.isShare()
+      } else if (!version.isCounter()
           && !has(mine, version.dot())
-          && !rules.isReplaced(version, mineSeen.has(version.dot()), mine)) {
+          && !rules.isReplaced(version, mineSeen.contains(version.dot()), mine)) {
         joined.add(version);
       }
     }
@@ -80,7 +80,7 @@ public final class Merge {
   private static @Nullable Version last(List<Version> versions) {
     Version last = null;
     for (Version version : versions) {
-      if (!version.isShare()
+      if (!version.isCounter()
           && !version.isHeader()
           && (last == null || Version.BY_STAMP.compare(version, last) > 0)) {
         last = version;
@@ -90,9 +90,9 @@ public final class Merge {
   }
 
   /** The share of the same writer, if {@code version} is a share. */
-  private static Optional<Version> share(List<Version> versions, Version version) {
-    return version.isShare()
-        ? versions.stream().filter(each -> each.isShareOf(version.dot().writer())).findFirst()
+  private static Optional<Version> counter(List<Version> versions, Version version) {
+    return version.isCounter()
+        ? versions.stream().filter(each -> each.isCounterOf(version.dot().writer())).findFirst()
         : Optional.empty();
   }
 

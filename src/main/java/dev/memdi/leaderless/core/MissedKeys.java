@@ -50,10 +50,10 @@ public final class MissedKeys {
     while (keys.hasNext() && items.size() < limit && bytes < mostBytes) {
       Map.Entry<Key, DotSet> next = keys.next();
       items.add(state.item(next.getKey(), next.getValue()));
-      brings = brings.and(next.getValue());
+      brings = brings.union(next.getValue());
       bytes += items.getLast().bytes();
     }
     later = later.without(brings);
-    return new Put(state.clock().without(later), items);
+    return new Put(state.versionVector().without(later), items);
   }
 }

@@ -80,9 +80,9 @@ final class OpenContext {
   }
 
   /** Forgets what the clock has caught up with. */
-  void close(DotSet clock) {
+  void close(DotSet vector) {
     for (Group group : new ArrayList<>(groups.values())) {
-      DotSet rest = group.seen.without(clock);
+      DotSet rest = group.seen.without(vector);
       if (!rest.equals(group.seen)) {
         groups.remove(group.seen);
         replace(group, rest);

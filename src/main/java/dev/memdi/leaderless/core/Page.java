@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /**
  * All keys of a range, from a replica that compares everything with another one.
  *
- * @param clock that of the sender when the comparison began; all pages are as of then
+ * @param versionVector that of the sender when the comparison began; all pages are as of then
  * @param open what keys take into account beyond that clock, also those that don't exist
  * @param after the end of the page before; empty for the first one
  * @param last the last key of the range; empty if nothing follows
@@ -23,7 +23,11 @@ import java.util.TreeMap;
  *     TableKeys#collection collection} counts for all its elements, and these are all in the range.
  */
 public record Page(
-    DotSet clock, List<Range> open, Optional<Key> after, Optional<Key> last, List<Put.Item> items) {
+    DotSet versionVector,
+    List<Range> open,
+    Optional<Key> after,
+    Optional<Key> last,
+    List<Put.Item> items) {
   public Page {
     open = List.copyOf(open);
     items = List.copyOf(items);
@@ -38,7 +42,11 @@ public record Page(
     List<Put.Item> items = new ArrayList<>(deletion.items());
     items.set(0, new Put.Item(collection, first.state(), DotSet.NONE));
     return new Page(
-        deletion.clock(), List.of(), Optional.of(collection), Optional.of(first.key()), items);
+        deletion.versionVector(),
+        List.of(),
+        Optional.of(collection),
+        Optional.of(first.key()),
+        items);
   }
 
   /**
@@ -68,12 +76,12 @@ public record Page(
     DotSet seen = Range.seen(open, key);
     Put.Item collection = TableKeys.isElement(key) ? sent.get(TableKeys.collection(key)) : null;
     return new KeyVersions(
-        List.of(), collection == null ? seen : seen.and(collection.state().open()));
+        List.of(), collection == null ? seen : seen.union(collection.state().open()));
   }
 
   /** The same range with other items. */
   public Page with(List<Put.Item> others) {
-    return new Page(clock, open, after, last, others);
+    return new Page(versionVector, open, after, last, others);
   }
 
   /** The approximate size in a message. */

@@ -2,11 +2,11 @@ package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.CounterEntry;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.KeyVersions;
-import dev.memdi.leaderless.core.version.Share;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Timing;
 import dev.memdi.leaderless.core.version.Version;
@@ -44,7 +44,7 @@ public final class PartitionState {
   private final Tombstones tombstones;
   private final KeyContexts contexts;
   private final CollectionDeletions deletions;
-  private DotSet clock = DotSet.NONE;
+  private DotSet versionVector = DotSet.NONE;
   private long count;
 
   /**
@@ -78,24 +78,24 @@ public final class PartitionState {
   }
 
   /** All writes that this replica has taken in. */
-  public DotSet clock() {
-    return clock;
+  public DotSet versionVector() {
+    return versionVector;
   }
 
   /** The versions of a key, with all that they take into account beyond the clock. */
   public KeyVersions get(Key key) {
-    return new KeyVersions(table.contents().get(key), seen(key).without(clock));
+    return new KeyVersions(table.contents().get(key), seen(key).without(versionVector));
   }
 
   /** All writes that the versions of a key take into account. */
   public DotSet seen(Key key) {
-    return clock.and(contexts.of(key));
+    return versionVector.union(contexts.of(key));
   }
 
   /** What a client learns of a key, so that a later write can replace it. */
   public Replaced context(Key key) {
-    Key place = TableKeys.of(key);
-    return new Replaced(seen(place), table.get(place).stream().filter(Version::isShare).toList());
+    Key row = TableKeys.of(key);
+    return new Replaced(seen(row), table.get(row).stream().filter(Version::isCounter).toList());
   }
 
   /** Replaces all versions of a key that this replica has. */
@@ -112,7 +112,7 @@ public final class PartitionState {
   public Dot add(Key key, long stamp, Timing timing, long delta) {
     DotSet seen = seen(key);
     Dot dot = new Dot(writer, ++count);
-    wrote(key, dot, seen, Share.added(table.get(key), dot, stamp, timing, delta));
+    wrote(key, dot, seen, CounterEntry.added(table.get(key), dot, stamp, timing, delta));
     return dot;
   }
 
@@ -127,15 +127,15 @@ public final class PartitionState {
     DotSet seen = seen(key);
     List<Version> versions = replaced.rest(table.get(key), seen, dot, rules);
     written.apply(dot).ifPresent(versions::add);
-    wrote(key, dot, seen.and(replaced.writes()), versions);
+    wrote(key, dot, seen.union(replaced.writes()), versions);
     return dot;
   }
 
   private void wrote(Key key, Dot dot, DotSet seen, List<Version> versions) {
     put(key, versions);
-    clock = clock.and(dot);
+    versionVector = versionVector.union(dot);
     recent.add(dot, key);
-    contexts.keep(key, seen, clock);
+    contexts.keep(key, seen, versionVector);
   }
 
   /** Whether so many elements of a collection are better deleted by one write. */
@@ -151,14 +151,14 @@ public final class PartitionState {
    */
   public Optional<Dot> deleteElements(Key owner, Set<Key> others) {
     Dot dot = new Dot(writer, count + 1);
-    Key place = TableKeys.deletion(owner, dot);
-    if (!deletions.delete(place, others)) {
+    Key row = TableKeys.deletion(owner, dot);
+    if (!deletions.delete(row, others)) {
       return Optional.empty();
     }
     count++;
-    clock = clock.and(dot);
-    recent.add(dot, place);
-    deletions.add(deletions.present(place, DotSet.of(dot)));
+    versionVector = versionVector.union(dot);
+    recent.add(dot, row);
+    deletions.add(deletions.present(row, DotSet.of(dot)));
     return Optional.of(dot);
   }
 
@@ -199,19 +199,20 @@ public final class PartitionState {
   /** Takes in the states of some keys. Returns own writes that {@link Merge#replaced} finds. */
   public Map<Key, Version> merge(Put put) {
     Map<Key, Version> replaced = new TreeMap<>();
-    DotSet after = clock;
+    DotSet after = versionVector;
     for (Put.Item item : put.items()) {
       recent.add(item.brings().without(after), item.key());
-      after = after.and(rules.learned(item.brings(), put.clock()));
+      after = after.union(rules.learned(item.brings(), put.versionVector()));
     }
     for (Put.Item item : states(put)) {
-      merge(item, put.clock(), after).ifPresent(version -> replaced.put(item.key(), version));
+      merge(item, put.versionVector(), after)
+          .ifPresent(version -> replaced.put(item.key(), version));
     }
-    clock = after;
+    versionVector = after;
     if (put.isDeletion()) {
       contexts.close(Page.of(put));
     }
-    contexts.close(clock);
+    contexts.close(versionVector);
     return replaced;
   }
 
@@ -220,23 +221,25 @@ public final class PartitionState {
     if (!put.isDeletion()) {
       return put.items();
     }
-    return clock.hasAll(put.brings()) ? List.of() : deletions.take(put, rules).itemsWith(table);
+    return versionVector.containsAll(put.brings())
+        ? List.of()
+        : deletions.take(put, rules).itemsWith(table);
   }
 
   /** {@code after} is the clock when all that came with the item is merged. */
-  private Optional<Version> merge(Put.Item item, DotSet theirClock, DotSet after) {
+  private Optional<Version> merge(Put.Item item, DotSet theirVector, DotSet after) {
     Key key = item.key();
     DotSet mine = seen(key);
-    DotSet theirs = theirClock.and(item.state().open());
+    DotSet theirs = theirVector.union(item.state().open());
     List<Version> before = table.get(key);
     List<Version> joined = Merge.versions(before, mine, item.state().versions(), theirs, rules);
     if (!joined.equals(before)) {
       put(key, joined);
     }
-    DotSet seen = mine.and(theirs);
+    DotSet seen = mine.union(theirs);
     boolean isCollection = TableKeys.isCollection(key); // its elements may have come with it
     DotSet kept = isCollection ? rules.countsForElements(seen) : seen;
-    contexts.keep(key, kept, isCollection ? clock : after);
+    contexts.keep(key, kept, isCollection ? versionVector : after);
     return Merge.replaced(before, joined, writer);
   }
 
@@ -252,7 +255,7 @@ public final class PartitionState {
       }
     });
     if (puts.isEmpty() || !items.isEmpty()) { // these may take the deletions into account
-      puts.addAll(Put.divided(clock, items, rules.sentAtOnce(MOST_BYTES)));
+      puts.addAll(Put.divided(versionVector, items, rules.sentAtOnce(MOST_BYTES)));
     }
     return puts;
   }
@@ -260,7 +263,7 @@ public final class PartitionState {
   /** What this replica has of these keys. Without any keys if that is too much for a message. */
   public Put statesOf(List<Key> keys) {
     List<Put.Item> items = keys.stream().map(key -> item(key, DotSet.NONE)).toList();
-    return new Put(clock, Put.bytes(items) > LARGEST_MESSAGE ? List.of() : items);
+    return new Put(versionVector, Put.bytes(items) > LARGEST_MESSAGE ? List.of() : items);
   }
 
   /** The present state of a key. */
@@ -278,18 +281,20 @@ public final class PartitionState {
 
   /**
    * The states that another replica lacks, of at most {@code limit} keys. Empty if all keys have to
-   * be {@linkplain #compare compared}.
+   * be {@linkplain #fullSync compared}.
    *
    * @param theirOpenHash its {@link #openHash}
    */
-  public Optional<Put> lackedBy(DotSet theirClock, int theirOpenHash, int limit) {
-    if (clock.equals(theirClock) && openHash() != theirOpenHash && rules.sharesOpenContext()) {
+  public Optional<Put> lackedBy(DotSet theirVector, int theirOpenHash, int limit) {
+    if (versionVector.equals(theirVector)
+        && openHash() != theirOpenHash
+        && rules.sharesOpenContext()) {
       Map<Key, DotSet> keys = new TreeMap<>();
       contexts.byKey().keySet().forEach(key -> keys.put(key, DotSet.NONE));
       List<Put> puts = contexts.areOfKeys() && keys.size() <= limit ? statesOf(keys) : List.of();
       return puts.size() == 1 ? Optional.of(puts.getFirst()) : Optional.empty();
     }
-    return keysOf(clock.without(theirClock)).map(missed -> missed.next(limit));
+    return keysOf(versionVector.without(theirVector)).map(missed -> missed.next(limit));
   }
 
   /** The keys of these writes. Empty if any is forgotten. */
@@ -297,7 +302,7 @@ public final class PartitionState {
     return recent
         .keysOf(missing)
         .filter(deletions::areKnown)
-        .or(() -> rules.comparesAllIfForgotten() ? Optional.empty() : Optional.of(Map.of()))
+        .or(() -> rules.syncsAllIfForgotten() ? Optional.empty() : Optional.of(Map.of()))
         .map(keys -> new MissedKeys(this, keys, missing, rules.sentAtOnce(MOST_BYTES)));
   }
 
@@ -310,7 +315,7 @@ public final class PartitionState {
   public void heldByAll(DotSet dots, DotSet known, DotSet needless) {
     recent.forget(rules.forgotten(needless));
     deletions.forget(rules.forgotten(needless));
-    taken.forget(dots, known, clock);
+    taken.forget(dots, known, versionVector);
   }
 
   /** How many writes some replica may lack. */
@@ -319,8 +324,8 @@ public final class PartitionState {
   }
 
   /** Begins to send all keys, as of now. */
-  public FullSync compare() {
-    return new FullSync(clock, table.view(), contexts.ranges(), contexts.byKey());
+  public FullSync fullSync() {
+    return new FullSync(versionVector, table.view(), contexts.ranges(), contexts.byKey());
   }
 
   /**
@@ -328,20 +333,20 @@ public final class PartitionState {
    * if the page before it is missing: then nothing is done.
    */
   public boolean merge(Page page) {
-    if (!contexts.precede(page, clock)) {
+    if (!contexts.precede(page, versionVector)) {
       return false;
     }
-    page.itemsWith(table).forEach(item -> merge(item, page.clock(), clock));
+    page.itemsWith(table).forEach(item -> merge(item, page.versionVector(), versionVector));
     for (Range range : page.open()) {
-      contexts.add(page.last().map(range::upTo).orElse(range), clock);
+      contexts.add(page.last().map(range::upTo).orElse(range), versionVector);
     }
     if (page.last().isPresent()) {
-      contexts.add(new Range(page.last().get(), page.clock()), clock);
+      contexts.add(new Range(page.last().get(), page.versionVector()), versionVector);
     } else {
-      clock = clock.and(page.clock());
+      versionVector = versionVector.union(page.versionVector());
     }
     contexts.close(page);
-    contexts.close(clock);
+    contexts.close(versionVector);
     return true;
   }
 }

@@ -66,8 +66,8 @@ public final class ProposedWrites {
     Dot dot = new Dot(writer, used + items.size() + 1);
     List<Version> after = new ArrayList<>();
     for (Version version : before) {
-      if (version.isShare()) {
-        after.add(version.isSpent() ? version : version.spentBy(dot));
+      if (version.isCounter()) {
+        after.add(version.isCancelled() ? version : version.cancelledBy(dot));
       }
     }
     written.apply(dot).ifPresent(after::add);
@@ -78,7 +78,7 @@ public final class ProposedWrites {
   public Put take() {
     DotSet seen = items.isEmpty() ? DotSet.NONE : items.getFirst().state().open();
     for (Put.Item item : items) {
-      seen = seen.in(item.state().open());
+      seen = seen.intersect(item.state().open());
     }
     List<Put.Item> proposed = new ArrayList<>();
     for (Put.Item item : items) {
@@ -87,7 +87,7 @@ public final class ProposedWrites {
       proposed.add(new Put.Item(item.key(), state, item.brings()));
     }
     items.clear();
-    return new Put(new Put(seen, proposed).brings().and(seen), proposed);
+    return new Put(new Put(seen, proposed).brings().union(seen), proposed);
   }
 
   /** The last proposal was accepted, or may have been. */

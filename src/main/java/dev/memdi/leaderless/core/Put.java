@@ -11,9 +11,9 @@ import java.util.List;
 /**
  * Whole states of some keys, from one replica of a partition to another.
  *
- * @param clock all writes that the sender has taken in. The states are as of then.
+ * @param versionVector all writes that the sender has taken in. The states are as of then.
  */
-public record Put(DotSet clock, List<Item> items) {
+public record Put(DotSet versionVector, List<Item> items) {
   /**
    * The state of a key.
    *
@@ -39,31 +39,31 @@ public record Put(DotSet clock, List<Item> items) {
    * and a message does not speak of those that come later. So whoever takes in one after the other
    * has a clock without gaps, and no open context.
    */
-  static List<Put> divided(DotSet clock, List<Item> items, long most) {
+  static List<Put> divided(DotSet versionVector, List<Item> items, long most) {
     List<Item> inOrder = new ArrayList<>(items);
     inOrder.sort(Comparator.comparing(item -> item.brings().first()));
-    List<Put> puts = cut(clock, inOrder, most);
+    List<Put> puts = cut(versionVector, inOrder, most);
     DotSet later = DotSet.NONE;
     for (int i = puts.size() - 1; i > 0; i--) {
-      later = later.and(puts.get(i).brings());
-      puts.set(i - 1, new Put(clock.without(later), puts.get(i - 1).items()));
+      later = later.union(puts.get(i).brings());
+      puts.set(i - 1, new Put(versionVector.without(later), puts.get(i - 1).items()));
     }
     return puts;
   }
 
-  private static List<Put> cut(DotSet clock, List<Item> items, long most) {
+  private static List<Put> cut(DotSet versionVector, List<Item> items, long most) {
     List<Put> puts = new ArrayList<>();
     int from = 0;
     long bytes = 0;
     for (int at = 0; at < items.size(); at++) {
       if (bytes >= most) {
-        puts.add(new Put(clock, items.subList(from, at)));
+        puts.add(new Put(versionVector, items.subList(from, at)));
         from = at;
         bytes = 0;
       }
       bytes += items.get(at).bytes();
     }
-    puts.add(new Put(clock, items.subList(from, items.size())));
+    puts.add(new Put(versionVector, items.subList(from, items.size())));
     return puts;
   }
 
@@ -81,22 +81,22 @@ public record Put(DotSet clock, List<Item> items) {
 
   /** Those of these states that a replica does not have. The others would change nothing. */
   public Put newsFor(PartitionState state) {
-    if (isDeletion() || !state.clock().hasAll(clock)) {
+    if (isDeletion() || !state.versionVector().containsAll(versionVector)) {
       return this;
     }
     List<Item> news = new ArrayList<>(items);
     news.removeIf(item ->
         item.state().open().isEmpty()
-            && state.clock().hasAll(item.brings())
+            && state.versionVector().containsAll(item.brings())
             && state.get(item.key()).hasSameVersions(item.state()));
-    return news.size() == items.size() ? this : new Put(clock, news);
+    return news.size() == items.size() ? this : new Put(versionVector, news);
   }
 
   /** All writes that the receiver may add to its clock. */
   public DotSet brings() {
     DotSet dots = DotSet.NONE;
     for (Item item : items) {
-      dots = dots.and(item.brings());
+      dots = dots.union(item.brings());
     }
     return dots;
   }

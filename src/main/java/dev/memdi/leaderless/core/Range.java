@@ -16,7 +16,7 @@ public record Range(Key last, DotSet seen) {
 
   /** Whether this one says nothing that {@code other} does not. */
   boolean isIn(Range other) {
-    return other.holds(last) && other.seen.hasAll(seen);
+    return other.holds(last) && other.seen.containsAll(seen);
   }
 
   Range upTo(Key end) {
@@ -34,7 +34,7 @@ public record Range(Key last, DotSet seen) {
     Key last = TableKeys.isCollection(key) ? TableKeys.endOf(key) : key;
     DotSet seen = DotSet.NONE;
     for (Range range : ranges) {
-      seen = range.holds(last) ? seen.and(range.seen) : seen;
+      seen = range.holds(last) ? seen.union(range.seen) : seen;
     }
     return seen;
   }

@@ -184,7 +184,7 @@ final class RecentWrites {
         if (key == null) {
           forgotten.add(new Dot(writer, count));
         } else {
-          keys.merge(key, DotSet.ofRun(writer, count, count), DotSet::and);
+          keys.merge(key, DotSet.ofRun(writer, count, count), DotSet::union);
         }
       }
     });

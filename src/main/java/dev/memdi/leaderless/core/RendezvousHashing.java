@@ -21,12 +21,12 @@ public final class RendezvousHashing {
    * that the last partitions may need.
    */
   public static List<List<String>> of(
-      String keyspace, int partitions, int copies, Collection<String> nodes) {
+      String keyspace, int partitions, int replicaCount, Collection<String> nodes) {
     List<String> all = List.copyOf(new TreeSet<>(nodes));
-    int each = Math.min(copies, all.size());
+    int each = Math.min(replicaCount, all.size());
     int share = all.isEmpty() ? 0 : Math.ceilDiv(partitions * each, all.size());
     Map<String, Integer> held = new HashMap<>();
-    List<List<String>> seats = new ArrayList<>();
+    List<List<String>> assignment = new ArrayList<>();
     for (int partition = 0; partition < partitions; partition++) {
       long seed = mix(31L * keyspace.hashCode() + partition);
       List<String> chosen =
@@ -39,9 +39,9 @@ public final class RendezvousHashing {
               .limit(each)
               .toList();
       chosen.forEach(node -> held.merge(node, 1, Integer::sum));
-      seats.add(chosen);
+      assignment.add(chosen);
     }
-    return seats;
+    return assignment;
   }
 
   /** Spreads a number over all bits. */

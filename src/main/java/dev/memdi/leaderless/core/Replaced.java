@@ -10,12 +10,12 @@ import java.util.List;
  * What a write replaces.
  *
  * @param writes all that its client, or its replica, has seen of the key
- * @param shares those of a counter that its client has seen. They may not have reached this replica
- *     yet, and only they tell how much there was to take away.
+ * @param entries those of a counter that its client has seen. They may not have reached this
+ *     replica yet, and only they tell how much there was to take away.
  */
-public record Replaced(DotSet writes, List<Version> shares) {
+public record Replaced(DotSet writes, List<Version> entries) {
   public Replaced {
-    shares = List.copyOf(shares);
+    entries = List.copyOf(entries);
   }
 
   public static Replaced of(DotSet writes) {
@@ -23,7 +23,7 @@ public record Replaced(DotSet writes, List<Version> shares) {
   }
 
   public Replaced and(DotSet more) {
-    return new Replaced(writes.and(more), shares);
+    return new Replaced(writes.union(more), entries);
   }
 
   /**
@@ -34,13 +34,13 @@ public record Replaced(DotSet writes, List<Version> shares) {
   List<Version> rest(List<Version> mine, DotSet seen, Dot by, LeaderlessRules rules) {
     DotSet gone = rules.replaced(writes);
     List<Version> all =
-        shares.isEmpty() ? mine : Merge.versions(mine, seen, shares, DotSet.NONE, rules);
+        entries.isEmpty() ? mine : Merge.versions(mine, seen, entries, DotSet.NONE, rules);
     List<Version> rest = new ArrayList<>();
     for (Version version : all) {
-      if (!gone.has(version.dot())) {
+      if (!gone.contains(version.dot())) {
         rest.add(version);
-      } else if (version.isShare()) {
-        rest.add(version.isSpent() ? version : version.spentBy(by));
+      } else if (version.isCounter()) {
+        rest.add(version.isCancelled() ? version : version.cancelledBy(by));
       }
     }
     return rest;

@@ -24,12 +24,12 @@ public record RetiredEntries(long name, DotSet writes) {
   }
 
   /** The clock with the name instead of these writes, or as it is if it does not have them all. */
-  public DotSet leaveOutOf(DotSet clock) {
-    return clock.hasAll(writes) ? clock.without(writes).and(asOne()) : clock;
+  public DotSet compress(DotSet vector) {
+    return vector.containsAll(writes) ? vector.without(writes).union(asOne()) : vector;
   }
 
   /** The clock as it was. */
-  public DotSet putBackInto(DotSet clock) {
-    return clock.hasAll(asOne()) ? clock.without(asOne()).and(writes) : clock;
+  public DotSet expand(DotSet vector) {
+    return vector.containsAll(asOne()) ? vector.without(asOne()).union(writes) : vector;
   }
 }

@@ -24,10 +24,10 @@ public final class RetiredWriters {
   private final LeaderlessRules rules;
   private final Map<Long, RetiredEntries> kept =
       new LinkedHashMap<>(); // by name, the latest one last
-  private final Map<String, Long> told = new TreeMap<>(); // by each node in its last message
+  private final Map<String, Long> reported = new TreeMap<>(); // by each node in its last message
   private final Map<String, Long> reached = new TreeMap<>(); // the latest one that each node had
-  private NodeLives lives = NodeLives.UNKNOWN;
-  private DotSet clock = DotSet.NONE;
+  private Incarnations incarnations = Incarnations.UNKNOWN;
+  private DotSet vector = DotSet.NONE;
   private RetiredEntries latest = RetiredEntries.of(DotSet.NONE);
 
   public RetiredWriters(LeaderlessRules rules) {
@@ -35,26 +35,26 @@ public final class RetiredWriters {
   }
 
   /** These processes are in the cluster now. */
-  public void changed(NodeLives now) {
-    if (!now.equals(lives)) {
-      DotSet taken = clock;
-      lives = now;
-      clock = DotSet.NONE;
+  public void changed(Incarnations now) {
+    if (!now.equals(incarnations)) {
+      DotSet taken = vector;
+      incarnations = now;
+      vector = DotSet.NONE;
       latest = RetiredEntries.of(DotSet.NONE); // a process that seemed to have ended may live
-      look(taken);
+      update(taken);
     }
   }
 
   /** This replica has taken in these writes. */
-  public void look(DotSet now) {
-    if (now.equals(clock)) {
+  public void update(DotSet now) {
+    if (now.equals(vector)) {
       return;
     }
-    clock = now;
-    DotSet more = now.without(latest.writes()).of(lives::hasEnded);
+    vector = now;
+    DotSet more = now.without(latest.writes()).of(incarnations::hasEnded);
     if (!more.isEmpty()) {
-      latest = RetiredEntries.of(latest.writes().and(more));
-      if (latest.writes().writers() >= rules.leavesOutFrom(ENOUGH_WRITERS)) {
+      latest = RetiredEntries.of(latest.writes().union(more));
+      if (latest.writes().writers() >= rules.compressesFrom(ENOUGH_WRITERS)) {
         keep();
       }
     }
@@ -74,26 +74,26 @@ public final class RetiredWriters {
   }
 
   /** A node has told the name of its past, or that it has none. */
-  public void told(String node, Optional<Long> name) {
-    name.ifPresentOrElse(known -> told.put(node, known), () -> told.remove(node));
+  public void reported(String node, Optional<Long> name) {
+    name.ifPresentOrElse(known -> reported.put(node, known), () -> reported.remove(node));
   }
 
   /** What to leave out of messages to a node. */
   public Optional<RetiredEntries> knownTo(String node) {
-    return Optional.ofNullable(told.get(node)).map(kept::get);
+    return Optional.ofNullable(reported.get(node)).map(kept::get);
   }
 
   /**
    * What to leave out of contexts. Clients may bring them to any node, also to one that is behind.
    */
   public Optional<RetiredEntries> knownToAll() {
-    told.forEach((node, name) -> {
+    reported.forEach((node, name) -> {
       if (kept.containsKey(name)) {
         reached.put(node, name);
       }
     });
     return kept.values().stream()
-        .filter(past -> reached.containsValue(past.name()))
+        .filter(retired -> reached.containsValue(retired.name()))
         .findFirst()
         .or(this::latest);
   }
@@ -107,7 +107,7 @@ public final class RetiredWriters {
     if (known == null) {
       known = RetiredEntries.of(latest.writes().of(writer -> !rest.hasWriter(writer)));
     }
-    return rules.isSamePast(known.name() == name)
+    return rules.areSameRetired(known.name() == name)
         ? Optional.of(new RetiredEntries(name, known.writes()))
         : Optional.empty();
   }

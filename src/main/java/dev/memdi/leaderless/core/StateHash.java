@@ -1,8 +1,8 @@
 package dev.memdi.leaderless.core;
 
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.version.CounterEntry;
 import dev.memdi.leaderless.core.version.Header;
-import dev.memdi.leaderless.core.version.Share;
 import dev.memdi.leaderless.core.version.Version;
 import java.util.List;
 
@@ -30,17 +30,17 @@ public final class StateHash {
     long hash = RendezvousHashing.mix(version.dot().writer()) ^ version.dot().count();
     hash = RendezvousHashing.mix(hash) ^ version.stamp();
     hash = RendezvousHashing.mix(hash) ^ version.deadline();
-    hash = RendezvousHashing.mix(hash) ^ version.share().map(StateHash::of).orElse(0L);
+    hash = RendezvousHashing.mix(hash) ^ version.counter().map(StateHash::of).orElse(0L);
     return RendezvousHashing.mix(hash) ^ version.header().map(Header::timedAt).orElse(0L);
   }
 
   /** What was taken from a share. The rest depends on its last increment alone. */
-  private static long of(Share share) {
-    return share
-        .takenBy()
+  private static long of(CounterEntry counter) {
+    return counter
+        .cancelledBy()
         .map(by ->
             RendezvousHashing.mix(RendezvousHashing.mix(by.writer()) ^ by.count())
-                ^ share.takenAt())
+                ^ counter.cancelledAt())
         .orElse(0L);
   }
 }

@@ -9,16 +9,16 @@ public sealed interface StoredChange {
   record Keys(Put put) implements StoredChange {}
 
   /** All keys of a range were compared with those of another replica. */
-  record Compared(Page page) implements StoredChange {}
+  record Synced(Page page) implements StoredChange {}
 
   /**
    * Whether the log has all that other replicas count on, from here on.
    *
    * @param complete see {@code OtherReplicas.isComplete}
    * @param epoch that of the seats that the replica knew; 0 if every node has a replica
-   * @param copies how many replicas it counted; 0 if these were no more than expected
+   * @param replicaCount how many replicas it counted; 0 if these were no more than expected
    */
-  record Complete(boolean complete, long epoch, int copies) implements StoredChange {
+  record Complete(boolean complete, long epoch, int replicaCount) implements StoredChange {
     public static final Complete NOT = new Complete(false, 0);
 
     /** That of a replica that was there when nobody had any keys. */
@@ -30,7 +30,7 @@ public sealed interface StoredChange {
 
     /** The same for a log that may lack something. */
     public Complete not() {
-      return new Complete(false, 0, copies);
+      return new Complete(false, 0, replicaCount);
     }
   }
 
@@ -38,7 +38,7 @@ public sealed interface StoredChange {
   default long bytes() {
     return switch (this) {
       case Keys(Put put) -> 64 + put.bytes();
-      case Compared(Page page) -> 64 + page.bytes();
+      case Synced(Page page) -> 64 + page.bytes();
       case Begun begun -> 0;
       case Complete complete -> 0;
     };

@@ -25,24 +25,25 @@ final class TakenShares {
   /** These are the versions of a key now. */
   void note(Key key, List<Version> versions) {
     for (Version version : versions) {
-      if (version.isSpent()) {
-        writes.add(takenBy(version), key);
+      if (version.isCancelled()) {
+        writes.add(cancelledBy(version), key);
       }
     }
   }
 
-  private static Dot takenBy(Version spent) {
-    return spent.share().orElseThrow().takenBy().orElseThrow();
+  private static Dot cancelledBy(Version cancelled) {
+    return cancelled.counter().orElseThrow().cancelledBy().orElseThrow();
   }
 
   /** See {@link PartitionState#heldByAll}. */
-  void forget(DotSet heldByAll, DotSet known, DotSet clock) {
+  void forget(DotSet heldByAll, DotSet known, DotSet vector) {
     for (Key key : writes.take(heldByAll)) {
       List<Version> versions = new ArrayList<>(table.get(key));
       versions.removeIf(version ->
-          version.isSpent()
-              && rules.mayForgetTaken(
-                  heldByAll.has(takenBy(version)), clock.hasAll(known.of(version.dot().writer()))));
+          version.isCancelled()
+              && rules.mayForgetCancelled(
+                  heldByAll.contains(cancelledBy(version)),
+                  vector.containsAll(known.of(version.dot().writer()))));
       table.put(key, versions);
       note(key, versions);
     }

@@ -22,17 +22,17 @@ public final class UnsavedChanges {
 
   /** These keys have new writes. */
   public void add(Map<Key, DotSet> writes) {
-    writes.forEach((key, dots) -> keys.merge(key, dots, DotSet::and));
+    writes.forEach((key, dots) -> keys.merge(key, dots, DotSet::union));
   }
 
   /** To be called before states are merged. Those that say nothing new are left out. */
   public void addNext(Put put) {
     for (Put.Item item : put.items()) {
       boolean isKnown =
-          state.clock().hasAll(item.brings())
+          state.versionVector().containsAll(item.brings())
               && state.get(item.key()).hasSameVersions(item.state());
       if (!isKnown) {
-        keys.merge(item.key(), item.brings(), DotSet::and);
+        keys.merge(item.key(), item.brings(), DotSet::union);
       }
     }
   }
@@ -40,7 +40,7 @@ public final class UnsavedChanges {
   /** To be called before a page is merged, which relies on all that came before. */
   public void addNext(Page page) {
     closeKeys();
-    changes.add(new StoredChange.Compared(page));
+    changes.add(new StoredChange.Synced(page));
   }
 
   private void closeKeys() {

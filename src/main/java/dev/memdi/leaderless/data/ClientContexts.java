@@ -2,10 +2,10 @@ package dev.memdi.leaderless.data;
 
 import dev.memdi.api.Context;
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.CompressedContext;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Replaced;
 import dev.memdi.leaderless.core.RetiredWriters;
-import dev.memdi.leaderless.core.ShortContext;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.wire.ContextCodec;
 import java.util.Optional;
@@ -17,19 +17,19 @@ import java.util.Optional;
 final class ClientContexts {
   private final ContextCodec codec;
   private final PartitionState state;
-  private final RetiredWriters past;
+  private final RetiredWriters retired;
 
-  ClientContexts(String keyspace, PartitionState state, RetiredWriters past) {
+  ClientContexts(String keyspace, PartitionState state, RetiredWriters retired) {
     this.codec = new ContextCodec(keyspace);
     this.state = state;
-    this.past = past;
+    this.retired = retired;
   }
 
   /** What this replica has seen of a key. */
   Context of(Key key) {
-    past.look(state.clock());
+    retired.update(state.versionVector());
     return codec.write(
-        key, ShortContext.of(state.context(key), state.get(TableKeys.of(key)), past));
+        key, CompressedContext.of(state.context(key), state.get(TableKeys.of(key)), retired));
   }
 
   /** Empty if it is not a context of this key, or only a part of one. */
@@ -37,8 +37,8 @@ final class ClientContexts {
     return codec
         .read(key, context)
         .map(seen -> {
-          past.look(state.clock());
-          return seen.whole(state.seen(TableKeys.of(key)), past);
+          retired.update(state.versionVector());
+          return seen.expand(state.seen(TableKeys.of(key)), retired);
         });
   }
 }

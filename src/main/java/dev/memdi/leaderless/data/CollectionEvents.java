@@ -60,10 +60,10 @@ final class CollectionEvents {
   }
 
   /** To be called before an element gets these versions. */
-  void changes(Key place, List<Version> versions) {
-    Key key = TableKeys.owner(place);
-    boolean isMember = place.bytes().startsWith(TableKeys.elements(key, CollectionType.SET.code()));
-    Optional<Version> had = element(table.get(place));
+  void changes(Key row, List<Version> versions) {
+    Key key = TableKeys.owner(row);
+    boolean isMember = row.bytes().startsWith(TableKeys.elements(key, CollectionType.SET.code()));
+    Optional<Version> had = element(table.get(row));
     Optional<Version> has = element(versions);
     if (isMember ? had.isPresent() == has.isPresent() : had.equals(has)) {
       return;
@@ -71,7 +71,7 @@ final class CollectionEvents {
     boolean isIncrement =
         has.isPresent()
             && versions.stream()
-                .anyMatch(each -> each.isShare() && each.dot().equals(has.get().dot()));
+                .anyMatch(each -> each.isCounter() && each.dot().equals(has.get().dot()));
     Cause ofField = has.isEmpty() ? Cause.HDEL : isIncrement ? Cause.HINCRBY : Cause.HSET;
     changes(key).add(isMember ? (has.isEmpty() ? Cause.SREM : Cause.SADD) : ofField);
   }

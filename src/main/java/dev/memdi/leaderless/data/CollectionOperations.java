@@ -75,25 +75,25 @@ final class CollectionOperations {
     long added = 0;
     if (!elements.isEmpty()) {
       for (Element element : elements) {
-        Key place = TableKeys.element(alter.key(), alter.type(), element.name());
-        added += value(place).isEmpty() ? 1 : 0;
-        writes.set(place, Replaced.of(state.seen(place)), Version.NO_DEADLINE, element.value());
+        Key row = TableKeys.element(alter.key(), alter.type(), element.name());
+        added += value(row).isEmpty() ? 1 : 0;
+        writes.set(row, Replaced.of(state.seen(row)), Version.NO_DEADLINE, element.value());
       }
       writes.change(TableKeys.of(alter.key()), alter.type(), timing);
     }
     return new Result.Counted(added);
   }
 
-  private Optional<Version> value(Key place) {
-    return VisibleVersions.of(table.get(place), 0, false).stream().findFirst();
+  private Optional<Version> value(Key row) {
+    return VisibleVersions.of(table.get(row), 0, false).stream().findFirst();
   }
 
   private Result remove(Step.Alter alter, List<Bytes> names) {
     long removed = 0;
     for (Bytes name : names) {
-      Key place = TableKeys.element(alter.key(), alter.type(), name);
-      if (value(place).isPresent()) {
-        writes.delete(place, Replaced.of(state.seen(place)));
+      Key row = TableKeys.element(alter.key(), alter.type(), name);
+      if (value(row).isPresent()) {
+        writes.delete(row, Replaced.of(state.seen(row)));
         removed++;
       }
     }
@@ -109,8 +109,8 @@ final class CollectionOperations {
 
   /** Adds to what this node has, like an increment of a key. */
   private Result increase(Step.Alter alter, Timing timing, Bytes name, long delta) {
-    Key place = TableKeys.element(alter.key(), alter.type(), name);
-    Optional<Version> before = value(place);
+    Key row = TableKeys.element(alter.key(), alter.type(), name);
+    Optional<Version> before = value(row);
     Optional<Long> number = before.isEmpty() ? Optional.of(0L) : before.get().number();
     if (number.isEmpty()) {
       return new Result.Failed(new Refusal.NotAnInteger(alter.key()));
@@ -119,7 +119,7 @@ final class CollectionOperations {
     if (((number.get() ^ sum) & (delta ^ sum)) < 0) {
       return new Result.Failed(new Refusal.Overflow(alter.key()));
     }
-    writes.add(place, delta);
+    writes.add(row, delta);
     long stamp = writes.change(TableKeys.of(alter.key()), alter.type(), timing);
     return new Result.Updated(Bytes.utf8(Long.toString(sum)), new Revision(stamp));
   }
@@ -134,32 +134,32 @@ final class CollectionOperations {
     Set<Key> others = new LinkedHashSet<>();
     scan(
         key,
-        (place, versions) -> {
-          if (versions.stream().allMatch(version -> !version.isShare() && which.test(version))) {
+        (row, versions) -> {
+          if (versions.stream().allMatch(version -> !version.isCounter() && which.test(version))) {
             whole[0]++;
           } else {
-            others.add(place);
+            others.add(row);
           }
         });
     boolean atOnce = state.deletesAtOnce(whole[0]);
-    deleteEach(key, place -> !atOnce || others.contains(place), which);
+    deleteEach(key, row -> !atOnce || others.contains(row), which);
     if (atOnce && !writes.deleteElements(key, others)) {
       deleteEach(key, _ -> true, which);
     }
   }
 
-  private void deleteEach(Key key, Predicate<Key> places, Predicate<Version> which) {
+  private void deleteEach(Key key, Predicate<Key> rows, Predicate<Version> which) {
     Map<Key, List<Version>> elements = new LinkedHashMap<>();
     scan(
         key,
-        (place, versions) -> {
-          if (places.test(place)) {
-            elements.put(place, versions);
+        (row, versions) -> {
+          if (rows.test(row)) {
+            elements.put(row, versions);
           }
         });
-    elements.forEach((place, versions) ->
+    elements.forEach((row, versions) ->
         writes.deleteVersions(
-            place, versions, version -> !version.isSpent() && which.test(version)));
+            row, versions, version -> !version.isCancelled() && which.test(version)));
   }
 
   private void scan(Key key, BiConsumer<Key, List<Version>> visitor) {
@@ -169,10 +169,10 @@ final class CollectionOperations {
         .scan(
             start,
             true,
-            (place, versions) -> {
-              boolean isElement = place.bytes().startsWith(start);
+            (row, versions) -> {
+              boolean isElement = row.bytes().startsWith(start);
               if (isElement) {
-                visitor.accept(place, versions);
+                visitor.accept(row, versions);
               }
               return isElement;
             });

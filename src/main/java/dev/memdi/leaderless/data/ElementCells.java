@@ -43,10 +43,12 @@ public final class ElementCells implements OrderedCells {
   /** Reads a collection as it is now. */
   public static ElementReader reader(KeyTable table, Key key, CollectionType type) {
     ElementCells cells = new ElementCells(table.contents(), key, type);
-    return new ElementReader(table.hasSpentElements() ? cells.copy() : cells, NUMBER);
+    return new ElementReader(table.hasCancelledElements() ? cells.copy() : cells, NUMBER);
   }
 
-  /** Reads a collection of which no element is just a {@linkplain Version#isSpent spent} share. */
+  /**
+   * Reads a collection of which no element is just a {@linkplain Version#isCancelled spent} share.
+   */
   static ElementReader reader(KeyTable.View table, Key key, CollectionType type) {
     return new ElementReader(new ElementCells(table, key, type).copy(), NUMBER);
   }
@@ -65,8 +67,8 @@ public final class ElementCells implements OrderedCells {
     table.scan(
         start,
         true,
-        (place, versions) -> {
-          boolean isElement = place.bytes().startsWith(start);
+        (row, versions) -> {
+          boolean isElement = row.bytes().startsWith(start);
           if (isElement) {
             found.addAll(VisibleVersions.of(versions, 0, false));
           }
@@ -79,20 +81,20 @@ public final class ElementCells implements OrderedCells {
   }
 
   /** The places of the elements of some type, up to {@code limit}. */
-  public static List<Key> places(KeyTable.View table, Key key, CollectionType type, int limit) {
-    List<Key> places = new ArrayList<>();
+  public static List<Key> rows(KeyTable.View table, Key key, CollectionType type, int limit) {
+    List<Key> rows = new ArrayList<>();
     Bytes start = TableKeys.elements(key, type.code());
     table.scan(
         start,
         true,
-        (place, versions) -> {
-          boolean isElement = place.bytes().startsWith(start);
-          if (isElement && !versions.stream().allMatch(Version::isSpent)) {
-            places.add(place);
+        (row, versions) -> {
+          boolean isElement = row.bytes().startsWith(start);
+          if (isElement && !versions.stream().allMatch(Version::isCancelled)) {
+            rows.add(row);
           }
-          return isElement && places.size() < limit;
+          return isElement && rows.size() < limit;
         });
-    return places;
+    return rows;
   }
 
   /** Those that are there, so that ranks count no others. */
@@ -108,17 +110,17 @@ public final class ElementCells implements OrderedCells {
     return copy;
   }
 
-  private Bytes place(byte[] key) {
+  private Bytes row(byte[] key) {
     return key[NAME_AT - 1] == Elements.MAIN
         ? start.concat(Bytes.wrap(Arrays.copyOfRange(key, NAME_AT, key.length)))
         : end;
   }
 
-  private Optional<StoredValue> element(Key place, List<Version> versions) {
+  private Optional<StoredValue> element(Key row, List<Version> versions) {
     return VisibleVersions.of(versions, 0, false).stream()
         .findFirst()
         .map(shown -> {
-          byte[] bytes = place.bytes().array();
+          byte[] bytes = row.bytes().array();
           Bytes name = Bytes.wrap(Arrays.copyOfRange(bytes, start.length(), bytes.length));
           return StoredValue.of(
               Bytes.wrap(Elements.key(NUMBER, Elements.MAIN, name)),
@@ -130,13 +132,13 @@ public final class ElementCells implements OrderedCells {
 
   @Override
   public @Nullable StoredValue get(byte[] key) {
-    Key place = new Key(place(key));
-    return element(place, table.get(place)).orElse(null);
+    Key row = new Key(row(key));
+    return element(row, table.get(row)).orElse(null);
   }
 
   @Override
   public long rank(byte[] key) {
-    return table.rank(place(key));
+    return table.rank(row(key));
   }
 
   @Override
@@ -146,7 +148,7 @@ public final class ElementCells implements OrderedCells {
 
   @Override
   public void scan(byte[] from, boolean inclusive, BPlusTree.Visitor visitor) {
-    table.scan(place(from), inclusive, visitor(visitor));
+    table.scan(row(from), inclusive, visitor(visitor));
   }
 
   @Override
@@ -155,8 +157,7 @@ public final class ElementCells implements OrderedCells {
   }
 
   private KeyTable.Visitor visitor(BPlusTree.Visitor visitor) {
-    return (place, versions) ->
-        place.bytes().startsWith(start)
-            && element(place, versions).map(visitor::visit).orElse(true);
+    return (row, versions) ->
+        row.bytes().startsWith(start) && element(row, versions).map(visitor::visit).orElse(true);
   }
 }

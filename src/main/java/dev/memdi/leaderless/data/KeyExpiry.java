@@ -77,7 +77,7 @@ public final class KeyExpiry {
   private boolean isLeftToAnotherNode(Key key, long now) {
     List<Version> versions = table.get(key);
     return Stream.concat(
-            VisibleCollection.expired(versions, now).stream(), shares(versions, now).stream())
+            VisibleCollection.expired(versions, now).stream(), entries(versions, now).stream())
         .filter(version -> version.deadline() <= now)
         .max(Version.BY_STAMP)
         .filter(last -> last.dot().writer() != state.writer())
@@ -86,10 +86,10 @@ public final class KeyExpiry {
   }
 
   /** The shares of a counter that has expired. */
-  private static List<Version> shares(List<Version> versions, long now) {
+  private static List<Version> entries(List<Version> versions, long now) {
     return versions.stream()
-        .filter(version -> version.isShare() && !version.isSpent())
-        .filter(share -> VisibleVersions.isExpired(share, versions, now))
+        .filter(version -> version.isCounter() && !version.isCancelled())
+        .filter(counter -> VisibleVersions.isExpired(counter, versions, now))
         .toList();
   }
 
@@ -103,9 +103,9 @@ public final class KeyExpiry {
     if (VisibleVersions.deadline(before) > now && !hasTombstone(before)) {
       return;
     }
-    state.expire(key, now, dot -> !showsSiblings && !stableNow.get().has(dot));
+    state.expire(key, now, dot -> !showsSiblings && !stableNow.get().contains(dot));
     DotSet hidden = hidden(before, table.get(key), now);
-    if (!hidden.isEmpty() || !shares(before, now).isEmpty()) {
+    if (!hidden.isEmpty() || !entries(before, now).isEmpty()) {
       writes.delete(key, Replaced.of(hidden));
     }
     deleteHiddenCollection(key, VisibleVersions.expiredValues(before, now), now);
@@ -151,7 +151,9 @@ public final class KeyExpiry {
   }
 
   private static boolean isHidden(Version version, List<Version> headers) {
-    return !version.isHeader() && !version.isSpent() && !VisibleVersions.isAfter(version, headers);
+    return !version.isHeader()
+        && !version.isCancelled()
+        && !VisibleVersions.isAfter(version, headers);
   }
 
   /** Those that are left, and belong to what has expired. */
@@ -161,15 +163,15 @@ public final class KeyExpiry {
     DotSet hidden = DotSet.NONE;
     for (Version version : left) {
       boolean isHidden =
-          version.isShare()
-              ? !version.isSpent() && VisibleVersions.isExpired(version, versions, now)
+          version.isCounter()
+              ? !version.isCancelled() && VisibleVersions.isExpired(version, versions, now)
               : !showsSiblings
                   && !version.isHeader()
                   && expired
                       .filter(last -> Version.BY_STAMP.compare(version, last) < 0)
                       .isPresent();
       if (isHidden) {
-        hidden = hidden.and(version.dot());
+        hidden = hidden.union(version.dot());
       }
     }
     return hidden;

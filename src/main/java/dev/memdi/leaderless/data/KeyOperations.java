@@ -13,7 +13,6 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Replaced;
@@ -22,7 +21,7 @@ import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
-import dev.memdi.leaderless.log.PartitionDisk;
+import dev.memdi.leaderless.log.LocalReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,10 +76,10 @@ public final class KeyOperations {
 
   /** Those of a partition. A page of a scan ends at {@code pageBytes}. */
   public static KeyOperations of(
-      PartitionParts parts, PartitionDisk disk, RetiredWriters past, long pageBytes) {
+      PartitionParts parts, LocalReplica disk, RetiredWriters retired, long pageBytes) {
     PartitionState state = disk.state();
     Siblings siblings = parts.plan().siblings();
-    ClientContexts contexts = new ClientContexts(parts.plan().keyspace(), state, past);
+    ClientContexts contexts = new ClientContexts(parts.plan().keyspace(), state, retired);
     return new KeyOperations(
         state,
         parts.table(),
@@ -113,8 +112,8 @@ public final class KeyOperations {
   }
 
   /** All keys as of now, in pages of that size. */
-  public PartitionCopy copy(long pageBytes) {
-    return new PartitionCopy(table.view(), clock.epochMillis(), pageBytes, siblings.shown());
+  public PartitionSnapshot snapshot(long pageBytes) {
+    return new PartitionSnapshot(table.view(), clock.epochMillis(), pageBytes, siblings.shown());
   }
 
   /** The writes since the last call, by key. */
@@ -234,21 +233,21 @@ public final class KeyOperations {
 
   /** What a write replaces. Of a counter, it takes away all that its node has. */
   private Replaced replaced(Key key, Condition condition) {
-    Key place = TableKeys.of(key);
-    boolean isCounter = table.get(place).stream().anyMatch(Version::isShare);
-    DotSet all = state.seen(place);
+    Key row = TableKeys.of(key);
+    boolean isCounter = table.get(row).stream().anyMatch(Version::isCounter);
+    DotSet all = state.seen(row);
     if (condition instanceof Condition.Seen(Context context)) {
       Replaced seen = contexts.read(key, context).orElseThrow();
-      return isCounter || !seen.shares().isEmpty() || !siblings.shown() ? seen.and(all) : seen;
+      return isCounter || !seen.entries().isEmpty() || !siblings.shown() ? seen.and(all) : seen;
     }
     return Replaced.of(siblings.blind() == Siblings.Blind.BESIDE && !isCounter ? DotSet.NONE : all);
   }
 
   private Result set(Operation.Set set, Replaced replaced) {
-    Key place = TableKeys.of(set.key());
+    Key row = TableKeys.of(set.key());
     if (siblings.shown()) {
-      List<Version> beside = new ArrayList<>(table.get(place));
-      beside.removeIf(version -> version.isShare() || replaced.writes().has(version.dot()));
+      List<Version> beside = new ArrayList<>(table.get(row));
+      beside.removeIf(version -> version.isCounter() || replaced.writes().contains(version.dot()));
       long bytes = beside.stream().mapToLong(version -> version.value().length()).sum();
       if (beside.size() >= Siblings.MOST || bytes + set.value().length() > MOST_BYTES) {
         return new Result.Failed(Refusal.Invalid.siblings(set.key(), beside.size()));
@@ -262,7 +261,7 @@ public final class KeyOperations {
           case Expiry.After(Duration ttl) -> writes.deadline(ttl);
         };
     deleteElements(set.key(), replaced.writes());
-    long stamp = writes.set(place, replaced, deadline, set.value());
+    long stamp = writes.set(row, replaced, deadline, set.value());
     return new Result.Written(new Revision(stamp), before.isEmpty());
   }
 
@@ -287,12 +286,12 @@ public final class KeyOperations {
   }
 
   private Result.Deleted delete(Key key) {
-    Key place = TableKeys.of(key);
-    if (table.get(place).stream().allMatch(Version::isSpent) && reader.shown(key).isEmpty()) {
+    Key row = TableKeys.of(key);
+    if (table.get(row).stream().allMatch(Version::isCancelled) && reader.shown(key).isEmpty()) {
       writes.foundDone(); // another deletion may be under way
-      return new Result.Deleted(new Revision(writes.nextStamp(place)), false);
+      return new Result.Deleted(new Revision(writes.nextStamp(row)), false);
     }
-    return delete(key, Replaced.of(state.seen(place)));
+    return delete(key, Replaced.of(state.seen(row)));
   }
 
   /** Deletes what a client has seen, even if it is not here yet. */
@@ -304,12 +303,12 @@ public final class KeyOperations {
 
   /** Deletes the elements that a write of the key replaces. */
   private void deleteElements(Key key, DotSet replaced) {
-    Key place = TableKeys.of(key);
-    List<Version> before = table.get(place);
+    Key row = TableKeys.of(key);
+    List<Version> before = table.get(row);
     if (before.isEmpty()
-        || before.stream().anyMatch(each -> each.isHeader() && replaced.has(each.dot()))) {
-      boolean all = replaced.hasAll(state.seen(place));
-      collections.deleteElements(key, element -> all || replaced.has(element.dot()));
+        || before.stream().anyMatch(each -> each.isHeader() && replaced.contains(each.dot()))) {
+      boolean all = replaced.containsAll(state.seen(row));
+      collections.deleteElements(key, element -> all || replaced.contains(element.dot()));
     }
   }
 }

@@ -162,7 +162,7 @@ public final class KeyReader {
       KeyTable.View table, Key key, List<Version> versions, long now, boolean showsSiblings) {
     List<Version> visible = VisibleVersions.of(versions, now, showsSiblings);
     if (visible.isEmpty()) {
-      return versions.stream().allMatch(Version::isSpent)
+      return versions.stream().allMatch(Version::isCancelled)
           ? ElementCells.any(table, key).stream().toList()
           : visible;
     }
@@ -257,16 +257,16 @@ public final class KeyReader {
   private void visit(Bytes prefix, Optional<Key> after, Visitor visitor) {
     long now = clock.epochMillis();
     Optional<Key> inside = after.filter(key -> key.bytes().compareTo(prefix) >= 0);
-    Bytes places = TableKeys.of(prefix);
+    Bytes rows = TableKeys.of(prefix);
     KeyTable.View contents = table.contents();
     contents.scan(
-        inside.map(TableKeys::of).map(Key::bytes).orElse(places),
+        inside.map(TableKeys::of).map(Key::bytes).orElse(rows),
         inside.isEmpty(),
-        (place, versions) -> {
-          if (!place.bytes().startsWith(places) || TableKeys.isElement(place)) {
+        (row, versions) -> {
+          if (!row.bytes().startsWith(rows) || TableKeys.isElement(row)) {
             return false;
           }
-          Key key = TableKeys.owner(place);
+          Key key = TableKeys.owner(row);
           return visible(contents, key, versions, now, showsSiblings).stream()
               .findFirst()
               .map(shown -> visitor.visit(key, shown))

@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
-import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Replaced;
 import dev.memdi.leaderless.core.version.Dot;
@@ -61,7 +60,7 @@ public final class LocalWrites {
 
   /** The operation has found something done that others may lack. */
   void foundDone() {
-    ofOperation = ofOperation.and(state.clock());
+    ofOperation = ofOperation.union(state.versionVector());
   }
 
   /** All of these return the stamp of the write. */
@@ -88,7 +87,7 @@ public final class LocalWrites {
   void deleteVersions(Key key, List<Version> versions, Predicate<Version> which) {
     DotSet replaced = DotSet.NONE;
     for (Version version : versions) {
-      replaced = which.test(version) ? replaced.and(version.dot()) : replaced;
+      replaced = which.test(version) ? replaced.union(version.dot()) : replaced;
     }
     if (!replaced.isEmpty()) {
       delete(key, Replaced.of(replaced), nextStamp(versions));
@@ -163,22 +162,22 @@ public final class LocalWrites {
     if (value.isPresent()) {
       DotSet replaced = DotSet.NONE;
       for (Version version : versions) {
-        replaced = version.isShare() ? replaced : replaced.and(version.dot());
+        replaced = version.isCounter() ? replaced : replaced.union(version.dot());
       }
       Dot dot =
           state.set(key, Replaced.of(replaced), value.get().stamp(), deadline, value.get().value());
       note(key, dot);
       listener.wrote(dot, key, value.get().stamp(), false, replaced);
     }
-    if (versions.stream().anyMatch(version -> version.isShare() && !version.isSpent())) {
+    if (versions.stream().anyMatch(version -> version.isCounter() && !version.isCancelled())) {
       add(key, stamp, new Timing(deadline, stamp), 0);
     }
     return value.map(Version::stamp).orElse(stamp);
   }
 
   private void note(Key key, Dot dot) {
-    unsent.merge(key, DotSet.of(dot), DotSet::and);
-    ofOperation = ofOperation.and(dot);
+    unsent.merge(key, DotSet.of(dot), DotSet::union);
+    ofOperation = ofOperation.union(dot);
   }
 
   /** Milliseconds and a count, later than all stamps that this replica knows of the key. */

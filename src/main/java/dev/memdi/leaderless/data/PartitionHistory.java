@@ -31,7 +31,7 @@ public final class PartitionHistory {
   private static final long KEPT_NANOS = Duration.ofMinutes(2).toNanos();
 
   private static final int COUNT_BITS = 34;
-  private static final int LIFE_BITS = 25; // a position has 18 digits
+  private static final int INCARNATION_BITS = 25; // a position has 18 digits
 
   private final Clock clock;
   private final LongSupplier capacity;
@@ -45,13 +45,13 @@ public final class PartitionHistory {
   private volatile boolean isElsewhere;
 
   /**
-   * @param life of the node, unlike any other
+   * @param incarnation of the node, unlike any other
    */
-  public PartitionHistory(long life, LongSupplier capacity, Clock clock) {
+  public PartitionHistory(long incarnation, LongSupplier capacity, Clock clock) {
     this.clock = clock;
     this.capacity = capacity;
-    long mixed = life * 0x9E3779B97F4A7C15L; // spreads it over the highest bits
-    this.next = (mixed >>> (Long.SIZE - LIFE_BITS) << COUNT_BITS) + 1;
+    long mixed = incarnation * 0x9E3779B97F4A7C15L; // spreads it over the highest bits
+    this.next = (mixed >>> (Long.SIZE - INCARNATION_BITS) << COUNT_BITS) + 1;
     this.first = next;
   }
 

@@ -23,7 +23,7 @@ public final class PublishedKeys {
   private volatile ReadQuorum quorum = ReadQuorum.NONE;
 
   /** The partition knows this of its replicas. Nobody may read it until it is complete. */
-  public void know(ReadQuorum now) {
+  public void quorumChanged(ReadQuorum now) {
     if (quorum.equals(now)) { // written only if it changes, since readers on all cores share it
       return;
     }
@@ -54,7 +54,7 @@ public final class PublishedKeys {
   }
 
   /** What this replica has at the moment; null if the partition has to be asked. */
-  public @Nullable Replica look() {
+  public @Nullable Replica current() {
     if (!quorum.complete()) {
       return null;
     }

@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
  * replicas have it, and each look would search the table and decode what is there.
  */
 final class VersionCache {
-  private static final int PLACES = 64;
+  private static final int SLOTS = 64;
 
   /** Larger values would take memory that nobody counts. */
   private static final int LARGEST = 1 << 10;
 
   private record Entry(Key key, List<Version> versions) {}
 
-  private final @Nullable Entry[] entries = new Entry[PLACES];
+  private final @Nullable Entry[] entries = new Entry[SLOTS];
 
-  private static int placeOf(Key key) {
+  private static int slotOf(Key key) {
     int hash = key.hashCode();
-    return (hash ^ hash >>> 16) & PLACES - 1;
+    return (hash ^ hash >>> 16) & SLOTS - 1;
   }
 
   /** Null if the table has to be asked. */
   @Nullable List<Version> get(Key key) {
-    Entry entry = entries[placeOf(key)];
+    Entry entry = entries[slotOf(key)];
     return entry != null && entry.key().equals(key) ? entry.versions() : null;
   }
 
@@ -37,7 +37,7 @@ final class VersionCache {
     for (Version version : versions) {
       bytes += version.value().length();
     }
-    entries[placeOf(key)] = bytes <= LARGEST ? new Entry(key, List.copyOf(versions)) : null;
+    entries[slotOf(key)] = bytes <= LARGEST ? new Entry(key, List.copyOf(versions)) : null;
   }
 
   void clear() {

@@ -34,7 +34,7 @@ public final class VersionTable implements KeyTable {
   private final View contents = new Contents(tree, this::get);
   private long bytes;
   private long heap;
-  private int spentElements;
+  private int cancelledElements;
 
   public VersionTable(TableListener listener) {
     this(listener, new PublishedKeys());
@@ -76,8 +76,8 @@ public final class VersionTable implements KeyTable {
       deadlines.add(raw, after.deadline());
     }
     if (TableKeys.isElement(key)) {
-      spentElements += isSpent(versions) ? 1 : 0;
-      spentElements -= spentElements > 0 && isSpent(versions(before)) ? 1 : 0;
+      cancelledElements += isCancelled(versions) ? 1 : 0;
+      cancelledElements -= cancelledElements > 0 && isCancelled(versions(before)) ? 1 : 0;
     }
     int counted = TableKeys.isElement(key) ? 0 : 1;
     change(
@@ -100,7 +100,7 @@ public final class VersionTable implements KeyTable {
           if (isIn && which.test(key, () -> versions(stored))) {
             less[0] += bytesOf(stored);
             less[1] += heapOf(stored);
-            spentElements -= spentElements > 0 && isSpent(versions(stored)) ? 1 : 0;
+            cancelledElements -= cancelledElements > 0 && isCancelled(versions(stored)) ? 1 : 0;
           } else if (isIn) {
             left.add(stored);
           }
@@ -130,13 +130,13 @@ public final class VersionTable implements KeyTable {
     return StoredValue.of(key.bytes(), out, size, deadline);
   }
 
-  private static boolean isSpent(List<Version> versions) {
-    return !versions.isEmpty() && versions.stream().allMatch(Version::isSpent);
+  private static boolean isCancelled(List<Version> versions) {
+    return !versions.isEmpty() && versions.stream().allMatch(Version::isCancelled);
   }
 
   @Override
-  public boolean hasSpentElements() {
-    return spentElements > 0;
+  public boolean hasCancelledElements() {
+    return cancelledElements > 0;
   }
 
   private static long bytesOf(@Nullable StoredValue stored) {
@@ -180,7 +180,7 @@ public final class VersionTable implements KeyTable {
     tree.clear();
     cache.clear();
     deadlines.clear();
-    spentElements = 0;
+    cancelledElements = 0;
     change(-keys, -bytes, -heap);
   }
 

@@ -67,8 +67,8 @@ public final class WatchedTable implements KeyTable {
       Set<Cause> causes = collections.changes(TableKeys.owner(collection));
       table.removeElements(
           collection,
-          (place, versions) -> {
-            boolean goes = which.test(place, versions);
+          (row, versions) -> {
+            boolean goes = which.test(row, versions);
             if (goes && causes.isEmpty()) {
               causes.addAll(List.of(Cause.HDEL, Cause.SREM)); // the type decides later
             }
@@ -128,7 +128,7 @@ public final class WatchedTable implements KeyTable {
       return last.deadline() == Version.NO_DEADLINE ? Cause.PERSIST : Cause.EXPIRE;
     }
     boolean isIncrement =
-        after.stream().anyMatch(version -> version.isShare() && version.dot().equals(last.dot()));
+        after.stream().anyMatch(version -> version.isCounter() && version.dot().equals(last.dot()));
     return isIncrement ? Cause.INCREMENT : Cause.SET;
   }
 
@@ -157,8 +157,8 @@ public final class WatchedTable implements KeyTable {
   }
 
   @Override
-  public boolean hasSpentElements() {
-    return table.hasSpentElements();
+  public boolean hasCancelledElements() {
+    return table.hasCancelledElements();
   }
 
   @Override

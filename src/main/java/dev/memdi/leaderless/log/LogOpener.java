@@ -3,7 +3,6 @@ package dev.memdi.leaderless.log;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
-import dev.memdi.leaderless.PartitionLogMessage;
 import dev.memdi.leaderless.core.StoredChange;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,7 +29,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
   private record TryAgain() {}
 
   /** An operator may delete a quarantined log at any time. */
-  private record LookAtQuarantine() {}
+  private record CheckQuarantine() {}
 
   /** The other replicas had all that a quorum has acknowledged, and this one has it again. */
   record UpToDate() {}
@@ -53,12 +52,12 @@ public final class LogOpener extends AbstractBehavior<Object> {
     this.storage = storage;
     this.partition = partition;
     this.timers = timers;
-    AdmissionStatus gate = AdmissionStatus.of(context.getSystem());
-    if (gate.isOpen()) {
+    AdmissionStatus admission = AdmissionStatus.of(context.getSystem());
+    if (admission.isOpen()) {
       open();
     } else {
       ActorRef<Object> self = context.getSelf();
-      gate.whenOpen(() -> self.tell(new TryAgain()));
+      admission.whenOpen(() -> self.tell(new TryAgain()));
     }
   }
 
@@ -72,7 +71,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
   public Receive<Object> createReceive() {
     return newReceiveBuilder()
         .onMessage(TryAgain.class, again -> open())
-        .onMessage(LookAtQuarantine.class, look -> reportQuarantine())
+        .onMessage(CheckQuarantine.class, look -> reportQuarantine())
         .onMessage(DurableLog.Recovered.class, this::recovered)
         .onMessage(DurableLog.Unreadable.class, unreadable -> unreadable(unreadable.cause()))
         .onMessage(DurableLog.Done.class, marked -> marked())
@@ -120,7 +119,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
   private Behavior<Object> recovered(DurableLog.Recovered<?> recovered) {
     found = Optional.of((DurableLog.Recovered<StoredPartition>) recovered);
     StoredPartition stored = found.get().state();
-    StoredChange first = stored.hasBegun() ? says(stored) : new StoredChange.Begun();
+    StoredChange first = stored.hasBegun() ? completeness(stored) : new StoredChange.Begun();
     log.orElseThrow()
         .tell(
             new DurableLog.Append<>(
@@ -128,7 +127,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
     return this;
   }
 
-  private StoredChange.Complete says(StoredPartition stored) {
+  private StoredChange.Complete completeness(StoredPartition stored) {
     return storage.isSync() ? stored.complete() : StoredChange.Complete.NOT;
   }
 
@@ -151,7 +150,8 @@ public final class LogOpener extends AbstractBehavior<Object> {
     storage.health().works();
     DurableLog.Recovered<StoredPartition> read = found.orElseThrow();
     partition.tell(
-        new PartitionLogMessage.Opened(log.orElseThrow(), read, says(read.state()), removed));
+        new PartitionLogMessage.Opened(
+            log.orElseThrow(), read, completeness(read.state()), removed));
     removed = false;
     found = Optional.empty();
     return reportQuarantine();
@@ -161,7 +161,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
     Optional<String> place = quarantine();
     storage.health().quarantined(place);
     if (place.isPresent()) {
-      timers.startSingleTimer(LookAtQuarantine.class, new LookAtQuarantine(), PAUSE);
+      timers.startSingleTimer(CheckQuarantine.class, new CheckQuarantine(), PAUSE);
     }
     return this;
   }
@@ -195,10 +195,10 @@ public final class LogOpener extends AbstractBehavior<Object> {
     return this;
   }
 
-  private Behavior<Object> givenUp(DurableLog.Discarded told) {
+  private Behavior<Object> givenUp(DurableLog.Discarded result) {
     removing = false;
-    if (told.failure().isPresent()) {
-      return failed(told.failure().get());
+    if (result.failure().isPresent()) {
+      return failed(result.failure().get());
     }
     removed = true;
     getContext()
@@ -225,8 +225,9 @@ public final class LogOpener extends AbstractBehavior<Object> {
     return this;
   }
 
-  private Behavior<Object> disposed(DamagedLog.Disposed told) {
-    told.failure()
+  private Behavior<Object> disposed(DamagedLog.Disposed result) {
+    result
+        .failure()
         .ifPresent(cause ->
             getContext()
                 .getLog()

@@ -3,7 +3,6 @@ package dev.memdi.leaderless.log;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
-import dev.memdi.leaderless.PartitionLogMessage;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.core.UnsavedChanges;
@@ -19,10 +18,11 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public final class PartitionLog {
   /**
-   * @param clock that of the partition after these changes
+   * @param versionVector that of the partition after these changes
    * @param forced whether they are on disk when the log confirms them
    */
-  private record Batch(long ticket, List<StoredChange> changes, DotSet clock, boolean forced) {}
+  private record Batch(
+      long ticket, List<StoredChange> changes, DotSet versionVector, boolean forced) {}
 
   /**
    * A snapshot that is written beside the log.
@@ -72,7 +72,7 @@ public final class PartitionLog {
     this.unsaved = new UnsavedChanges(state);
     this.retained = retained;
     this.replyTo = replyTo;
-    this.onDisk = state.clock();
+    this.onDisk = state.versionVector();
   }
 
   /**
@@ -81,7 +81,7 @@ public final class PartitionLog {
    *
    * @param empty what the partition has
    */
-  PartitionLog anew(PartitionState empty) {
+  PartitionLog reset(PartitionState empty) {
     PartitionLog next = new PartitionLog(storage, empty, retained, replyTo);
     next.log = log;
     next.ticket = ticket;
@@ -110,8 +110,8 @@ public final class PartitionLog {
       case PartitionLogMessage.Opened opened -> openedAgain(opened);
       case PartitionLogMessage.Lost lost -> lost();
       case PartitionLogMessage.Replied replied -> replied(replied.reply());
-      case PartitionLogMessage.GoOn review -> maySave = true;
-      case PartitionLogMessage.Settle settle -> {}
+      case PartitionLogMessage.Continue review -> maySave = true;
+      case PartitionLogMessage.Shutdown settle -> {}
     }
     return !onDisk.equals(before);
   }
@@ -121,7 +121,7 @@ public final class PartitionLog {
     opened.found().chunks().ifPresent(Chunked.Chunks::release);
     begin(opened);
     maySave = true;
-    if (opened.isAnew()) {
+    if (opened.replacesDamaged()) {
       onDisk = DotSet.NONE;
       mayLack = true;
     }
@@ -148,7 +148,7 @@ public final class PartitionLog {
 
   /** Whether the partition knows something that may not be on disk. */
   boolean isBehind() {
-    return !unsaved.isEmpty() || !onDisk.equals(state.clock());
+    return !unsaved.isEmpty() || !onDisk.equals(state.versionVector());
   }
 
   /**
@@ -168,19 +168,19 @@ public final class PartitionLog {
     boolean isOld = retained.bytes() > storage.logBytes().getAsLong();
     boolean isDue = mayLack || isOld || bytes > storage.logBytes().getAsLong();
     boolean saves = isDue && maySave && saving.isEmpty();
-    StoredChange.Complete says = says(known);
-    if (!says.equals(complete)
-        || (changes.isEmpty() && (saves || (forced && !onDisk.equals(state.clock()))))) {
-      complete = says;
-      changes.add(says); // forces what is before it, too
+    StoredChange.Complete toRecord = toRecord(known);
+    if (!toRecord.equals(complete)
+        || (changes.isEmpty() && (saves || (forced && !onDisk.equals(state.versionVector()))))) {
+      complete = toRecord;
+      changes.add(toRecord); // forces what is before it, too
     }
     if (!changes.isEmpty()) {
-      write(new Batch(++ticket, changes, state.clock(), forced), saves);
+      write(new Batch(++ticket, changes, state.versionVector(), forced), saves);
     }
   }
 
   /** With {@code async}, the log may lack something until the node stops in order. */
-  private StoredChange.Complete says(StoredChange.Complete known) {
+  private StoredChange.Complete toRecord(StoredChange.Complete known) {
     return !mayLack && (ending || storage.isSync()) ? known : known.not();
   }
 
@@ -209,7 +209,7 @@ public final class PartitionLog {
     saving = Optional.of(new Saving(batch, bytes + size));
     bytes = 0;
     PartitionEvent head = new PartitionEvent.Forced(complete);
-    Chunked snapshot = new Chunked(head, new PartitionPages(state));
+    Chunked snapshot = new Chunked(head, new PartitionChunks(state));
     send(new DurableLog.SaveSnapshot<>(events, snapshot, batch.ticket(), replyTo));
   }
 
@@ -227,7 +227,7 @@ public final class PartitionLog {
         storage.health().writeEnded();
         writing = Optional.empty();
         if (written.get().forced() && !mayLack) {
-          onDisk = written.get().clock();
+          onDisk = written.get().versionVector();
         }
       }
       case DurableLog.SnapshotSaved _ when saved.isPresent() -> {
@@ -235,7 +235,7 @@ public final class PartitionLog {
         hasSnapshot = true;
         if (mayLack) {
           mayLack = false;
-          onDisk = saved.get().with().clock();
+          onDisk = saved.get().with().versionVector();
         }
       }
       case DurableLog.SnapshotFailed _ when saved.isPresent() -> {
@@ -248,7 +248,7 @@ public final class PartitionLog {
   }
 
   /** Writes all that is left. Returns whether there is nothing more to wait for. */
-  boolean settle(StoredChange.Complete known) {
+  boolean shutDown(StoredChange.Complete known) {
     ending = true;
     write(known, true);
     return log.isEmpty() || (writing.isEmpty() && !isBehind());

@@ -2,7 +2,6 @@ package dev.memdi.leaderless.log;
 
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
-import dev.memdi.leaderless.PartitionLogMessage;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 

@@ -54,8 +54,8 @@ public final class StoredPartition {
     if (event instanceof PartitionEvent.Encoded encoded) {
       changes.add(event);
       bytes += encoded.bytes().length();
-    } else if (event.change() instanceof StoredChange.Complete told) {
-      complete = told;
+    } else if (event.change() instanceof StoredChange.Complete latest) {
+      complete = latest;
     } else {
       changes.add(event);
       bytes += event.change().bytes();

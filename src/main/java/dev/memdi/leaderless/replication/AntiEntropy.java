@@ -1,15 +1,15 @@
 package dev.memdi.leaderless.replication;
 
-import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.core.FullSync;
 import dev.memdi.leaderless.core.Page;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
-import dev.memdi.leaderless.core.replication.PageOutline;
+import dev.memdi.leaderless.core.replication.PageDigest;
 import dev.memdi.leaderless.core.replication.Repair;
 import dev.memdi.leaderless.core.replication.ReplicaStatus;
 import dev.memdi.leaderless.core.replication.ResendBackoff;
+import dev.memdi.leaderless.message.PartitionMessage;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,13 +24,13 @@ public final class AntiEntropy {
   /**
    * @param isWhole whether the replica lacks so much that outlines take only time
    */
-  private record Running(FullSync comparison, Page page, boolean isWhole, ResendBackoff backoff) {
+  private record Running(FullSync sync, Page page, boolean isWhole, ResendBackoff backoff) {
     private PartitionMessage message(String self) {
       return Optional.of(page)
           .filter(_ -> !isWhole)
-          .flatMap(PageOutline::of)
-          .<PartitionMessage>map(outline -> new PartitionMessage.Outline(self, outline))
-          .orElseGet(() -> new PartitionMessage.Compare(self, page, false));
+          .flatMap(PageDigest::of)
+          .<PartitionMessage>map(digest -> new PartitionMessage.SyncDigest(self, digest))
+          .orElseGet(() -> new PartitionMessage.SyncPage(self, page, false));
     }
   }
 
@@ -60,29 +60,29 @@ public final class AntiEntropy {
   }
 
   /** Sends what others have lacked for some time, and asks what they have. */
-  public void mend() {
-    Set<String> busy = nodes.goOn();
+  public void repair() {
+    Set<String> busy = nodes.resendSlices();
     for (String node : nodes.others()) {
-      if (!others.isLevel(node) || !others.isComplete() || !others.areSeatsSettled()) {
-        nodes.send(node, new PartitionMessage.ReplicaAck(self, others.own(), true));
+      if (!others.isInSync(node) || !others.isComplete() || !others.isAssignmentSettled()) {
+        nodes.send(node, new PartitionMessage.ReplicaAck(self, others.ownStatus(), true));
         if (!busy.contains(node)) {
-          mend(node);
+          repair(node);
         }
       }
     }
   }
 
   /** A node has told what it has, and may get the next piece of what it lacks. */
-  public void heard(String node, ReplicaStatus heard) {
-    others.heard(node, heard);
+  public void onStatus(String node, ReplicaStatus status) {
+    others.onStatus(node, status);
     others.next(node, keysAtOnce).ifPresent(put -> send(node, put));
   }
 
   private void send(String node, Put put) {
-    nodes.send(node, new PartitionMessage.States(self, others.own(), put));
+    nodes.send(node, new PartitionMessage.Replicate(self, others.ownStatus(), put));
   }
 
-  private void mend(String node) {
+  private void repair(String node) {
     Running unanswered = running.get(node);
     if (unanswered != null) {
       if (unanswered.backoff().isDue()) {
@@ -91,30 +91,30 @@ public final class AntiEntropy {
       return;
     }
     others
-        .remedy(node, keysAtOnce)
-        .ifPresent(remedy -> {
-          switch (remedy) {
+        .repair(node, keysAtOnce)
+        .ifPresent(repair -> {
+          switch (repair) {
             case Repair.Send(Put put) -> send(node, put);
-            case Repair.Compare all -> next(node, state.compare(), false, new ResendBackoff());
+            case Repair.SyncAll all -> next(node, state.fullSync(), false, new ResendBackoff());
           }
         });
   }
 
-  private void next(String node, FullSync comparison, boolean isWhole, ResendBackoff backoff) {
-    Running now = new Running(comparison, comparison.next(keysAtOnce), isWhole, backoff);
+  private void next(String node, FullSync sync, boolean isWhole, ResendBackoff backoff) {
+    Running now = new Running(sync, sync.next(keysAtOnce), isWhole, backoff);
     running.put(node, now);
     nodes.send(node, now.message(self));
   }
 
   /** Sends what a replica does not have of a page. */
-  public void send(PartitionMessage.Wanted wanted) {
+  public void send(PartitionMessage.SyncRequest wanted) {
     Running now = running.get(wanted.from());
     if (now != null) {
       now.backoff().answered();
       boolean isMost = wanted.hashes().size() > now.page().items().size() / 2;
-      running.put(wanted.from(), new Running(now.comparison(), now.page(), isMost, now.backoff()));
-      Page rest = PageOutline.rest(now.page(), wanted.hashes());
-      nodes.send(wanted.from(), new PartitionMessage.Compare(self, rest, true));
+      running.put(wanted.from(), new Running(now.sync(), now.page(), isMost, now.backoff()));
+      Page rest = PageDigest.rest(now.page(), wanted.hashes());
+      nodes.send(wanted.from(), new PartitionMessage.SyncPage(self, rest, true));
     }
   }
 
@@ -122,12 +122,12 @@ public final class AntiEntropy {
    * Sends the next page, if there is one. If the node has no page before this one, it has begun
    * another life, and the comparison ends.
    */
-  public void answered(PartitionMessage.PageTaken taken) {
-    Optional.ofNullable(running.remove(taken.from()))
-        .filter(before -> taken.follows() && !before.comparison().isOver())
+  public void answered(PartitionMessage.SyncAck ack) {
+    Optional.ofNullable(running.remove(ack.from()))
+        .filter(before -> ack.follows() && !before.sync().isOver())
         .ifPresent(before -> {
           before.backoff().answered();
-          next(taken.from(), before.comparison(), before.isWhole(), before.backoff());
+          next(ack.from(), before.sync(), before.isWhole(), before.backoff());
         });
   }
 }

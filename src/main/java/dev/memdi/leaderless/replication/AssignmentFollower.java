@@ -1,7 +1,6 @@
 package dev.memdi.leaderless.replication;
 
 import dev.memdi.leaderless.Partition;
-import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
@@ -10,7 +9,8 @@ import dev.memdi.leaderless.core.replication.AssignmentMoves;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.replication.PartitionAssignment;
 import dev.memdi.leaderless.core.replication.TargetAssignment;
-import dev.memdi.leaderless.log.PartitionDisk;
+import dev.memdi.leaderless.data.PartitionListener;
+import dev.memdi.leaderless.log.LocalReplica;
 import java.util.List;
 import java.util.Set;
 
@@ -19,72 +19,72 @@ import java.util.Set;
  * nothing if every node has a replica.
  */
 public final class AssignmentFollower {
-  private static final TargetAssignment NO_GOAL = new TargetAssignment(List.of(), Set.of());
+  private static final TargetAssignment NO_TARGET = new TargetAssignment(List.of(), Set.of());
 
   private final String self;
-  private final boolean hasSeats;
+  private final boolean hasAssignment;
   private final LeaderlessRules rules;
-  private final AssignmentRequests orders;
+  private final AssignmentRequests moves;
   private final PartitionListener listener;
   private final PartitionNodes nodes;
   private final PartitionState state;
   private final OtherReplicas others;
-  private final PartitionDisk disk;
-  private PartitionAssignment seats = PartitionAssignment.UNKNOWN;
-  private TargetAssignment goal = NO_GOAL;
+  private final LocalReplica disk;
+  private PartitionAssignment assignment = PartitionAssignment.UNKNOWN;
+  private TargetAssignment target = NO_TARGET;
   private boolean catchesUp;
 
   /**
    * @param readsLog whether the node has read its log until now
    */
   public AssignmentFollower(
-      PartitionParts parts, PartitionNodes nodes, PartitionDisk disk, boolean readsLog) {
+      PartitionParts parts, PartitionNodes nodes, LocalReplica disk, boolean readsLog) {
     this.catchesUp = readsLog;
     this.self = parts.self().name();
-    this.hasSeats = parts.plan().hasSeats();
+    this.hasAssignment = parts.plan().hasAssignment();
     this.rules = parts.rules();
-    this.orders = parts.seatOrders();
+    this.moves = parts.moves();
     this.listener = parts.listener();
     this.nodes = nodes;
     this.state = disk.state();
     this.others = disk.others();
     this.disk = disk;
-    if (hasSeats) {
+    if (hasAssignment) {
       follow(0);
     }
   }
 
   /** Returns false if this is not news. */
-  public boolean changed(Partition.SeatsChanged now) {
-    boolean isNews = now.seats().epoch() > seats.epoch() || !now.goal().equals(goal);
-    if (now.seats().epoch() < seats.epoch() || !isNews) {
+  public boolean changed(Partition.AssignmentChanged now) {
+    boolean isNews = now.assignment().epoch() > assignment.epoch() || !now.target().equals(target);
+    if (now.assignment().epoch() < assignment.epoch() || !isNews) {
       return false;
     }
     long completeAt = completeAt();
-    seats = now.seats();
-    goal = now.goal();
+    assignment = now.assignment();
+    target = now.target();
     follow(completeAt);
     return true;
   }
 
   /** An epoch in which this replica was complete; 0 if it has to become that. */
   private long completeAt() {
-    if (!seats.isKnown()) {
+    if (!assignment.isKnown()) {
       return disk.completeAt();
     }
-    return others.isComplete() ? seats.epoch() : 0;
+    return others.isComplete() ? assignment.epoch() : 0;
   }
 
   private void follow(long completeAt) {
-    nodes.moved(seats);
-    others.moved(new AssignedReplicas(self, seats, goal, rules, completeAt));
-    disk.moved(seats.epoch());
-    listener.seated(seats.nodes());
+    nodes.assignmentChanged(assignment);
+    others.assignmentChanged(new AssignedReplicas(self, assignment, target, rules, completeAt));
+    disk.moved(assignment.epoch());
+    listener.assigned(assignment.nodes());
   }
 
   /** What this node knows, for its next life. */
-  public Partition.SeatsChanged present() {
-    return new Partition.SeatsChanged(seats, goal);
+  public Partition.AssignmentChanged present() {
+    return new Partition.AssignmentChanged(assignment, target);
   }
 
   /** Tells what clients can expect of this replica. To be called after each step. */
@@ -94,7 +94,7 @@ public final class AssignmentFollower {
       catchesUp = isBehind;
       listener.catchesUp(catchesUp);
     }
-    listener.knows(others.readQuorum());
+    listener.quorumChanged(others.readQuorum());
   }
 
   /** The keyspace was dropped. */
@@ -106,45 +106,45 @@ public final class AssignmentFollower {
 
   /** Whether this node should have all keys of the partition, but lacks some. */
   private boolean isBehind() {
-    return !others.reviewed()
-        && (hasSeats
-            ? !seats.isKnown() || seats.nodes().contains(self)
+    return !others.checkComplete()
+        && (hasAssignment
+            ? !assignment.isKnown() || assignment.nodes().contains(self)
             : others.firstComplete().isPresent());
   }
 
   /** Whether this node has no reason to ask others. */
   public boolean isAtRest() {
-    if (!hasSeats || seats.nodes().contains(self)) {
+    if (!hasAssignment || assignment.nodes().contains(self)) {
       return others.isComplete()
-          && others.areLevel()
-          && (!hasSeats || AssignmentMoves.isOver(seats, goal));
+          && others.areInSync()
+          && (!hasAssignment || AssignmentMoves.isOver(assignment, target));
     }
-    return state.clock().isEmpty() && others.firstComplete().isPresent();
+    return state.versionVector().isEmpty() && others.firstComplete().isPresent();
   }
 
   /** Whether seats move, or this node forgets, as soon as others have something on disk. */
   public boolean waitForDisk() {
-    return seats.isKnown()
-        && (seats.nodes().contains(self)
-            ? !AssignmentMoves.isOver(seats, goal)
-            : !state.clock().isEmpty());
+    return assignment.isKnown()
+        && (assignment.nodes().contains(self)
+            ? !AssignmentMoves.isOver(assignment, target)
+            : !state.versionVector().isEmpty());
   }
 
-  public void askForMoves() {
-    if (seats.isKnown()) {
-      AssignmentMoves.next(self, seats, goal, nodes.reachable(), others)
-          .ifPresent(next -> orders.move(seats, next));
+  public void requestMoves() {
+    if (assignment.isKnown()) {
+      AssignmentMoves.next(self, assignment, target, nodes.reachable(), others)
+          .ifPresent(next -> moves.move(assignment, next));
     }
   }
 
   /** Whether this node has no seat, and every node with a seat has all that this one has. */
-  public boolean mayForget() {
-    return hasSeats
-        && seats.isKnown()
-        && !state.clock().isEmpty()
-        && !seats.nodes().contains(self)
-        && !seats.former().contains(self)
-        && others.seatsHaveAll()
+  public boolean isHandoffComplete() {
+    return hasAssignment
+        && assignment.isKnown()
+        && !state.versionVector().isEmpty()
+        && !assignment.nodes().contains(self)
+        && !assignment.former().contains(self)
+        && others.assignedHaveAll()
         && disk.isIdle();
   }
 }

@@ -30,7 +30,7 @@ public final class AwaitedWrites {
    * @param isOver whether that is so at a time
    */
   public void await(DotSet writes, LongPredicate isOver, Runnable whenHere) {
-    if (state.clock().hasAll(writes)) {
+    if (state.versionVector().containsAll(writes)) {
       whenHere.run();
     } else {
       waits.add(new Wait(writes, isOver, whenHere));
@@ -43,7 +43,8 @@ public final class AwaitedWrites {
     }
     List<Wait> ended =
         waits.stream()
-            .filter(wait -> state.clock().hasAll(wait.writes()) || wait.isOver().test(now))
+            .filter(
+                wait -> state.versionVector().containsAll(wait.writes()) || wait.isOver().test(now))
             .toList();
     waits.removeAll(ended);
     ended.forEach(wait -> wait.whenHere().run());

@@ -1,9 +1,9 @@
 package dev.memdi.leaderless.replication;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.core.replication.ResendBackoff;
-import dev.memdi.leaderless.wire.PartitionSerializer;
+import dev.memdi.leaderless.message.PartitionMessage;
+import dev.memdi.leaderless.message.PartitionSerializer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -95,16 +95,16 @@ final class MessageSlices {
   }
 
   /** The next slice, if there is one. */
-  Optional<PartitionMessage> answered(PartitionMessage.SliceTaken taken) {
-    Outgoing of = outgoing.get(taken.from());
-    if (of == null || of.number != taken.number() || of.next == taken.length()) {
+  Optional<PartitionMessage> answered(PartitionMessage.SliceAck ack) {
+    Outgoing of = outgoing.get(ack.from());
+    if (of == null || of.number != ack.number() || of.next == ack.length()) {
       return Optional.empty(); // the answer has come twice
     }
-    if (taken.length() >= of.message.length) {
-      outgoing.remove(taken.from());
+    if (ack.length() >= of.message.length) {
+      outgoing.remove(ack.from());
       return Optional.empty();
     }
-    of.next = taken.length();
+    of.next = ack.length();
     of.backoff.answered();
     return Optional.of(slice(of));
   }
@@ -133,7 +133,7 @@ final class MessageSlices {
   PartitionMessage answer(PartitionMessage.Slice slice) {
     Incoming of = incoming.get(slice.from());
     int length = of == null || of.number != slice.number() ? 0 : of.length;
-    return new PartitionMessage.SliceTaken(self, slice.number(), length);
+    return new PartitionMessage.SliceAck(self, slice.number(), length);
   }
 
   /** Forgets what other nodes than these were sending, and were sent. */

@@ -1,13 +1,14 @@
 package dev.memdi.leaderless.replication;
 
 import dev.memdi.api.ClusterView;
-import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.PartitionParts;
-import dev.memdi.leaderless.PartitionPlan;
-import dev.memdi.leaderless.core.NodeLives;
+import dev.memdi.leaderless.core.Incarnations;
+import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.RetiredWriters;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.replication.PartitionAssignment;
+import dev.memdi.leaderless.message.PartitionMessage;
+import dev.memdi.leaderless.message.PartitionTransport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -32,43 +33,43 @@ public final class PartitionNodes {
 
   private final String self;
   private final PartitionPlan plan;
-  private final PartitionTransport post;
+  private final PartitionTransport transport;
   private final MessageSlices slices;
-  private final RetiredWriters past;
-  private final BriefMessages brief;
+  private final RetiredWriters retired;
+  private final VectorCompression compressed;
   private final Map<String, String> addresses = new TreeMap<>();
   private final Set<String> wellKnown = new TreeSet<>(); // nobody finds them unreachable
   private final AbsentNodes absent;
-  private final Map<String, Long> heardAt = new TreeMap<>();
+  private final Map<String, Long> lastMessageAt = new TreeMap<>();
   private Set<String> reachable = new TreeSet<>();
   private long probedAt = Long.MIN_VALUE;
-  private PartitionAssignment seats = PartitionAssignment.UNKNOWN;
+  private PartitionAssignment assignment = PartitionAssignment.UNKNOWN;
   private List<String> others = List.of();
-  private NodeLives lives = new NodeLives(Map.of());
+  private Incarnations incarnations = new Incarnations(Map.of());
 
   PartitionNodes(
       String self,
       PartitionPlan plan,
-      PartitionTransport post,
+      PartitionTransport transport,
       MessageSlices slices,
-      RetiredWriters past,
+      RetiredWriters retired,
       AbsentNodes absent) {
     this.absent = absent;
     this.slices = slices;
-    this.past = past;
-    this.brief = new BriefMessages(self, past);
+    this.retired = retired;
+    this.compressed = new VectorCompression(self, retired);
     this.self = self;
     this.plan = plan;
-    this.post = post;
+    this.transport = transport;
   }
 
   public static PartitionNodes of(PartitionParts parts, boolean isOnDisk) {
     String self = parts.self().name();
     long largest = parts.rules().sentWhole(parts.answerBytes() + BESIDE_ANSWER);
     MessageSlices slices = new MessageSlices(self, parts.self().incarnation(), largest);
-    RetiredWriters past = new RetiredWriters(parts.rules());
+    RetiredWriters retired = new RetiredWriters(parts.rules());
     AbsentNodes absent = new AbsentNodes(isOnDisk, parts.rules());
-    return new PartitionNodes(self, parts.plan(), parts.post(), slices, past, absent);
+    return new PartitionNodes(self, parts.plan(), parts.transport(), slices, retired, absent);
   }
 
   public void changed(ClusterView view) {
@@ -86,9 +87,9 @@ public final class PartitionNodes {
         }
       }
     }
-    lives = new NodeLives(processes);
-    past.changed(lives);
-    heardAt.keySet().retainAll(addresses.keySet());
+    incarnations = new Incarnations(processes);
+    retired.changed(incarnations);
+    lastMessageAt.keySet().retainAll(addresses.keySet());
     findReplicas();
   }
 
@@ -96,23 +97,24 @@ public final class PartitionNodes {
     return absent;
   }
 
-  void moved(PartitionAssignment now) {
-    seats = now;
+  void assignmentChanged(PartitionAssignment now) {
+    assignment = now;
     findReplicas();
   }
 
   private void findReplicas() {
-    Set<String> replicas = new TreeSet<>(plan.hasSeats() ? seats.nodes() : addresses.keySet());
-    replicas.addAll(seats.former());
+    Set<String> replicas =
+        new TreeSet<>(plan.hasAssignment() ? assignment.nodes() : addresses.keySet());
+    replicas.addAll(assignment.former());
     replicas.remove(self);
     others = List.copyOf(replicas);
   }
 
   /** Tells which replicas there are. */
-  public void tell(OtherReplicas replicas) {
-    replicas.changed(lives);
-    boolean mayHoldWrites = plan.hasSeats() && !reachable.containsAll(all()); // without a seat
-    replicas.changed(others, reachable, copies(), absent.haveNoData() && !mayHoldWrites);
+  public void update(OtherReplicas replicas) {
+    replicas.changed(incarnations);
+    boolean mayHoldWrites = plan.hasAssignment() && !reachable.containsAll(all()); // without a seat
+    replicas.changed(others, reachable, replicaCount(), absent.haveNoData() && !mayHoldWrites);
   }
 
   /** All nodes that are in the cluster now, whether they have a replica or not. */
@@ -124,11 +126,11 @@ public final class PartitionNodes {
    * A message of that node has come, whatever others say of it. Returns whether it could not be
    * reached before.
    */
-  public boolean heard(String node, long now) {
+  public boolean onMessageFrom(String node, long now) {
     if (!addresses.containsKey(node)) {
       return false;
     }
-    heardAt.put(node, now);
+    lastMessageAt.put(node, now);
     return !reachable.contains(node) && review(now);
   }
 
@@ -136,7 +138,7 @@ public final class PartitionNodes {
   public boolean review(long now) {
     Set<String> before = reachable;
     reachable = new TreeSet<>(wellKnown);
-    heardAt.forEach((node, at) -> {
+    lastMessageAt.forEach((node, at) -> {
       if (now - at < SILENT_NANOS) {
         reachable.add(node);
       }
@@ -152,9 +154,9 @@ public final class PartitionNodes {
 
   /** How many replicas can be reached that count in quorums. */
   public int countReachable() {
-    return plan.hasSeats()
+    return plan.hasAssignment()
         ? (int)
-            seats.nodes().stream()
+            assignment.nodes().stream()
                 .filter(node -> node.equals(self) || reachable.contains(node))
                 .count()
         : reachable.size() + 1;
@@ -188,62 +190,67 @@ public final class PartitionNodes {
   }
 
   /** Puts those last that are slow at the moment. Each partition begins with another one. */
-  List<String> prompt(List<String> replicas, int partition) {
-    long latest = heardAt.values().stream().reduce(Long.MIN_VALUE, Math::max);
-    List<String> prompt = new ArrayList<>(replicas);
-    Collections.rotate(prompt, partition);
-    prompt.sort(
-        Comparator.comparing(node -> latest - heardAt.getOrDefault(node, latest) > SLOW_NANOS));
-    return prompt;
+  List<String> fastestFirst(List<String> replicas, int partition) {
+    long latest = lastMessageAt.values().stream().reduce(Long.MIN_VALUE, Math::max);
+    List<String> fastestFirst = new ArrayList<>(replicas);
+    Collections.rotate(fastestFirst, partition);
+    fastestFirst.sort(
+        Comparator.comparing(
+            node -> latest - lastMessageAt.getOrDefault(node, latest) > SLOW_NANOS));
+    return fastestFirst;
   }
 
   /** How many replicas there are, or will be when the cluster is whole. */
-  public int copies() {
-    return plan.hasSeats()
-        ? Math.max(seats.nodes().size(), 1)
+  public int replicaCount() {
+    return plan.hasAssignment()
+        ? Math.max(assignment.nodes().size(), 1)
         : Math.max(others.size() + 1 + absent.withData(), plan.expect());
   }
 
   /** Whether there would be fewer replicas if an operator removed the absent nodes. */
   public boolean countsAbsent() {
-    return !plan.hasSeats() && copies() > Math.max(others.size() + 1, plan.expect());
+    return !plan.hasAssignment() && replicaCount() > Math.max(others.size() + 1, plan.expect());
   }
 
   /** Sends nothing to a node that can't be reached: what it misses is sent when it is back. */
   public void send(String node, PartitionMessage message) {
     String address = addresses.get(node);
     if (address != null && reachable.contains(node)) {
-      slices.toSend(node, brief.toSend(node, message)).ifPresent(next -> post.send(address, next));
+      slices
+          .toSend(node, compressed.compress(node, message))
+          .ifPresent(next -> transport.send(address, next));
     }
   }
 
-  /** A message as it was sent. A {@link PartitionMessage.Brief} one can't be understood here. */
-  public PartitionMessage open(PartitionMessage message) {
-    return brief.open(message);
+  /**
+   * A message as it was sent. A {@link PartitionMessage.Compressed} one can't be understood here.
+   */
+  public PartitionMessage expand(PartitionMessage message) {
+    return compressed.expand(message);
   }
 
   /** What messages and contexts leave out. */
-  public RetiredWriters past() {
-    return past;
+  public RetiredWriters retired() {
+    return retired;
   }
 
   /**
    * Goes on with large messages, and returns the nodes that are being sent one. To be called from
    * time to time, for slices that were lost.
    */
-  Set<String> goOn() {
+  Set<String> resendSlices() {
     Set<String> receivers = slices.receivers();
     receivers.forEach(node -> slices.again(node).ifPresent(slice -> send(node, slice)));
     return receivers;
   }
 
   /** A node has taken a slice, and gets the next one. */
-  public void taken(PartitionMessage.SliceTaken taken) {
-    slices.answered(taken).ifPresent(slice -> send(taken.from(), slice));
+  public void onSliceAck(PartitionMessage.SliceAck ack) {
+    slices.answered(ack).ifPresent(slice -> send(ack.from(), slice));
   }
 
   /** Takes a slice. Returns its message if that is whole now. */
-  public Optional<PartitionMessage> take(PartitionMessage.Slice slice) {
+  public Optional<PartitionMessage> onSlice(PartitionMessage.Slice slice) {
     Optional<PartitionMessage> whole = slices.take(slice);
     send(slice.from(), slices.answer(slice));
     return whole;
@@ -255,7 +262,7 @@ public final class PartitionNodes {
       probedAt = now;
       addresses.forEach((node, address) -> {
         if (!reachable.contains(node)) {
-          post.send(address, question);
+          transport.send(address, question);
         }
       });
     }

@@ -5,7 +5,6 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
-import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
@@ -18,6 +17,7 @@ import dev.memdi.leaderless.core.version.KeyVersions;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.ElementCells;
+import dev.memdi.leaderless.message.PartitionMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,7 +75,7 @@ public final class QuorumReads {
   private final Map<Long, Reading> readings = new TreeMap<>();
   private final AwaitedWrites awaited;
   private final Map<String, Long> lateAt = new TreeMap<>();
-  private final Map<String, ReplicaStatus> heard = new TreeMap<>();
+  private final Map<String, ReplicaStatus> statuses = new TreeMap<>();
   private Map<String, Put> answered = Map.of();
   private long last;
 
@@ -102,7 +102,7 @@ public final class QuorumReads {
     return switch (read) {
       case LINEARIZABLE, LOCAL, ONE -> 1;
       case QUORUM -> others.quorum();
-      case ALL -> others.copies();
+      case ALL -> others.replicaCount();
     };
   }
 
@@ -123,7 +123,7 @@ public final class QuorumReads {
     }
     Reading reading = new Reading(wanted, keys, deadline, whenRead);
     readings.put(++last, reading);
-    List<String> first = prompt(now);
+    List<String> first = fastestFirst(now);
     int needed = needed(wanted) - 1;
     ask(last, reading, first.size() < needed ? nodes.others() : first.subList(0, needed), now);
   }
@@ -164,15 +164,15 @@ public final class QuorumReads {
 
   /** The rest of a hash or a set is on its way. */
   private void getElements(
-      List<Key> places, long deadline, Runnable whenHere, Consumer<Optional<Refusal>> whenLate) {
+      List<Key> rows, long deadline, Runnable whenHere, Consumer<Optional<Refusal>> whenLate) {
     boolean isCollection =
-        places.stream().anyMatch(place -> table.get(place).stream().anyMatch(Version::isHeader));
-    DotSet rest = isCollection ? clocks() : DotSet.NONE;
+        rows.stream().anyMatch(row -> table.get(row).stream().anyMatch(Version::isHeader));
+    DotSet rest = isCollection ? vectors() : DotSet.NONE;
     awaited.await(
         rest,
         now -> now - deadline >= 0,
         () -> {
-          if (state.clock().hasAll(rest)) {
+          if (state.versionVector().containsAll(rest)) {
             whenHere.run();
           } else {
             whenLate.accept(
@@ -182,11 +182,12 @@ public final class QuorumReads {
   }
 
   /** The replicas that should answer soon. Each partition begins with another one. */
-  private List<String> prompt(long now) {
-    List<String> prompt = new ArrayList<>(others.complete());
-    prompt.removeIf(node -> now - lateAt.getOrDefault(node, now - AVOIDED_NANOS) < AVOIDED_NANOS);
-    Collections.rotate(prompt, partition);
-    return prompt;
+  private List<String> fastestFirst(long now) {
+    List<String> fastestFirst = new ArrayList<>(others.complete());
+    fastestFirst.removeIf(
+        node -> now - lateAt.getOrDefault(node, now - AVOIDED_NANOS) < AVOIDED_NANOS);
+    Collections.rotate(fastestFirst, partition);
+    return fastestFirst;
   }
 
   private void ask(long number, Reading reading, List<String> from, long now) {
@@ -200,24 +201,25 @@ public final class QuorumReads {
   }
 
   /** Another replica asks what this one has. */
-  public void answer(PartitionMessage.ReadRequest look) {
-    Put states = state.statesOf(withElements(look.keys()));
+  public void onRequest(PartitionMessage.ReadRequest read) {
+    Put states = state.statesOf(withElements(read.keys()));
     if (states.items().isEmpty()) { // they are too large
-      states = state.statesOf(look.keys());
+      states = state.statesOf(read.keys());
     }
     nodes.send(
-        look.from(), new PartitionMessage.ReadResponse(self, others.own(), look.number(), states));
+        read.from(),
+        new PartitionMessage.ReadResponse(self, others.ownStatus(), read.number(), states));
   }
 
   /** Nobody sees a hash or a set without elements, so there is one of each in the answer. */
-  private List<Key> withElements(List<Key> places) {
-    List<Key> all = new ArrayList<>(places);
-    for (Key place : places) {
-      for (Version version : table.get(place)) {
+  private List<Key> withElements(List<Key> rows) {
+    List<Key> all = new ArrayList<>(rows);
+    for (Key row : rows) {
+      for (Version version : table.get(row)) {
         version
             .header()
             .map(header ->
-                ElementCells.places(table.contents(), TableKeys.owner(place), header.type(), 1))
+                ElementCells.rows(table.contents(), TableKeys.owner(row), header.type(), 1))
             .ifPresent(all::addAll);
       }
     }
@@ -225,8 +227,8 @@ public final class QuorumReads {
   }
 
   /** Whether the replica tells more of itself than with its answer before. */
-  public boolean isNews(PartitionMessage.ReadResponse seen) {
-    return !seen.heard().equals(heard.put(seen.from(), seen.heard()));
+  public boolean isNews(PartitionMessage.ReadResponse response) {
+    return !response.status().equals(statuses.put(response.from(), response.status()));
   }
 
   /**
@@ -234,63 +236,63 @@ public final class QuorumReads {
    *
    * @param differs whether this one had something else
    */
-  public void seen(PartitionMessage.ReadResponse seen, boolean differs) {
-    Reading reading = readings.get(seen.number());
+  public void onResponse(PartitionMessage.ReadResponse response, boolean differs) {
+    Reading reading = readings.get(response.number());
     if (reading == null
-        || !rules.countsInReadQuorum(seen.heard().complete())
-        || !others.counts(seen.from(), seen.heard())) {
+        || !rules.countsInReadQuorum(response.status().complete())
+        || !others.counts(response.from(), response.status())) {
       return;
     }
-    if (seen.put().items().size() < reading.keys.size()) {
-      readings.remove(seen.number());
+    if (response.put().items().size() < reading.keys.size()) {
+      readings.remove(response.number());
       reading.whenRead.accept(
           Optional.of(
               new Refusal.Invalid("the values are too large for one quorum read: read fewer")));
       return;
     }
-    reading.answers.put(seen.from(), seen.put());
+    reading.answers.put(response.from(), response.put());
     reading.differ |= differs;
     if (others.countWithThis(reading.answers.keySet()) >= needed(reading.wanted)) {
-      readings.remove(seen.number());
+      readings.remove(response.number());
       if (reading.differ) {
-        reading.answers.forEach(this::repair);
+        reading.answers.forEach(this::readRepair);
       }
       boolean isBehind = reading.keys.stream().anyMatch(this::isPartlyDeleted);
-      DotSet rest = isBehind ? rules.awaited(clocks(reading.answers)) : DotSet.NONE;
+      DotSet rest = isBehind ? rules.awaited(vectors(reading.answers)) : DotSet.NONE;
       awaited.await(rest, now -> now - reading.deadline >= 0, () -> end(reading, rest));
     }
   }
 
   /** Whether a key is deleted, but not yet all of its elements: then it would still show. */
-  private boolean isPartlyDeleted(Key place) {
-    return !TableKeys.isElement(place)
-        && table.get(place).stream().allMatch(Version::isSpent)
-        && ElementCells.any(table.contents(), TableKeys.owner(place)).isPresent();
+  private boolean isPartlyDeleted(Key row) {
+    return !TableKeys.isElement(row)
+        && table.get(row).stream().allMatch(Version::isCancelled)
+        && ElementCells.any(table.contents(), TableKeys.owner(row)).isPresent();
   }
 
   private void end(Reading reading, DotSet rest) {
     answered = reading.answers;
     reading.whenRead.accept(
-        state.clock().hasAll(rest)
+        state.versionVector().containsAll(rest)
             ? Optional.empty()
             : Optional.of(new Refusal.Unavailable("the node has not heard of all deletions yet")));
     answered = Map.of();
   }
 
   /** What the replicas had taken in that have answered the read which has just ended. */
-  public DotSet clocks() {
-    return clocks(answered);
+  public DotSet vectors() {
+    return vectors(answered);
   }
 
-  private static DotSet clocks(Map<String, Put> answers) {
-    DotSet clocks = DotSet.NONE;
+  private static DotSet vectors(Map<String, Put> answers) {
+    DotSet vectors = DotSet.NONE;
     for (Put answer : answers.values()) {
-      clocks = clocks.and(answer.clock());
+      vectors = vectors.union(answer.versionVector());
     }
-    return clocks;
+    return vectors;
   }
 
-  private void repair(String node, Put answer) {
+  private void readRepair(String node, Put answer) {
     List<Key> differ = new ArrayList<>();
     for (Put.Item item : answer.items()) {
       KeyVersions mine = state.get(item.key());
@@ -299,7 +301,8 @@ public final class QuorumReads {
       }
     }
     if (!differ.isEmpty()) {
-      nodes.send(node, new PartitionMessage.States(self, others.own(), state.statesOf(differ)));
+      nodes.send(
+          node, new PartitionMessage.Replicate(self, others.ownStatus(), state.statesOf(differ)));
     }
   }
 
@@ -330,7 +333,7 @@ public final class QuorumReads {
           "%d of %d replicas have answered in time, and the read needs %d: read=one needs one"
               .formatted(
                   others.countWithThis(reading.answers.keySet()),
-                  others.copies(),
+                  others.replicaCount(),
                   needed(reading.wanted));
       reading.whenRead.accept(Optional.of(new Refusal.Unavailable(why)));
     }

@@ -1,12 +1,12 @@
 package dev.memdi.leaderless.replication;
 
-import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.Page;
 import dev.memdi.leaderless.core.Put;
-import dev.memdi.leaderless.core.replication.PageOutline;
+import dev.memdi.leaderless.core.replication.PageDigest;
 import dev.memdi.leaderless.core.version.KeyTable;
-import dev.memdi.leaderless.log.PartitionDisk;
+import dev.memdi.leaderless.log.LocalReplica;
+import dev.memdi.leaderless.message.PartitionMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,15 +18,15 @@ import java.util.TreeMap;
  */
 public final class ReceivedPages {
   /** A page of which the rest is on its way. */
-  private record Begun(PageOutline outline, List<Put.Item> known) {}
+  private record Begun(PageDigest digest, List<Put.Item> known) {}
 
   private final String self;
   private final PartitionNodes nodes;
-  private final PartitionDisk disk;
+  private final LocalReplica disk;
   private final KeyTable table;
   private final Map<String, Begun> begun = new TreeMap<>();
 
-  public ReceivedPages(PartitionParts parts, PartitionNodes nodes, PartitionDisk disk) {
+  public ReceivedPages(PartitionParts parts, PartitionNodes nodes, LocalReplica disk) {
     this.self = parts.self().name();
     this.nodes = nodes;
     this.disk = disk;
@@ -38,19 +38,19 @@ public final class ReceivedPages {
     begun.keySet().retainAll(reachable);
   }
 
-  public void take(PartitionMessage.Outline message) {
-    PageOutline outline = message.outline();
-    List<Put.Item> known = outline.knownTo(table);
-    List<Long> missing = outline.without(known);
-    begun.put(message.from(), new Begun(outline, known));
+  public void take(PartitionMessage.SyncDigest message) {
+    PageDigest digest = message.digest();
+    List<Put.Item> known = digest.knownTo(table);
+    List<Long> missing = digest.without(known);
+    begun.put(message.from(), new Begun(digest, known));
     if (missing.isEmpty()) {
-      takeRest(message.from(), outline.page());
+      takeRest(message.from(), digest.page());
     } else {
-      nodes.send(message.from(), new PartitionMessage.Wanted(self, missing));
+      nodes.send(message.from(), new PartitionMessage.SyncRequest(self, missing));
     }
   }
 
-  public void take(PartitionMessage.Compare message) {
+  public void take(PartitionMessage.SyncPage message) {
     if (message.isRest()) {
       takeRest(message.from(), message.page());
     } else {
@@ -62,14 +62,14 @@ public final class ReceivedPages {
   private void takeRest(String from, Page rest) {
     Begun known = begun.remove(from);
     if (known != null) {
-      known.outline().join(known.known(), rest).ifPresent(page -> merge(from, page));
+      known.digest().join(known.known(), rest).ifPresent(page -> merge(from, page));
     }
   }
 
   private void merge(String from, Page page) {
     disk.merges(page);
     boolean follows = disk.state().merge(page);
-    disk.others().reviewed(); // this page may have been the last that was missing
-    nodes.send(from, new PartitionMessage.PageTaken(self, disk.others().own(), follows));
+    disk.others().checkComplete(); // this page may have been the last that was missing
+    nodes.send(from, new PartitionMessage.SyncAck(self, disk.others().ownStatus(), follows));
   }
 }

@@ -2,12 +2,12 @@ package dev.memdi.leaderless.replication;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
-import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.message.PartitionMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,7 +70,7 @@ public final class WriteFanOut {
     if (!written.isEmpty()) {
       for (String node : nodes.others()) {
         Map<Key, DotSet> waiting = unsent.computeIfAbsent(node, _ -> new LinkedHashMap<>());
-        written.forEach((key, dots) -> waiting.merge(key, dots, DotSet::and));
+        written.forEach((key, dots) -> waiting.merge(key, dots, DotSet::union));
       }
     }
     if (isQuiet && isBehind()) {
@@ -79,7 +79,7 @@ public final class WriteFanOut {
     if (awaited == 0 || !isBehind()) {
       return List.of();
     }
-    List<String> first = prompt();
+    List<String> first = fastestFirst();
     if (awaited >= first.size()) {
       return sendRest();
     }
@@ -93,19 +93,19 @@ public final class WriteFanOut {
   }
 
   /** The replicas that should answer soon come first. */
-  private List<String> prompt() {
+  private List<String> fastestFirst() {
     long now = clock.nanos();
     lateAt.values().removeIf(at -> now - at >= AVOIDED_NANOS);
-    List<String> prompt = nodes.prompt(others.readQuorum().others(), partition);
+    List<String> fastestFirst = nodes.fastestFirst(others.readQuorum().others(), partition);
     if (!lateAt.isEmpty()) {
-      prompt.sort(Comparator.comparing(lateAt::containsKey));
+      fastestFirst.sort(Comparator.comparing(lateAt::containsKey));
     }
-    return prompt;
+    return fastestFirst;
   }
 
   /** A replica has told what it has taken in. */
-  public void heard(String node, DotSet taken) {
-    if (asked.contains(node) && taken.hasAll(question)) {
+  public void onAck(String node, DotSet taken) {
+    if (asked.contains(node) && taken.containsAll(question)) {
       asked.remove(node);
     }
   }
@@ -144,7 +144,7 @@ public final class WriteFanOut {
       return false;
     }
     for (Put put : state.statesOf(writes)) {
-      nodes.send(node, new PartitionMessage.States(self, others.own(), put));
+      nodes.send(node, new PartitionMessage.Replicate(self, others.ownStatus(), put));
     }
     return true;
   }

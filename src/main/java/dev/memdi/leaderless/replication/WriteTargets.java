@@ -17,7 +17,7 @@ import java.util.List;
  * has just written it at another node means that one.
  */
 final class WriteTargets {
-  private final List<Key> places = new ArrayList<>();
+  private final List<Key> rows = new ArrayList<>();
 
   private WriteTargets() {}
 
@@ -32,7 +32,7 @@ final class WriteTargets {
       case Operation.Steps all -> all.steps().forEach(targets::add);
       default -> {}
     }
-    return targets.places;
+    return targets.rows;
   }
 
   private void add(Step step) {
@@ -49,7 +49,7 @@ final class WriteTargets {
     }
   }
 
-  private void add(Key place) {
-    places.add(place);
+  private void add(Key row) {
+    rows.add(row);
   }
 }

@@ -11,17 +11,18 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
-import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.conditional.ConditionalWrites;
-import dev.memdi.leaderless.conditional.SupportedOperations;
+import dev.memdi.leaderless.conditional.OperationTraits;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.data.KeyOperations;
-import dev.memdi.leaderless.log.PartitionDisk;
+import dev.memdi.leaderless.log.LocalReplica;
+import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.leaderless.replication.PartitionNodes;
 import dev.memdi.leaderless.replication.QuorumReads;
+import dev.memdi.leaderless.replication.WaitingWrites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,7 +59,7 @@ public final class Coordinator {
   public Coordinator(
       PartitionParts parts,
       PartitionNodes nodes,
-      PartitionDisk disk,
+      LocalReplica disk,
       KeyOperations operations,
       Executor thread,
       Consumer<Put> merge) {
@@ -133,8 +134,8 @@ public final class Coordinator {
    * Executes a request of another node's clients. If this node has lost its seat since, it passes
    * the request on. The time is halved, so a request does not go round for ever.
    */
-  public void passedOn(Request request, Consumer<Outcome> whenDone) {
-    if (others.hasSeat() || others.firstComplete().isEmpty()) {
+  public void executeForwarded(Request request, Consumer<Outcome> whenDone) {
+    if (others.isAssigned() || others.firstComplete().isEmpty()) {
       execute(request, whenDone);
     } else {
       Duration left = request.timeout().dividedBy(2);
@@ -148,7 +149,7 @@ public final class Coordinator {
     if (!others.isComplete()) {
       return nodes.best(others.complete());
     }
-    if (!SequencedReads.needsReferee(request)) {
+    if (!SequencedReads.needsSequencer(request)) {
       return Optional.empty();
     }
     // any node can, but if all use the same one, they seldom have to begin again
@@ -168,8 +169,8 @@ public final class Coordinator {
     }
     long now = clock.nanos();
     long deadline = now + request.timeout().toNanos();
-    List<Key> keys = SupportedOperations.keysRead(request.operation());
-    if (SupportedOperations.needsReferee(request.operation())) {
+    List<Key> keys = OperationTraits.keysRead(request.operation());
+    if (OperationTraits.needsSequencer(request.operation())) {
       conditional.add(request, deadline, whenDone);
     } else if (SequencedReads.isOne(request)) {
       conditional.add(
@@ -213,7 +214,7 @@ public final class Coordinator {
     others.wrote();
     if (isMine) {
       for (String node : nodes.others()) {
-        nodes.send(node, new PartitionMessage.States(self, others.own(), put));
+        nodes.send(node, new PartitionMessage.Replicate(self, others.ownStatus(), put));
       }
     }
   }
@@ -238,7 +239,7 @@ public final class Coordinator {
     int held = holders(written, ack);
     int needed = checks.needed(ack);
     if (written.isEmpty() || held >= needed) {
-      whenDone.accept(WaitingWrites.done(result, ack, held, others.copies()));
+      whenDone.accept(WaitingWrites.done(result, ack, held, others.replicaCount()));
     } else {
       writes.add(written, ack, needed, result, deadline, whenDone);
     }
@@ -256,7 +257,10 @@ public final class Coordinator {
 
   /** With {@code ack=one}, a node without a seat is enough: it keeps the write for the others. */
   private int holders(DotSet writes, Ack ack) {
-    boolean isHeldHere = ack == Ack.ONE && !others.hasSeat() && others.own().clock().hasAll(writes);
+    boolean isHeldHere =
+        ack == Ack.ONE
+            && !others.isAssigned()
+            && others.ownStatus().versionVector().containsAll(writes);
     return isHeldHere ? 1 : others.holders(writes, ack == Ack.DISK);
   }
 
@@ -272,8 +276,8 @@ public final class Coordinator {
     if (read.consistency() == Consistency.LINEARIZABLE) {
       return new Assurance.Linearizable();
     }
-    return asked > 1 && !SupportedOperations.keysRead(read.operation()).isEmpty()
-        ? new Assurance.Replicas(asked, others.copies())
+    return asked > 1 && !OperationTraits.keysRead(read.operation()).isEmpty()
+        ? new Assurance.Replicas(asked, others.replicaCount())
         : Assurance.Stale.WITHOUT_LEADER;
   }
 
@@ -297,7 +301,7 @@ public final class Coordinator {
   }
 
   private void review(long now) {
-    writes.review(now, this::holders, checks::needed, others.copies());
+    writes.review(now, this::holders, checks::needed, others.replicaCount());
     reads.review(now);
     conditional.review(now);
     forwarded.expire(now);

@@ -9,7 +9,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.conditional.SupportedOperations;
+import dev.memdi.leaderless.conditional.OperationTraits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,7 @@ final class MixedSteps {
     return request.operation() instanceof Operation.Steps all
         && !all.isTransaction()
         && all.steps().size() > 1
-        && all.steps().stream().anyMatch(SupportedOperations::needsReferee);
+        && all.steps().stream().anyMatch(OperationTraits::needsSequencer);
   }
 
   /** Executes the next part, or answers if there is none. */
@@ -59,9 +59,9 @@ final class MixedSteps {
       return;
     }
     int to = from + 1;
-    while (!SupportedOperations.needsReferee(steps.get(from))
+    while (!OperationTraits.needsSequencer(steps.get(from))
         && to < steps.size()
-        && !SupportedOperations.needsReferee(steps.get(to))) {
+        && !OperationTraits.needsSequencer(steps.get(to))) {
       to++;
     }
     int count = to - from;

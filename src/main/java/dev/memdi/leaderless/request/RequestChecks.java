@@ -5,7 +5,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
-import dev.memdi.leaderless.conditional.SupportedOperations;
+import dev.memdi.leaderless.conditional.OperationTraits;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.data.KeyOperations;
 import dev.memdi.leaderless.replication.PartitionNodes;
@@ -32,13 +32,13 @@ public final class RequestChecks {
     return switch (ack) {
       case ONE -> 1;
       case LEADER, QUORUM, DISK -> others.quorum();
-      case ALL -> others.copies();
+      case ALL -> others.replicaCount();
     };
   }
 
   /** A node without a seat can hold a write alone, until others take it. */
   private int neededElsewhere(Ack ack) {
-    return ack == Ack.ONE && !others.hasSeat() ? 0 : needed(ack);
+    return ack == Ack.ONE && !others.isAssigned() ? 0 : needed(ack);
   }
 
   Optional<Refusal> refuse(Request request) {
@@ -53,16 +53,17 @@ public final class RequestChecks {
     int reachable = nodes.countReachable();
     boolean writes = request.operation() instanceof Operation.Write;
     int needed = writes ? neededElsewhere(request.ack()) : 1;
-    if (SequencedReads.needsReferee(request)) {
+    if (SequencedReads.needsSequencer(request)) {
       needed = Math.max(needed, others.quorum());
-    } else if (!SupportedOperations.keysRead(request.operation()).isEmpty()) {
+    } else if (!OperationTraits.keysRead(request.operation()).isEmpty()) {
       needed = Math.max(needed, reads.needed(request.consistency()));
     }
     return reachable < needed
         ? Optional.of(
             new Refusal.Unavailable(
                 "%d of %d nodes can be reached, and the request needs %d%s%s"
-                    .formatted(reachable, others.copies(), needed, advice(request), absent())))
+                    .formatted(
+                        reachable, others.replicaCount(), needed, advice(request), absent())))
         : operations.refuse(request.operation());
   }
 
@@ -71,7 +72,7 @@ public final class RequestChecks {
   }
 
   private static String advice(Request request) {
-    return SequencedReads.needsReferee(request)
+    return SequencedReads.needsSequencer(request)
         ? ", since it depends on what its keys hold"
         : request.operation() instanceof Operation.Write
             ? ": ack=one needs one"
@@ -91,7 +92,7 @@ public final class RequestChecks {
   /** A node without a seat can only hold a write until one with a seat can be reached. */
   boolean canExecute(Request request) {
     return others.isComplete()
-        || (SupportedOperations.isBlind(request.operation())
-            && (others.hasSeat() || request.ack() == Ack.ONE));
+        || (OperationTraits.isBlind(request.operation())
+            && (others.isAssigned() || request.ack() == Ack.ONE));
   }
 }

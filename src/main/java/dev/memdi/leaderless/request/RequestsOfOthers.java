@@ -1,7 +1,7 @@
 package dev.memdi.leaderless.request;
 
-import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.message.PartitionMessage;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

@@ -8,7 +8,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.conditional.SupportedOperations;
+import dev.memdi.leaderless.conditional.OperationTraits;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,8 +26,8 @@ final class SequencedReads {
   }
 
   /** Whether it is one of these, or a conditional write itself. */
-  static boolean needsReferee(Request request) {
-    return SupportedOperations.needsReferee(request.operation()) || isOne(request);
+  static boolean needsSequencer(Request request) {
+    return OperationTraits.needsSequencer(request.operation()) || isOne(request);
   }
 
   /** Those of which it reads values, elements that it names, or all elements. */

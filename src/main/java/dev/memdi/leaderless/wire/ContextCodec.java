@@ -6,8 +6,8 @@ import dev.memdi.api.Key;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.leaderless.core.CompressedContext;
 import dev.memdi.leaderless.core.Replaced;
-import dev.memdi.leaderless.core.ShortContext;
 import dev.memdi.leaderless.core.version.DotSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,14 +18,14 @@ import java.util.zip.CRC32C;
  * the key: writes of other partitions have the same names.
  */
 public record ContextCodec(String keyspace) {
-  public Context write(Key key, ShortContext context) {
+  public Context write(Key key, CompressedContext context) {
     ByteWriter all = new ByteWriter(64);
     DotSetCodec.write(context.seen().writes(), all);
-    if (!context.seen().shares().isEmpty() || context.past().isPresent()) {
-      StatesCodec.write(context.seen().shares(), all);
+    if (!context.seen().entries().isEmpty() || context.retired().isPresent()) {
+      StatesCodec.write(context.seen().entries(), all);
     }
-    if (context.past().isPresent()) {
-      all.putLong(context.past().get());
+    if (context.retired().isPresent()) {
+      all.putLong(context.retired().get());
       DotSetCodec.write(context.shown(), all);
     }
     Bytes content = all.toBytes();
@@ -36,7 +36,7 @@ public record ContextCodec(String keyspace) {
   }
 
   /** Empty if it is not a context of this key, or only a part of one. */
-  public Optional<ShortContext> read(Key key, Context context) {
+  public Optional<CompressedContext> read(Key key, Context context) {
     try {
       ByteReader in = new ByteReader(context.bytes());
       int checksum = in.takeInt();
@@ -49,13 +49,13 @@ public record ContextCodec(String keyspace) {
     }
   }
 
-  private static ShortContext read(ByteReader in) {
+  private static CompressedContext read(ByteReader in) {
     DotSet writes = DotSetCodec.read(in);
     Replaced seen =
         new Replaced(writes, in.remaining() == 0 ? List.of() : StatesCodec.readVersions(in));
     return in.remaining() == 0
-        ? new ShortContext(seen, Optional.empty(), DotSet.NONE)
-        : new ShortContext(seen, Optional.of(in.takeLong()), DotSetCodec.read(in));
+        ? new CompressedContext(seen, Optional.empty(), DotSet.NONE)
+        : new CompressedContext(seen, Optional.of(in.takeLong()), DotSetCodec.read(in));
   }
 
   private int checksum(Key key, Bytes content) {

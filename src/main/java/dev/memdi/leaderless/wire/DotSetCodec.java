@@ -36,7 +36,7 @@ public final class DotSetCodec {
   private static DotSet read(int runs, ByteReader in) {
     if (runs > 1) {
       DotSet half = read(runs / 2, in);
-      return half.and(read(runs - runs / 2, in));
+      return half.union(read(runs - runs / 2, in));
     }
     Dot first = readDot(in);
     long length = in.takeUpTo(Long.MAX_VALUE - first.count(), "a run");

@@ -17,17 +17,17 @@ import java.util.Optional;
 public final class StatesCodec {
   private StatesCodec() {}
 
-  static void write(Put put, ByteWriter out) {
-    DotSetCodec.write(put.clock(), out);
+  public static void write(Put put, ByteWriter out) {
+    DotSetCodec.write(put.versionVector(), out);
     writeItems(put.items(), out);
   }
 
-  static Put readPut(ByteReader in) {
+  public static Put readPut(ByteReader in) {
     return new Put(DotSetCodec.read(in), readItems(in));
   }
 
   public static void write(Page page, ByteWriter out) {
-    DotSetCodec.write(page.clock(), out);
+    DotSetCodec.write(page.versionVector(), out);
     out.putVarint(page.open().size());
     for (Range range : page.open()) {
       out.putBytes(range.last().bytes());
@@ -39,12 +39,12 @@ public final class StatesCodec {
   }
 
   public static Page readPage(ByteReader in) {
-    var clock = DotSetCodec.read(in);
+    var vector = DotSetCodec.read(in);
     List<Range> open = new ArrayList<>();
     for (int count = in.takeCount("ranges"); count > 0; count--) {
       open.add(new Range(new Key(in.takeBytes()), DotSetCodec.read(in)));
     }
-    return new Page(clock, open, readKey(in), readKey(in), readItems(in));
+    return new Page(vector, open, readKey(in), readKey(in), readItems(in));
   }
 
   private static void write(Optional<Key> key, ByteWriter out) {

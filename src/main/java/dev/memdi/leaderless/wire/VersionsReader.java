@@ -3,9 +3,9 @@ package dev.memdi.leaderless.wire;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.leaderless.core.version.CounterEntry;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.Header;
-import dev.memdi.leaderless.core.version.Share;
 import dev.memdi.leaderless.core.version.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ final class VersionsReader {
     long deadline = (flags & VersionsWriter.EXPIRES) == 0 ? Version.NO_DEADLINE : in.takeSigned();
     return switch (flags & VersionsWriter.CONTENT) {
       case VersionsWriter.VALUE -> new Version(dot, stamp, deadline, in.takeBytes());
-      case VersionsWriter.SHARE -> new Version(dot, stamp, deadline, readShare());
+      case VersionsWriter.COUNTER -> new Version(dot, stamp, deadline, readCounter());
       case VersionsWriter.HEADER -> new Version(dot, stamp, deadline, readHeader());
       default -> throw new MalformedBytesException("unknown kind of version");
     };
@@ -58,14 +58,19 @@ final class VersionsReader {
         in.takeSigned());
   }
 
-  private Share readShare() {
+  private CounterEntry readCounter() {
     long start = in.takeUpTo(Long.MAX_VALUE, "a count");
     long sum = in.takeSigned();
     long timedAt = in.takeSigned();
-    long takenAt = in.takeUpTo(Long.MAX_VALUE, "a count");
-    return takenAt == 0
-        ? new Share(start, sum, timedAt, 0, 0, Optional.empty())
-        : new Share(
-            start, sum, timedAt, in.takeSigned(), takenAt, Optional.of(DotSetCodec.readDot(in)));
+    long cancelledAt = in.takeUpTo(Long.MAX_VALUE, "a count");
+    return cancelledAt == 0
+        ? new CounterEntry(start, sum, timedAt, 0, 0, Optional.empty())
+        : new CounterEntry(
+            start,
+            sum,
+            timedAt,
+            in.takeSigned(),
+            cancelledAt,
+            Optional.of(DotSetCodec.readDot(in)));
   }
 }

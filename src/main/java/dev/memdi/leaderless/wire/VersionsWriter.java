@@ -1,8 +1,8 @@
 package dev.memdi.leaderless.wire;
 
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.leaderless.core.version.CounterEntry;
 import dev.memdi.leaderless.core.version.Header;
-import dev.memdi.leaderless.core.version.Share;
 import dev.memdi.leaderless.core.version.Version;
 import java.util.List;
 
@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class VersionsWriter {
   static final int VALUE = 0;
-  static final int SHARE = 1;
+  static final int COUNTER = 1;
   static final int HEADER = 2;
 
   /** The bits that say which of these it is. */
@@ -42,7 +42,7 @@ final class VersionsWriter {
   }
 
   private void write(Version version) {
-    int content = version.isShare() ? SHARE : version.isHeader() ? HEADER : VALUE;
+    int content = version.isCounter() ? COUNTER : version.isHeader() ? HEADER : VALUE;
     boolean expires = version.deadline() != Version.NO_DEADLINE;
     boolean isSame = version.dot().writer() == writer;
     out.putByte(content | (expires ? EXPIRES : 0) | (isSame ? SAME_WRITER : 0));
@@ -57,7 +57,7 @@ final class VersionsWriter {
       out.putSigned(version.deadline());
     }
     switch (content) {
-      case SHARE -> write(version.share().orElseThrow());
+      case COUNTER -> write(version.counter().orElseThrow());
       case HEADER -> write(version.header().orElseThrow());
       default -> out.putBytes(version.value());
     }
@@ -68,14 +68,14 @@ final class VersionsWriter {
     out.putSigned(header.timedAt());
   }
 
-  private void write(Share share) {
-    out.putVarint(share.start());
-    out.putSigned(share.sum());
-    out.putSigned(share.timedAt());
-    out.putVarint(share.takenAt());
-    if (share.takenAt() > 0) {
-      out.putSigned(share.taken());
-      DotSetCodec.write(share.takenBy().orElseThrow(), out);
+  private void write(CounterEntry counter) {
+    out.putVarint(counter.start());
+    out.putSigned(counter.sum());
+    out.putSigned(counter.timedAt());
+    out.putVarint(counter.cancelledAt());
+    if (counter.cancelledAt() > 0) {
+      out.putSigned(counter.cancelled());
+      DotSetCodec.write(counter.cancelledBy().orElseThrow(), out);
     }
   }
 }

@@ -130,19 +130,19 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
         });
     Set<String> lasting = new TreeSet<>(members);
     lasting.removeAll(catalog.draining());
-    List<List<String>> goals =
+    List<List<String>> targets =
         RendezvousHashing.of(
             keyspace.id(),
             partitions.size(),
             keyspace.copies(),
             lasting.size() < keyspace.copies() ? members : lasting);
     if (catalog.ageOf(key(0)) == 0) {
-      begin(goals);
+      begin(targets);
       return;
     }
     for (int i = 0; i < partitions.size(); i++) {
       CatalogEntry entry = catalog.entry(key(i));
-      PartitionAssignment seats =
+      PartitionAssignment assignment =
           new PartitionAssignment(
               catalog.ageOf(key(i)),
               PartitionEntries.assigned(entry),
@@ -150,7 +150,9 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
               PartitionEntries.after(entry));
       partitions
           .get(i)
-          .tell(new Partition.SeatsChanged(seats, new TargetAssignment(goals.get(i), members)));
+          .tell(
+              new Partition.AssignmentChanged(
+                  assignment, new TargetAssignment(targets.get(i), members)));
     }
   }
 
@@ -159,14 +161,14 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
   }
 
   /** Chooses the first seats, unless another node does. */
-  private void begin(List<List<String>> goals) {
+  private void begin(List<List<String>> targets) {
     if (catalog.size() < expect || !isThere() || !underWay.add(key(0))) {
       return;
     }
     List<Operation.Change> changes = new ArrayList<>();
     for (int i = 0; i < partitions.size(); i++) {
       CatalogEntry entry =
-          PartitionEntries.with(CatalogEntry.EMPTY, goals.get(i), List.of(), Map.of());
+          PartitionEntries.with(CatalogEntry.EMPTY, targets.get(i), List.of(), Map.of());
       changes.add(Operation.Set.of(key(i), entry.toBytes()));
     }
     write(

@@ -12,24 +12,24 @@ import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.leaderless.Partition;
-import dev.memdi.leaderless.PartitionListener;
-import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.PartitionParts;
-import dev.memdi.leaderless.PartitionPlan;
 import dev.memdi.leaderless.PartitionRecovery;
 import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.replication.CatalogMembers;
 import dev.memdi.leaderless.core.replication.PartitionAssignment;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.leaderless.data.PartitionHistory;
+import dev.memdi.leaderless.data.PartitionListener;
 import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.leaderless.log.PartitionStorage;
 import dev.memdi.leaderless.message.PartitionCommand;
-import dev.memdi.leaderless.replication.PartitionTransport;
-import dev.memdi.leaderless.request.DigestMessage;
-import dev.memdi.leaderless.request.DigestReads;
-import dev.memdi.leaderless.request.LocalReads;
+import dev.memdi.leaderless.message.PartitionMessage;
+import dev.memdi.leaderless.message.PartitionTransport;
+import dev.memdi.leaderless.read.DigestMessage;
+import dev.memdi.leaderless.read.DigestReads;
+import dev.memdi.leaderless.read.LocalReads;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.Router;
@@ -62,16 +62,16 @@ public final class KeyspacePartitions {
 
   /**
    * @param share what its partitions may keep
-   * @param isFounder see {@link PartitionPlan}
+   * @param isInitial see {@link PartitionPlan}
    */
   KeyspacePartitions(
       ActorContext<?> context,
       NodeParts parts,
       MessageSender sender,
-      Sequencer referee,
+      Sequencer sequencer,
       LeaderlessKeyspace keyspace,
       PartitionBudget.Share share,
-      boolean isFounder) {
+      boolean isInitial) {
     this.keyspace = keyspace;
     this.share = share;
     ActorLocator locator = new ActorLocator(context.getSystem());
@@ -93,11 +93,12 @@ public final class KeyspacePartitions {
               parts.settings().cluster().expect(),
               keyspace.copies(),
               keyspace.siblings(),
-              isFounder);
+              isInitial);
       decisions.add(plan.decisions());
       // A keyspace that is created again has another number, so earlier tokens get a gap.
-      long life = parts.self().id().incarnation() + keyspace.number();
-      PartitionHistory history = new PartitionHistory(life, share::historyBytes, parts.clock());
+      long incarnation = parts.self().id().incarnation() + keyspace.number();
+      PartitionHistory history =
+          new PartitionHistory(incarnation, share::historyBytes, parts.clock());
       PublishedKeys published = new PublishedKeys();
       reads.add(new LocalReads(published, parts.clock(), keyspace.siblings().shown()));
       PartitionsReport.Part part = report.part(i);
@@ -113,9 +114,9 @@ public final class KeyspacePartitions {
               part::isFull,
               parts.settings().limits().sessionPendingBytes(),
               share::recentBytes,
-              post(plan, locator, sender),
+              transport(plan, locator, sender),
               (now, next) -> move(plan.partition(), now, next),
-              referee,
+              sequencer,
               listener(plan, history, published),
               history,
               published);
@@ -142,7 +143,7 @@ public final class KeyspacePartitions {
   private ActorRef<DigestReads.Command> digestReads(
       ActorContext<?> context, ActorLocator locator, MessageSender sender) {
     String name = "digests-" + keyspace.id();
-    PeerSender<DigestMessage> post = new PeerSender<>(name, locator, sender);
+    PeerSender<DigestMessage> transport = new PeerSender<>(name, locator, sender);
     return context.spawn(
         DigestReads.create(
             parts.self().id(),
@@ -150,7 +151,7 @@ public final class KeyspacePartitions {
             reads,
             LeaderlessRules.SOUND,
             parts.settings().limits().sessionPendingBytes(),
-            (address, message) -> post.send(address, message, message.sizeEstimate()),
+            (address, message) -> transport.send(address, message, message.sizeEstimate()),
             read ->
                 sessions
                     .get(read.partition())
@@ -171,7 +172,8 @@ public final class KeyspacePartitions {
   }
 
   private void move(int partition, PartitionAssignment now, PartitionAssignment next) {
-    agreement.ifPresent(seats -> seats.tell(new AssignmentAgreement.Move(partition, now, next)));
+    agreement.ifPresent(
+        assignment -> assignment.tell(new AssignmentAgreement.Move(partition, now, next)));
   }
 
   /**
@@ -223,10 +225,10 @@ public final class KeyspacePartitions {
     return deletions;
   }
 
-  private static PartitionTransport post(
+  private static PartitionTransport transport(
       PartitionPlan plan, ActorLocator locator, MessageSender sender) {
-    PeerSender<PartitionMessage> post = new PeerSender<>(plan.actorName(), locator, sender);
-    return (address, message) -> post.send(address, message, message.sizeEstimate());
+    PeerSender<PartitionMessage> transport = new PeerSender<>(plan.actorName(), locator, sender);
+    return (address, message) -> transport.send(address, message, message.sizeEstimate());
   }
 
   private PartitionStorage storage(PartitionPlan plan) {
@@ -244,15 +246,15 @@ public final class KeyspacePartitions {
     PartitionsReport.Part part = report.part(plan.partition());
     return new PartitionListener() {
       @Override
-      public void knows(ReadQuorum quorum) {
-        published.know(quorum);
-        part.knows(quorum);
+      public void quorumChanged(ReadQuorum quorum) {
+        published.quorumChanged(quorum);
+        part.quorumChanged(quorum);
       }
 
       @Override
-      public void seated(List<String> nodes) {
+      public void assigned(List<String> nodes) {
         boolean here = nodes.contains(parts.self().id().name());
-        part.seated(nodes);
+        part.assigned(nodes);
         history.isElsewhere(!here);
         sizes.isElsewhere(plan.partition(), !here);
       }

@@ -39,11 +39,12 @@ public final class LeaderlessMeters {
     var _ =
         system
             .scheduler()
-            .scheduleWithFixedDelay(Duration.ZERO, PERIOD, shown::look, system.executionContext());
+            .scheduleWithFixedDelay(
+                Duration.ZERO, PERIOD, shown::refresh, system.executionContext());
   }
 
   /** Shows the keyspaces that are there now. */
-  void look() {
+  void refresh() {
     show(keys, KeyspaceSize::keys);
     show(bytes, KeyspaceSize::bytes);
   }

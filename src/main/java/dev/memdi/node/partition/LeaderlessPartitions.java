@@ -5,9 +5,9 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.cluster.transport.MessageSender;
-import dev.memdi.leaderless.PartitionLogMessage;
-import dev.memdi.leaderless.PartitionPlan;
+import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.replication.CatalogMembers;
+import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.routing.Administration;
@@ -28,7 +28,7 @@ public final class LeaderlessPartitions {
   private final ActorContext<?> context;
   private final NodeParts parts;
   private final MessageSender sender;
-  private final SequencerKeyspace referee;
+  private final SequencerKeyspace sequencer;
   private final PartitionBudget budget;
   private final List<KeyspacePartitions> keyspaces = new ArrayList<>();
   private final List<Router> configured;
@@ -42,7 +42,7 @@ public final class LeaderlessPartitions {
     this.parts = parts;
     this.sender = sender;
     this.budget = new PartitionBudget(parts.settings());
-    this.referee =
+    this.sequencer =
         new SequencerKeyspace(
             context.getSystem(),
             parts.settings().cluster().keyspaces(),
@@ -54,12 +54,12 @@ public final class LeaderlessPartitions {
   }
 
   /**
-   * @param isFounder see {@link PartitionPlan}
+   * @param isInitial see {@link PartitionPlan}
    */
-  public KeyspacePartitions start(LeaderlessKeyspace keyspace, boolean isFounder) {
+  public KeyspacePartitions start(LeaderlessKeyspace keyspace, boolean isInitial) {
     KeyspacePartitions started =
         new KeyspacePartitions(
-            context, parts, sender, referee, keyspace, budget.start(keyspace), isFounder);
+            context, parts, sender, sequencer, keyspace, budget.start(keyspace), isInitial);
     keyspaces.add(started);
     if (!view.nodes().isEmpty()) {
       started.viewChanged(view);
@@ -81,7 +81,7 @@ public final class LeaderlessPartitions {
 
   /** The partitions of a dropped keyspace have ended. */
   public void ended(KeyspacePartitions dropped) {
-    referee.forget(dropped.decisions());
+    sequencer.forget(dropped.decisions());
     budget.ended();
   }
 
@@ -89,11 +89,13 @@ public final class LeaderlessPartitions {
    * The node has a catalog. It has the seats of partitions that are not on all nodes.
    *
    * @param administration creates the keyspace that decides on conditions
-   * @param sequencer the router of that keyspace, once it exists
+   * @param sequencerRouter the router of that keyspace, once it exists
    */
   public void agree(
-      Router catalogRouter, Administration administration, Supplier<Optional<Router>> sequencer) {
-    referee.createWith(administration, sequencer);
+      Router catalogRouter,
+      Administration administration,
+      Supplier<Optional<Router>> sequencerRouter) {
+    sequencer.createWith(administration, sequencerRouter);
     catalog = Optional.of(catalogRouter);
     keyspaces.forEach(keyspace -> keyspace.agree(context, expect(), catalogRouter));
   }
@@ -128,7 +130,7 @@ public final class LeaderlessPartitions {
     }
     for (ActorRef<PartitionCommand> partition : partitions) {
       partition.tell(
-          new PartitionLogMessage.Settle(() -> {
+          new PartitionLogMessage.Shutdown(() -> {
             if (left.decrementAndGet() == 0) {
               replyTo.tell(Done.getInstance());
             }

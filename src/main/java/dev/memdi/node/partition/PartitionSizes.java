@@ -31,8 +31,8 @@ final class PartitionSizes {
    * node has is not multiplied: it may not know yet what belongs here, or still gives it away.
    */
   KeyspaceSize sum() {
-    int seated = LeaderlessKeyspace.PARTITIONS - elsewhere.size();
-    int here = seated == 0 ? LeaderlessKeyspace.PARTITIONS : seated;
+    int assigned = LeaderlessKeyspace.PARTITIONS - elsewhere.size();
+    int here = assigned == 0 ? LeaderlessKeyspace.PARTITIONS : assigned;
     return new KeyspaceSize(
         keys.sum() * LeaderlessKeyspace.PARTITIONS / here,
         bytes.sum() * LeaderlessKeyspace.PARTITIONS / here);

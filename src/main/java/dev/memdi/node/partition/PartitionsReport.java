@@ -25,7 +25,7 @@ final class PartitionsReport implements LeaderlessReport {
     private final int number;
     private final LogHealth log;
     private final DataMemory.Share share;
-    private volatile Predicate<String> seats = _ -> true;
+    private volatile Predicate<String> assignment = _ -> true;
     private volatile ReadQuorum quorum = ReadQuorum.NONE;
 
     private Part(int number, Clock clock) {
@@ -48,12 +48,12 @@ final class PartitionsReport implements LeaderlessReport {
     }
 
     /** These nodes have the replicas, not all. */
-    void seated(List<String> nodes) {
-      seats = nodes::contains;
+    void assigned(List<String> nodes) {
+      assignment = nodes::contains;
       limit();
     }
 
-    void knows(ReadQuorum now) {
+    void quorumChanged(ReadQuorum now) {
       if (!quorum.equals(now)) {
         quorum = now;
         limit();
@@ -62,11 +62,11 @@ final class PartitionsReport implements LeaderlessReport {
 
     /** A node without a replica keeps writes itself while it reaches no node with one. */
     private void limit() {
-      share.heldBy(seats.test(self) || quorum.others().isEmpty(), seats);
+      share.heldBy(assignment.test(self) || quorum.others().isEmpty(), assignment);
     }
 
     private boolean hasStarted() {
-      return quorum.copies() > 0 && quorum.copies() < Integer.MAX_VALUE;
+      return quorum.replicaCount() > 0 && quorum.replicaCount() < Integer.MAX_VALUE;
     }
 
     /**
@@ -75,13 +75,13 @@ final class PartitionsReport implements LeaderlessReport {
      */
     private long usable(Predicate<String> answers) {
       List<String> complete = quorum.others().stream().filter(answers).toList();
-      if (!quorum.complete() && (seats.test(self) || complete.isEmpty())) {
+      if (!quorum.complete() && (assignment.test(self) || complete.isEmpty())) {
         return complete.size();
       }
       return view.nodes().stream()
           .filter(node -> node.reachable() || complete.contains(node.id().name()) || isSelf(node))
           .map(node -> node.id().name())
-          .filter(seats.and(answers))
+          .filter(assignment.and(answers))
           .distinct()
           .count();
     }
@@ -131,7 +131,7 @@ final class PartitionsReport implements LeaderlessReport {
 
   @Override
   public boolean isSpread() {
-    return parts.stream().anyMatch(part -> part.quorum.copies() < view.nodes().size());
+    return parts.stream().anyMatch(part -> part.quorum.replicaCount() < view.nodes().size());
   }
 
   @Override
@@ -154,7 +154,7 @@ final class PartitionsReport implements LeaderlessReport {
     } else if (parts.stream().anyMatch(part -> part.usable(answers) < part.quorum.size())) {
       findings.add(noQuorum(now, "keyspace %s has no quorum"));
     } else if (needsAll
-        && parts.stream().anyMatch(part -> part.usable(answers) < part.quorum.copies())) {
+        && parts.stream().anyMatch(part -> part.usable(answers) < part.quorum.replicaCount())) {
       findings.add(noQuorum(now, "keyspace %s lacks a copy, but its ack or read is all"));
     }
     return findings;

@@ -1,6 +1,6 @@
 package dev.memdi.routing.partition;
 
-import dev.memdi.leaderless.data.PartitionCopy;
+import dev.memdi.leaderless.data.PartitionSnapshot;
 import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,13 +22,13 @@ final class LocalSnapshot implements ShardCopy {
   private final ActorSystem<?> system;
   private final Runnable whenClosed;
   private final Cancellable longest;
-  private Optional<PartitionCopy> copy;
+  private Optional<PartitionSnapshot> copy;
   private Cancellable idle;
 
   /**
    * @param whenClosed runs once
    */
-  LocalSnapshot(PartitionCopy copy, ActorSystem<?> system, Runnable whenClosed) {
+  LocalSnapshot(PartitionSnapshot copy, ActorSystem<?> system, Runnable whenClosed) {
     this.copy = Optional.of(copy);
     this.system = system;
     this.whenClosed = whenClosed;
@@ -57,7 +57,7 @@ final class LocalSnapshot implements ShardCopy {
     }
     idle.cancel();
     idle = closeAfter(IDLE);
-    PartitionCopy.Page page = copy.get().next();
+    PartitionSnapshot.Page page = copy.get().next();
     return new Next.Page(page.entries(), page.collections(), page.last());
   }
 

@@ -3,7 +3,7 @@ package dev.memdi.routing.partition;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Refusal;
 import dev.memdi.leaderless.Partition;
-import dev.memdi.leaderless.data.PartitionCopy;
+import dev.memdi.leaderless.data.PartitionSnapshot;
 import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.routing.ShardCopy;
@@ -52,7 +52,7 @@ public final class PartitionSession {
           partition.tell(new Partition.Submit(submit.request(), submit.whenDone()));
       case ShardSession.Poll poll -> poll(poll);
       case ShardSession.OpenSnapshot(Consumer<ShardCopy.Opening> whenDone) ->
-          partition.tell(new Partition.OpenCopy(copy -> whenDone.accept(opening(copy))));
+          partition.tell(new Partition.OpenSnapshot(copy -> whenDone.accept(opening(copy))));
       case ShardSession.ReadReplicas read ->
           read.whenDone().accept(new Copies(read.voters().size(), List.of()));
       case ShardSession.Dropped(String keyspace) -> {
@@ -77,7 +77,7 @@ public final class PartitionSession {
   }
 
   /** Runs on the partition's thread. {@code copy} is empty if this node has no replica. */
-  private ShardCopy.Opening opening(Optional<PartitionCopy> copy) {
+  private ShardCopy.Opening opening(Optional<PartitionSnapshot> copy) {
     if (copy.isEmpty()) {
       ActorRef<ShardSession.Command> self = context.getSelf();
       return new ShardCopy.Opening.Opened(

@@ -50,16 +50,16 @@ class DryRunTest {
   private final ProposedWrites proposals = new ProposedWrites(1);
   private long lastStamp;
 
-  private DryRun rehearsal() {
+  private DryRun dryRun() {
     return new DryRun(state, table, lastStamp, NOW, Siblings.HIDDEN, WriteBounds.Room.FREE);
   }
 
-  private void accept(DryRun rehearsal) {
-    rehearsal.propose(proposals);
+  private void accept(DryRun dryRun) {
+    dryRun.propose(proposals);
     Put put = proposals.take();
     proposals.use(put);
     state.merge(put);
-    lastStamp = rehearsal.stamp();
+    lastStamp = dryRun.stamp();
   }
 
   private static Bytes name(SplittableRandom random) {
@@ -137,7 +137,7 @@ class DryRunTest {
     SplittableRandom random = new SplittableRandom(seed);
     DetachedKeys shard = new DetachedKeys();
     for (int round = 0, write = 1; round < 12; round++) {
-      DryRun rehearsal = rehearsal();
+      DryRun dryRun = dryRun();
       for (int i = 0; i <= random.nextInt(3); i++, write++) {
         List<Step> steps = new ArrayList<>();
         for (int j = 0; j <= random.nextInt(4); j++) {
@@ -146,7 +146,7 @@ class DryRunTest {
         List<Operation.Check> checks =
             List.of(new Operation.Check(KEYS.getFirst(), Condition.ALWAYS));
         Operation.Steps transaction = new Operation.Steps(checks, steps);
-        Outcome outcome = rehearsal.play(transaction).outcome();
+        Outcome outcome = dryRun.run(transaction).outcome();
         Optional<Step.Alter> take = ElementNeeds.take(transaction);
         if (take.isPresent() && taken(outcome).isPresent()) { // any member will do
           List<Bytes> names = taken(outcome).get();
@@ -160,7 +160,7 @@ class DryRunTest {
               .isEqualTo(text(shard.execute(transaction, BOUNDS, write, NOW)));
         }
       }
-      accept(rehearsal);
+      accept(dryRun);
     }
   }
 
@@ -179,18 +179,18 @@ class DryRunTest {
     }
     Key key = KEYS.getFirst();
     CollectionType set = CollectionType.SET;
-    DryRun first = rehearsal();
-    first.play(steps(alter(key, set, new ElementEdit.Put(elements, false))));
+    DryRun first = dryRun();
+    first.run(steps(alter(key, set, new ElementEdit.Put(elements, false))));
     accept(first);
-    DryRun rehearsal = rehearsal();
+    DryRun dryRun = dryRun();
     ElementQuery.Sample sample = new ElementQuery.Sample(1, 2, true);
     Step take = alter(key, set, new ElementEdit.Take(sample));
     List<Bytes> taken = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      taken.addAll(taken(rehearsal.play(steps(take)).outcome()).orElseThrow());
+      taken.addAll(taken(dryRun.run(steps(take)).outcome()).orElseThrow());
     }
     assertThat(taken).doesNotHaveDuplicates().hasSize(6);
-    assertThat(rehearsal.play(steps(inspect(key, set, new ElementQuery.Size()))).outcome())
+    assertThat(dryRun.run(steps(inspect(key, set, new ElementQuery.Size()))).outcome())
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
             refused -> assertThat(refused.refusal()).isInstanceOf(Refusal.Invalid.class));
@@ -217,17 +217,17 @@ class DryRunTest {
   }
 
   private void changeWhatHidesAHash(Key key, Operation.Write change) {
-    DryRun first = rehearsal();
-    first.play(steps(put(key, "f")));
+    DryRun first = dryRun();
+    first.run(steps(put(key, "f")));
     accept(first);
     PartitionState other =
         new PartitionState(2, 70_000, new VersionTable((_, _, _) -> {}), LeaderlessRules.SOUND);
-    Key place = TableKeys.of(key);
-    Dot dot = other.set(place, Version.stampAt(NOW + 1), Version.NO_DEADLINE, Bytes.utf8("a"));
-    other.statesOf(Map.of(place, DotSet.of(dot))).forEach(state::merge);
+    Key row = TableKeys.of(key);
+    Dot dot = other.set(row, Version.stampAt(NOW + 1), Version.NO_DEADLINE, Bytes.utf8("a"));
+    other.statesOf(Map.of(row, DotSet.of(dot))).forEach(state::merge);
 
-    DryRun next = rehearsal();
-    assertThat(next.play(change).changes()).isTrue();
+    DryRun next = dryRun();
+    assertThat(next.run(change).changes()).isTrue();
     accept(next);
     assertThat(ElementCells.any(table.contents(), key)).as("after %s", change).isEmpty();
   }

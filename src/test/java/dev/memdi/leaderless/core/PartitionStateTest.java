@@ -56,7 +56,7 @@ class PartitionStateTest {
       other.merge(put);
       assertThat(other.openHash()).isEqualTo(without);
     }
-    assertThat(other.clock()).isEqualTo(writer.clock());
+    assertThat(other.versionVector()).isEqualTo(writer.versionVector());
   }
 
   static List<Arguments> bugs() {
@@ -65,8 +65,8 @@ class PartitionStateTest {
             new PlantedBug("takes over the sender's whole clock", "TableIsItsHistory", 0),
             new LeaderlessRules() {
               @Override
-              public DotSet learned(DotSet brings, DotSet theirClock) {
-                return theirClock;
+              public DotSet learned(DotSet brings, DotSet theirVector) {
+                return theirVector;
               }
             }),
         Arguments.of(
@@ -74,7 +74,7 @@ class PartitionStateTest {
                 "forgets what a key's versions take into account", "TableIsItsHistory", 0),
             new LeaderlessRules() {
               @Override
-              public DotSet stillOpen(DotSet seen, DotSet clock) {
+              public DotSet stillOpen(DotSet seen, DotSet vector) {
                 return DotSet.NONE;
               }
             }),
@@ -102,7 +102,7 @@ class PartitionStateTest {
                 "forgets a delete after a time, and does not compare", "ReplicasAgree", 0),
             new LeaderlessRules() {
               @Override
-              public boolean comparesAllIfForgotten() {
+              public boolean syncsAllIfForgotten() {
                 return false;
               }
             }),
@@ -113,7 +113,7 @@ class PartitionStateTest {
                 65),
             new LeaderlessRules() {
               @Override
-              public boolean mayForgetTaken(boolean known, boolean complete) {
+              public boolean mayForgetCancelled(boolean known, boolean complete) {
                 return known;
               }
             }));
@@ -175,7 +175,7 @@ class PartitionStateTest {
   }
 
   /** A quorum read has told one replica of a write that was lost with its node. */
-  private static boolean becomesLevel(LeaderlessRules rules) {
+  private static boolean converges(LeaderlessRules rules) {
     Key key = Key.utf8("k");
     PartitionState a = new PartitionState(1, 700, new TreeKeyTable(), rules);
     PartitionState b = new PartitionState(2, 700, new TreeKeyTable(), rules);
@@ -183,14 +183,14 @@ class PartitionStateTest {
     lost.set(Key.utf8("lost"), 1, Version.NO_DEADLINE, key.bytes());
     a.merge(lost.statesOf(List.of(key)));
     for (int i = 0; i < 100 && a.openHash() != b.openHash(); i++) {
-      a.lackedBy(b.clock(), b.openHash(), 10).ifPresent(b::merge);
+      a.lackedBy(b.versionVector(), b.openHash(), 10).ifPresent(b::merge);
     }
     return a.openHash() == b.openHash();
   }
 
   @Test
   void sameKeyIsNotRepairedForEver() {
-    assertThat(becomesLevel(LeaderlessRules.SOUND)).isTrue();
+    assertThat(converges(LeaderlessRules.SOUND)).isTrue();
     LeaderlessRules broken =
         new LeaderlessRules() {
           @Override
@@ -198,6 +198,6 @@ class PartitionStateTest {
             return false;
           }
         };
-    assertThat(becomesLevel(broken)).isFalse();
+    assertThat(converges(broken)).isFalse();
   }
 }

@@ -41,9 +41,9 @@ class PekkoTypesTest {
   }
 
   /** Sends all that the receiver lacks, in pieces. */
-  private static void mend(PartitionState from, PartitionState to) {
-    while (!to.clock().hasAll(from.clock())) {
-      to.merge(from.lackedBy(to.clock(), to.openHash(), 2).orElseThrow());
+  private static void repair(PartitionState from, PartitionState to) {
+    while (!to.versionVector().containsAll(from.versionVector())) {
+      to.merge(from.lackedBy(to.versionVector(), to.openHash(), 2).orElseThrow());
     }
   }
 
@@ -70,7 +70,7 @@ class PekkoTypesTest {
           }
           default -> {
             int to = (at + 1 + random.nextInt(COUNT - 1)) % COUNT;
-            mend(ours.get(at), ours.get(to));
+            repair(ours.get(at), ours.get(to));
             theirs.set(to, theirs.get(to).merge(theirs.get(at)));
           }
         }
@@ -109,7 +109,7 @@ class PekkoTypesTest {
           theirs.set(at, theirs.get(at).increment(address(at), by));
         } else {
           int to = (at + 1 + random.nextInt(COUNT - 1)) % COUNT;
-          mend(ours.get(at), ours.get(to));
+          repair(ours.get(at), ours.get(to));
           theirs.set(to, theirs.get(to).merge(theirs.get(at)));
         }
         for (int i = 0; i < COUNT; i++) {

@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Test;
 class ProposedWritesTest {
   /** Clocks are long after many restarts, and a proposal has up to hundreds of writes. */
   @Test
-  void clockIsInAProposalOnce() {
+  void versionVectorIsInAProposalOnce() {
     ProposedWrites writes = new ProposedWrites(7);
-    DotSet clock = DotSet.ofRun(1, 1, 20).and(DotSet.ofRun(2, 1, 30));
+    DotSet vector = DotSet.ofRun(1, 1, 20).union(DotSet.ofRun(2, 1, 30));
     DotSet open = DotSet.of(new Dot(3, 4));
     Key value = Key.utf8("value");
-    writes.add(value, List.of(), clock, 1, Version.NO_DEADLINE, Optional.of(value.bytes()));
-    writes.add(Key.utf8("gone"), List.of(), clock.and(open), 2, 0, Optional.empty());
+    writes.add(value, List.of(), vector, 1, Version.NO_DEADLINE, Optional.of(value.bytes()));
+    writes.add(Key.utf8("gone"), List.of(), vector.union(open), 2, 0, Optional.empty());
     Put put = writes.take();
-    assertThat(put.clock()).isEqualTo(clock.and(put.brings()));
+    assertThat(put.versionVector()).isEqualTo(vector.union(put.brings()));
     assertThat(put.items())
         .extracting(item -> item.state().open())
         .containsExactly(DotSet.NONE, open);

@@ -11,7 +11,7 @@ import java.util.Map;
 public final class ReplicaLog {
   private final List<StoredChange> stored = new ArrayList<>();
   private StoredChange.Complete complete = StoredChange.Complete.NOT;
-  private DotSet clock = DotSet.NONE;
+  private DotSet vector = DotSet.NONE;
 
   /** One life of the replica. */
   public final class Writer {
@@ -47,7 +47,7 @@ public final class ReplicaLog {
       }
       stored.addAll(unsaved.take());
       complete = known;
-      clock = state.clock();
+      vector = state.versionVector();
     }
   }
 
@@ -56,7 +56,7 @@ public final class ReplicaLog {
     for (StoredChange change : stored) {
       switch (change) {
         case StoredChange.Keys keys -> empty.merge(keys.put());
-        case StoredChange.Compared compared -> empty.merge(compared.page());
+        case StoredChange.Synced synced -> empty.merge(synced.page());
         case StoredChange.Begun _, StoredChange.Complete _ -> {}
       }
     }
@@ -64,7 +64,7 @@ public final class ReplicaLog {
   }
 
   /** The replica has forgotten everything. The log does when it is written next. */
-  public Writer beginAnew(PartitionState empty) {
+  public Writer reset(PartitionState empty) {
     return new Writer(empty, true);
   }
 
@@ -73,7 +73,7 @@ public final class ReplicaLog {
     return complete.complete() ? complete.epoch() : 0;
   }
 
-  public DotSet clock() {
-    return clock;
+  public DotSet vector() {
+    return vector;
   }
 }

@@ -6,9 +6,9 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.leaderless.core.replication.TreeKeyTable;
+import dev.memdi.leaderless.core.version.CounterEntry;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
-import dev.memdi.leaderless.core.version.Share;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Timing;
 import dev.memdi.leaderless.core.version.Version;
@@ -87,7 +87,8 @@ final class Replicas {
           Key key = key();
           read.put(key, replicas[one].context(key));
         }
-        case 7, 8, 9 -> mend(one, other, replicas[other].clock(), replicas[other].openHash());
+        case 7, 8, 9 ->
+            repair(one, other, replicas[other].versionVector(), replicas[other].openHash());
         default -> deliver();
       }
       if (random.nextInt(10) == 0) {
@@ -99,11 +100,11 @@ final class Replicas {
   }
 
   private void forgetWhatAllHave() {
-    DotSet common = replicas[0].clock();
+    DotSet common = replicas[0].versionVector();
     DotSet known = DotSet.NONE;
     for (PartitionState replica : replicas) {
-      common = common.in(replica.clock());
-      known = known.and(replica.clock());
+      common = common.intersect(replica.versionVector());
+      known = known.union(replica.versionVector());
     }
     replicas[random.nextInt(COUNT)].heldByAll(common, known, common);
   }
@@ -151,7 +152,7 @@ final class Replicas {
     for (Key field : FIELDS) {
       List<Version> versions = replica.get(field).versions();
       if (!versions.isEmpty()
-          && (versions.stream().anyMatch(Version::isShare) || random.nextInt(4) == 0)) {
+          && (versions.stream().anyMatch(Version::isCounter) || random.nextInt(4) == 0)) {
         others.add(field);
       }
     }
@@ -178,14 +179,14 @@ final class Replicas {
   }
 
   /** Sends what another replica lacked when it said that of itself. */
-  private void mend(int from, int to, DotSet clock, int openHash) {
-    Optional<Put> lacked = replicas[from].lackedBy(clock, openHash, 1 + random.nextInt(2));
+  private void repair(int from, int to, DotSet vector, int openHash) {
+    Optional<Put> lacked = replicas[from].lackedBy(vector, openHash, 1 + random.nextInt(2));
     if (lacked.isPresent()) {
       send(from, to, lacked.get());
     } else {
-      FullSync comparison = replicas[from].compare();
-      while (!comparison.isOver()) {
-        Page page = comparison.next(1 + random.nextInt(2));
+      FullSync sync = replicas[from].fullSync();
+      while (!sync.isOver()) {
+        Page page = sync.next(1 + random.nextInt(2));
         network.add(new Message(from, () -> replicas[to].merge(page)));
       }
     }
@@ -218,22 +219,22 @@ final class Replicas {
 
   private static Set<Dot> dots(PartitionState replica, Key key) {
     return replica.get(key).versions().stream()
-        .filter(version -> !version.isSpent())
+        .filter(version -> !version.isCancelled())
         .map(Version::dot)
         .collect(Collectors.toSet());
   }
 
   private static long sum(PartitionState replica, Key key) {
     return replica.get(key).versions().stream()
-        .flatMap(version -> version.share().stream())
-        .mapToLong(Share::amount)
+        .flatMap(version -> version.counter().stream())
+        .mapToLong(CounterEntry::amount)
         .sum();
   }
 
-  private boolean areLevel() {
+  private boolean areInSync() {
     return Stream.of(replicas)
         .allMatch(replica ->
-            replica.clock().equals(replicas[0].clock())
+            replica.versionVector().equals(replicas[0].versionVector())
                 && replica.openHash() == replicas[0].openHash());
   }
 
@@ -242,16 +243,18 @@ final class Replicas {
    * that every replica has forgotten may stay open, since clients have seen them.
    */
   private void settle() {
-    for (int round = 0; round < 2 * COUNT * STEPS && !areLevel(); round++) {
+    for (int round = 0; round < 2 * COUNT * STEPS && !areInSync(); round++) {
       int from = round % COUNT;
       int to = (from + 1 + round / COUNT % (COUNT - 1)) % COUNT;
       network.clear();
-      mend(from, to, replicas[to].clock(), replicas[to].openHash());
+      repair(from, to, replicas[to].versionVector(), replicas[to].openHash());
       network.forEach(message -> message.arrival().run());
       check();
     }
     for (PartitionState replica : replicas) {
-      assertThat(replica.clock()).as("ReplicasAgree: clocks").isEqualTo(replicas[0].clock());
+      assertThat(replica.versionVector())
+          .as("ReplicasAgree: clocks")
+          .isEqualTo(replicas[0].versionVector());
       assertThat(replica.openHash())
           .as("ReplicasAgree: open context")
           .isEqualTo(replicas[0].openHash());
@@ -259,13 +262,14 @@ final class Replicas {
         assertThat(dots(replica, key))
             .as("ReplicasAgree: %s", key)
             .isEqualTo(dots(replicas[0], key));
-        assertThat(replica.get(key).open().in(replica.clock()).isEmpty()).isTrue();
+        assertThat(replica.get(key).open().intersect(replica.versionVector()).isEmpty()).isTrue();
       }
-      replica.heldByAll(replica.clock(), replica.clock(), replica.clock());
+      replica.heldByAll(replica.versionVector(), replica.versionVector(), replica.versionVector());
       assertThat(replica.recentWrites()).isZero();
       assertThat(KEYS.stream().flatMap(key -> replica.get(key).versions().stream()))
           .noneMatch(version ->
-              version.isSpent() && replica.clock().has(version.share().get().takenBy().get()));
+              version.isCancelled()
+                  && replica.versionVector().contains(version.counter().get().cancelledBy().get()));
     }
   }
 }

@@ -20,11 +20,13 @@ public final class WriteHistory {
    */
   private record Write(Dot dot, boolean deletes, List<Dot> replacedBy, List<Dot> nextOfWriter) {
     private boolean isCounted(DotSet seen) {
-      return !deletes && seen.has(dot) && replacedBy.reversed().stream().noneMatch(seen::has);
+      return !deletes
+          && seen.contains(dot)
+          && replacedBy.reversed().stream().noneMatch(seen::contains);
     }
 
     private boolean isVisible(DotSet seen) {
-      return isCounted(seen) && nextOfWriter.reversed().stream().noneMatch(seen::has);
+      return isCounted(seen) && nextOfWriter.reversed().stream().noneMatch(seen::contains);
     }
   }
 
@@ -35,8 +37,8 @@ public final class WriteHistory {
   public void wrote(Dot dot, Key key, boolean deletes, DotSet seen) {
     List<Write> ofKey = writes.computeIfAbsent(key, _ -> new ArrayList<>());
     for (Write earlier : ofKey) {
-      boolean isInShare = earlier.nextOfWriter().stream().anyMatch(seen::has);
-      if (seen.has(earlier.dot()) || isInShare) {
+      boolean isInEntry = earlier.nextOfWriter().stream().anyMatch(seen::contains);
+      if (seen.contains(earlier.dot()) || isInEntry) {
         earlier.replacedBy().add(dot);
       }
     }
@@ -52,7 +54,7 @@ public final class WriteHistory {
     increments.put(dot, delta);
     List<Write> ofKey = writes.computeIfAbsent(key, _ -> new ArrayList<>());
     for (Write earlier : ofKey) { // only the last increment of a writer stands for its share
-      if (seen.has(earlier.dot())
+      if (seen.contains(earlier.dot())
           && increments.containsKey(earlier.dot())
           && earlier.dot().writer() == dot.writer()) {
         earlier.nextOfWriter().add(dot);
@@ -76,10 +78,11 @@ public final class WriteHistory {
   public boolean mayBeLast(Key key, Optional<Dot> found, DotSet seen, ToLongFunction<Dot> stamps) {
     for (Write write : writes.getOrDefault(key, List.of())) {
       boolean isFound = found.filter(write.dot()::equals).isPresent();
-      if (isFound && write.replacedBy().stream().anyMatch(seen::has)) {
+      if (isFound && write.replacedBy().stream().anyMatch(seen::contains)) {
         return false; // it was replaced before
       }
-      boolean stays = !write.deletes() && write.replacedBy().isEmpty() && seen.has(write.dot());
+      boolean stays =
+          !write.deletes() && write.replacedBy().isEmpty() && seen.contains(write.dot());
       if (stays
           && !isFound
           && (found.isEmpty()
@@ -95,7 +98,7 @@ public final class WriteHistory {
     return writes.getOrDefault(key, List.of()).stream()
         .filter(write -> write.dot().equals(dot))
         .flatMap(write -> write.replacedBy().stream())
-        .filter(seen::has)
+        .filter(seen::contains)
         .findFirst();
   }
 

@@ -23,7 +23,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.RetiredWriters;
@@ -67,7 +66,7 @@ class CollectionEventsTest {
               Siblings.HIDDEN,
               contexts,
               new PartitionListener() {},
-              state::clock);
+              state::versionVector);
       events();
     }
 

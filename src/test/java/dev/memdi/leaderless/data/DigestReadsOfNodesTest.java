@@ -17,9 +17,9 @@ import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
-import dev.memdi.leaderless.request.DigestMessage;
-import dev.memdi.leaderless.request.DigestReads;
-import dev.memdi.leaderless.request.LocalReads;
+import dev.memdi.leaderless.read.DigestMessage;
+import dev.memdi.leaderless.read.DigestReads;
+import dev.memdi.leaderless.read.LocalReads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,8 +64,8 @@ class DigestReadsOfNodesTest {
   }
 
   private void set(Key key, Bytes value) {
-    published.know(new ReadQuorum(true, 0, 3, List.of("b", "c")));
-    published.look(); // somebody is interested
+    published.quorumChanged(new ReadQuorum(true, 0, 3, List.of("b", "c")));
+    published.current(); // somebody is interested
     table.put(
         TableKeys.of(key), List.of(new Version(new Dot(1, 1), 1, Version.NO_DEADLINE, value)));
   }

@@ -16,7 +16,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
@@ -63,7 +62,7 @@ class KeyOperationsTest {
         siblings,
         contexts,
         new PartitionListener() {},
-        state::clock);
+        state::versionVector);
   }
 
   private Result execute(Operation operation) {
@@ -168,7 +167,7 @@ class KeyOperationsTest {
     execute(
         new Operation.Set(
             key, Bytes.utf8("1"), new Expiry.After(Duration.ofSeconds(5)), Condition.ALWAYS));
-    state.merge(other.statesOf(Map.of(key, other.clock())).getFirst());
+    state.merge(other.statesOf(Map.of(key, other.versionVector())).getFirst());
     assertThat(get("n")).isEqualTo("6");
     now += 5_000;
     assertThat(get("n")).isNull();
@@ -265,13 +264,13 @@ class KeyOperationsTest {
     Key key = Key.utf8("n");
     long begin = Version.stampAt(now);
     state.add(key, begin, new Timing(now + 50, begin), 5);
-    other.merge(state.statesOf(Map.of(key, state.clock())).getFirst());
+    other.merge(state.statesOf(Map.of(key, state.versionVector())).getFirst());
     Dot stays = other.add(key, begin + 1, new Timing(Version.NO_DEADLINE, begin + 1), 0);
     now += 50;
     operations.expiry().expire(10);
     state.merge(other.statesOf(Map.of(key, DotSet.of(stays))).getFirst());
     other.merge(state.statesOf(operations.takeWritten()).getFirst());
-    assertThat(other.clock()).isEqualTo(state.clock());
+    assertThat(other.versionVector()).isEqualTo(state.versionVector());
     assertThat(VisibleVersions.of(other.get(key).versions(), now, false))
         .isEqualTo(VisibleVersions.of(state.get(key).versions(), now, false));
   }
@@ -284,14 +283,14 @@ class KeyOperationsTest {
     Key key = Key.utf8("n");
     long begin = Version.stampAt(now);
     other.add(key, begin, Timing.NONE, 3);
-    state.merge(other.statesOf(Map.of(key, other.clock())).getFirst());
+    state.merge(other.statesOf(Map.of(key, other.versionVector())).getFirst());
     execute(Operation.Delete.of(key));
     other.add(key, begin + 1, new Timing(now + 50, begin + 1), 0);
-    state.merge(other.statesOf(Map.of(key, other.clock())).getFirst());
+    state.merge(other.statesOf(Map.of(key, other.versionVector())).getFirst());
     now += 50;
     operations.expiry().expire(10);
     other.add(key, begin + 2, new Timing(Version.NO_DEADLINE, begin + 2), 0);
-    state.merge(other.statesOf(Map.of(key, other.clock())).getFirst());
+    state.merge(other.statesOf(Map.of(key, other.versionVector())).getFirst());
     assertThat(get("n")).isEqualTo("0");
   }
 
@@ -304,7 +303,7 @@ class KeyOperationsTest {
     other.add(key, Version.stampAt(now), Timing.NONE, 5);
     Timing soon = new Timing(now + 50, Version.stampAt(now));
     state.add(key, Version.stampAt(now), soon, 1);
-    state.merge(other.statesOf(Map.of(key, other.clock())).getFirst());
+    state.merge(other.statesOf(Map.of(key, other.versionVector())).getFirst());
     assertThat(get("n")).isEqualTo("6");
     now += 50;
     operations.expiry().expire(10);
@@ -319,7 +318,7 @@ class KeyOperationsTest {
         new PartitionState(2, 7_000, new VersionTable((_, _, _) -> {}), LeaderlessRules.SOUND);
     Key key = Key.utf8("n");
     other.add(key, Version.stampAt(now), new Timing(now + 50, Version.stampAt(now)), 5);
-    state.merge(other.statesOf(Map.of(key, other.clock())).getFirst());
+    state.merge(other.statesOf(Map.of(key, other.versionVector())).getFirst());
     now += 50;
     operations.expiry().expire(10);
     assertThat(get("n")).isNull();
@@ -341,7 +340,7 @@ class KeyOperationsTest {
     execute(set("a", "1"));
     execute(Operation.Delete.of(Key.utf8("a")));
     assertThat(operations.execute(Operation.Delete.of(Key.utf8("a"))).writes())
-        .isEqualTo(state.clock());
+        .isEqualTo(state.versionVector());
   }
 
   @Test

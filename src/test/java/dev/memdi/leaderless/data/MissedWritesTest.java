@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
-import dev.memdi.leaderless.PartitionMessage;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
@@ -15,7 +14,8 @@ import dev.memdi.leaderless.core.replication.ReplicaStatus;
 import dev.memdi.leaderless.core.replication.StoredWrites;
 import dev.memdi.leaderless.core.version.Timing;
 import dev.memdi.leaderless.core.version.Version;
-import dev.memdi.leaderless.wire.PartitionSerializer;
+import dev.memdi.leaderless.message.PartitionMessage;
+import dev.memdi.leaderless.message.PartitionSerializer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -52,21 +52,22 @@ class MissedWritesTest {
 
   private void send(Put put) {
     bytes +=
-        PartitionSerializer.toBytes(new PartitionMessage.States("here", others.own(), put)).length;
+        PartitionSerializer.toBytes(new PartitionMessage.Replicate("here", others.ownStatus(), put))
+            .length;
     away.merge(put);
     assertThat(away.openHash()).as("open context would take more time with each key").isZero();
-    others.heard("away", ofAway.own());
+    others.onStatus("away", ofAway.ownStatus());
   }
 
   /** Returns how often the nodes had to look after each other, which they do each 500 ms. */
-  private int mend() {
-    others.heard("away", ofAway.own());
-    int looks = 0;
-    for (; !others.isLevel("away") && looks < 20; looks++) {
-      Optional<Repair> remedy = others.remedy("away", 500);
-      if (remedy.isPresent()) {
-        assertThat(remedy.get()).isInstanceOf(Repair.Send.class);
-        send(((Repair.Send) remedy.get()).put());
+  private int repair() {
+    others.onStatus("away", ofAway.ownStatus());
+    int checks = 0;
+    for (; !others.isInSync("away") && checks < 20; checks++) {
+      Optional<Repair> repair = others.repair("away", 500);
+      if (repair.isPresent()) {
+        assertThat(repair.get()).isInstanceOf(Repair.Send.class);
+        send(((Repair.Send) repair.get()).put());
         for (Optional<Put> next = others.next("away", 500);
             next.isPresent();
             next = others.next("away", 500)) {
@@ -74,18 +75,18 @@ class MissedWritesTest {
         }
       }
     }
-    return looks;
+    return checks;
   }
 
   @Test
   void nodeThatWasAwayGetsOnlyTheKeysThatHaveChanged() {
     write(KEYS);
-    mend();
+    repair();
     assertThat(here.recentWrites()).isZero();
     write(CHANGED);
     bytes = 0;
-    assertThat(mend()).isLessThan(5);
-    assertThat(away.clock()).isEqualTo(here.clock());
+    assertThat(repair()).isLessThan(5);
+    assertThat(away.versionVector()).isEqualTo(here.versionVector());
     assertThat(bytes).isLessThan(CHANGED * (VALUE.length() + "key 12345".length()) * 12L / 10);
     assertThat(here.recentWrites()).isZero();
   }
@@ -95,7 +96,7 @@ class MissedWritesTest {
   void nodeThatHasLeftAndReturnsGetsOnlyTheKeysThatHaveChanged() {
     others.changed(List.of("away", "third"), Set.of("away", "third"), 3);
     write(2_000);
-    mend();
+    repair();
     hearOfThird();
     assertThat(here.recentWrites()).isZero();
     others.changed(List.of("third"), Set.of("third"), 2);
@@ -103,8 +104,8 @@ class MissedWritesTest {
     hearOfThird();
     others.changed(List.of("away", "third"), Set.of("away", "third"), 3);
     bytes = 0;
-    mend();
-    assertThat(away.clock()).isEqualTo(here.clock());
+    repair();
+    assertThat(away.versionVector()).isEqualTo(here.versionVector());
     assertThat(bytes).isLessThan(1_200L * (VALUE.length() + "key 123".length()));
     hearOfThird();
     assertThat(here.recentWrites()).isZero();
@@ -114,7 +115,7 @@ class MissedWritesTest {
   @Test
   void deletedCountersAreForgottenAlsoIfANodeHasLeft() {
     others.changed(List.of("away", "third"), Set.of("away", "third"), 3);
-    others.heard("away", ofAway.own());
+    others.onStatus("away", ofAway.ownStatus());
     hearOfThird();
     others.changed(List.of("third"), Set.of("third"), 2);
     Key counter = Key.utf8("counter");
@@ -126,6 +127,6 @@ class MissedWritesTest {
   }
 
   private void hearOfThird() {
-    others.heard("third", new ReplicaStatus(3, here.clock(), 0, true, 3));
+    others.onStatus("third", new ReplicaStatus(3, here.versionVector(), 0, true, 3));
   }
 }

@@ -11,7 +11,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ProposedWrites;
@@ -70,7 +69,7 @@ public final class MortalCounter {
               Siblings.HIDDEN,
               contexts,
               new PartitionListener() {},
-              state::clock);
+              state::versionVector);
     }
 
     @Override
@@ -113,9 +112,9 @@ public final class MortalCounter {
     }
 
     /** Sends all that another replica lacks. */
-    private void mend(Node other) {
-      DotSet theirs = other.state.clock();
-      if (!theirs.hasAll(state.clock())) {
+    private void repair(Node other) {
+      DotSet theirs = other.state.versionVector();
+      if (!theirs.containsAll(state.versionVector())) {
         other.state.merge(state.lackedBy(theirs, other.state.openHash(), 10).orElseThrow());
       }
     }
@@ -143,12 +142,12 @@ public final class MortalCounter {
       case 13 -> {
         if (random.nextInt(3) == 0) {
           isReset = true;
-          other.mend(at);
+          other.repair(at);
           at.deleteWithCondition();
         }
       }
       case 8, 9 -> at.operations.expiry().expire(10);
-      default -> at.mend(other);
+      default -> at.repair(other);
     }
   }
 
@@ -169,9 +168,9 @@ public final class MortalCounter {
 
   /** Until every replica has all writes, also those that are made meanwhile. */
   private void exchangeAll() {
-    while (nodes.stream().map(node -> node.state.clock()).distinct().count() > 1) {
+    while (nodes.stream().map(node -> node.state.versionVector()).distinct().count() > 1) {
       for (Node from : nodes) {
-        nodes.forEach(from::mend);
+        nodes.forEach(from::repair);
       }
     }
   }
@@ -184,14 +183,14 @@ public final class MortalCounter {
     Node first = nodes.get(2);
     increment(first);
     first.retime(Optional.of(Duration.ofMillis(5)));
-    first.mend(dropping);
+    first.repair(dropping);
     now += 1 + FASTEST;
     increment(extending);
     extending.retime(Optional.of(Duration.ofMillis(LONG_TTL)));
     now += 5;
     dropping.operations.expiry().expire(10);
-    extending.mend(dropping);
-    first.mend(extending);
+    extending.repair(dropping);
+    first.repair(extending);
     settle();
   }
 

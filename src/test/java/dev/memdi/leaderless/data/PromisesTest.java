@@ -13,7 +13,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.core.FullSync;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
@@ -71,7 +70,7 @@ class PromisesTest {
               siblings,
               contexts,
               new PartitionListener() {},
-              state::clock);
+              state::versionVector);
     }
 
     private Result execute(Operation operation) {
@@ -156,7 +155,7 @@ class PromisesTest {
     exchange(a, b);
     a.set(KEY, "2");
     exchange(a, b); // both have acknowledged it
-    assertThat(b.state.clock()).isEqualTo(a.state.clock());
+    assertThat(b.state.versionVector()).isEqualTo(a.state.versionVector());
     assertThat(b.values(KEY)).containsExactly("2");
   }
 
@@ -208,7 +207,7 @@ class PromisesTest {
 
   /** A quorum read has seen a write of another key that was lost with its node. */
   @Test
-  void replicasBecomeLevelAlsoIfLargeKeysHaveOpenContext() {
+  void replicasConvergeAlsoIfLargeKeysHaveOpenContext() {
     Node a = new Node(1, Siblings.HIDDEN);
     Node b = new Node(2, Siblings.HIDDEN);
     Node c = new Node(3, Siblings.HIDDEN);
@@ -220,9 +219,9 @@ class PromisesTest {
     c.set(Key.utf8("lost"), "x");
     a.state.merge(c.state.statesOf(keys)); // c answers a quorum read, and dies
     for (int i = 0; i < 100 && a.state.openHash() != b.state.openHash(); i++) {
-      FullSync all = a.state.compare();
+      FullSync all = a.state.fullSync();
       a.state
-          .lackedBy(b.state.clock(), b.state.openHash(), 500)
+          .lackedBy(b.state.versionVector(), b.state.openHash(), 500)
           .ifPresentOrElse(
               b.state::merge,
               () -> {
@@ -241,37 +240,37 @@ class PromisesTest {
     OtherReplicas others = new OtherReplicas(a.state, false, new StoredWrites(Durability.MEMORY));
     others.changed(List.of("n2", "n3", "n4"), Set.of("n2", "n3", "n4"), 4);
     for (int i = 2; i <= 4; i++) {
-      others.heard("n" + i, new ReplicaStatus(i, DotSet.NONE, 0, true, 4));
+      others.onStatus("n" + i, new ReplicaStatus(i, DotSet.NONE, 0, true, 4));
     }
     others.changed(List.of("n2", "n3"), Set.of("n2"), 3);
-    others.heard("n2", new ReplicaStatus(2, DotSet.NONE, 0, true, 3));
+    others.onStatus("n2", new ReplicaStatus(2, DotSet.NONE, 0, true, 3));
     assertThat(others.quorum()).isEqualTo(2);
   }
 
   /** Else it would count in quorums without the writes that others have taken since. */
   @Test
-  void restartedNodeIsNotCompleteByWhatWasSaidBeforeItsLife() {
+  void restartedNodeIsNotCompleteByAStatusFromBeforeItsStart() {
     Node b = new Node(2, Siblings.HIDDEN);
     OtherReplicas ofB = new OtherReplicas(b.state, true, new StoredWrites(Durability.MEMORY));
     ofB.changed(List.of("a"), Set.of("a"), 2);
-    ofB.heard("a", new ReplicaStatus(9, DotSet.NONE, 0, true, 2)); // its life before
-    ReplicaStatus late = ofB.own();
+    ofB.onStatus("a", new ReplicaStatus(9, DotSet.NONE, 0, true, 2)); // its life before
+    ReplicaStatus late = ofB.ownStatus();
     b.execute(Operation.Set.of(KEY, Bytes.utf8("v")));
 
     Node a = new Node(1, Siblings.HIDDEN);
     OtherReplicas ofA = new OtherReplicas(a.state, false, new StoredWrites(Durability.MEMORY));
     ofA.changed(List.of("b"), Set.of("b"), 2);
-    ofA.heard("b", late);
+    ofA.onStatus("b", late);
     assertThat(ofA.isComplete()).isFalse();
 
-    ofB.heard("a", ofA.own());
+    ofB.onStatus("a", ofA.ownStatus());
     b.written().forEach(a.state::merge);
-    ofA.heard("b", ofB.own());
+    ofA.onStatus("b", ofB.ownStatus());
     assertThat(ofA.isComplete()).isTrue();
   }
 
   @Test
-  void sumDoesNotDependOnTheOrderOfShares() {
+  void sumDoesNotDependOnTheOrderOfCounterEntries() {
     Node a = new Node(1, Siblings.HIDDEN);
     Node b = new Node(2, Siblings.HIDDEN);
     Node c = new Node(3, Siblings.HIDDEN);
@@ -285,7 +284,7 @@ class PromisesTest {
     a.merge(ofC);
     b.merge(ofC);
     b.merge(ofA);
-    assertThat(a.state.clock()).isEqualTo(b.state.clock());
+    assertThat(a.state.versionVector()).isEqualTo(b.state.versionVector());
     assertThat(a.values(KEY)).isEqualTo(b.values(KEY));
   }
 
@@ -303,7 +302,7 @@ class PromisesTest {
     a.set(Key.utf8("later"), "x");
     a.written(); // lost
     for (int i = 0; i < 10; i++) { // as the partition does each 500 ms
-      Put put = a.state.lackedBy(b.state.clock(), b.state.openHash(), 500).orElseThrow();
+      Put put = a.state.lackedBy(b.state.versionVector(), b.state.openHash(), 500).orElseThrow();
       if (put.bytes() < LARGEST_FRAME) {
         b.state.merge(put);
       }
@@ -368,7 +367,7 @@ class PromisesTest {
     }
     b.merge(a.written());
     b.set(KEY, "lost message");
-    assertThat(b.state.lackedBy(a.state.clock(), a.state.openHash(), 500)).isPresent();
+    assertThat(b.state.lackedBy(a.state.versionVector(), a.state.openHash(), 500)).isPresent();
   }
 
   /** n1 and n2 are cut off from n3, to which two new nodes come. */
@@ -379,16 +378,16 @@ class PromisesTest {
     OtherReplicas of1 = new OtherReplicas(n1.state, false, new StoredWrites(Durability.MEMORY));
     OtherReplicas of3 = new OtherReplicas(n3.state, false, new StoredWrites(Durability.MEMORY));
     of1.changed(List.of("n2", "n3"), Set.of("n2"), 3);
-    of1.heard("n2", new ReplicaStatus(2, DotSet.NONE, 0, true, 3));
-    of1.heard("n3", new ReplicaStatus(3, DotSet.NONE, 0, true, 3));
+    of1.onStatus("n2", new ReplicaStatus(2, DotSet.NONE, 0, true, 3));
+    of1.onStatus("n3", new ReplicaStatus(3, DotSet.NONE, 0, true, 3));
     of3.changed(List.of("n1", "n2"), Set.of("n1", "n2"), 3);
-    of3.heard("n1", new ReplicaStatus(1, DotSet.NONE, 0, true, 3));
-    of3.heard("n2", new ReplicaStatus(2, DotSet.NONE, 0, true, 3));
+    of3.onStatus("n1", new ReplicaStatus(1, DotSet.NONE, 0, true, 3));
+    of3.onStatus("n2", new ReplicaStatus(2, DotSet.NONE, 0, true, 3));
     of3.changed(List.of("n1", "n2", "n4", "n5"), Set.of("n4", "n5"), 5);
     n3.set(KEY, "x");
-    of3.heard("n4", new ReplicaStatus(4, n3.state.clock(), 0, false, 5));
-    of3.heard("n5", new ReplicaStatus(5, n3.state.clock(), 0, false, 5));
-    boolean acknowledged = of3.holders(n3.state.clock(), false) >= of3.quorum();
+    of3.onStatus("n4", new ReplicaStatus(4, n3.state.versionVector(), 0, false, 5));
+    of3.onStatus("n5", new ReplicaStatus(5, n3.state.versionVector(), 0, false, 5));
+    boolean acknowledged = of3.holders(n3.state.versionVector(), false) >= of3.quorum();
     boolean readMissesIt = of1.complete().size() + 1 >= of1.quorum(); // n1 and n2 answer it
     assertThat(acknowledged && readMissesIt).isFalse();
   }
@@ -404,14 +403,16 @@ class PromisesTest {
     b.execute(Operation.Delete.of(KEY));
     OtherReplicas ofA = new OtherReplicas(a.state, false, new StoredWrites(Durability.MEMORY));
     ofA.changed(List.of(), Set.of(), 3);
-    a.state.merge(b.state.compare().next(500));
-    ofA.heard("b", new ReplicaStatus(2, b.state.clock(), 0, true, 3));
+    a.state.merge(b.state.fullSync().next(500));
+    ofA.onStatus("b", new ReplicaStatus(2, b.state.versionVector(), 0, true, 3));
     c.execute(new Operation.Increment(KEY, 1)); // does not know of the deletion
     List<Put> more = c.written();
     a.merge(more);
     b.merge(more);
-    c.state.merge(a.state.compare().next(500));
-    assertThat(a.state.clock()).isEqualTo(b.state.clock()).isEqualTo(c.state.clock());
+    c.state.merge(a.state.fullSync().next(500));
+    assertThat(a.state.versionVector())
+        .isEqualTo(b.state.versionVector())
+        .isEqualTo(c.state.versionVector());
     assertThat(List.of(a.values(KEY), b.values(KEY), c.values(KEY))).containsOnly(List.of("1"));
   }
 

@@ -13,7 +13,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.PartitionListener;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
@@ -83,7 +82,7 @@ class ReplicatedCollectionsTest {
               Siblings.HIDDEN,
               contexts,
               this,
-              state::clock);
+              state::versionVector);
     }
 
     @Override
@@ -104,9 +103,9 @@ class ReplicatedCollectionsTest {
     @Override
     public void deletedElements(Dot dot, Key owner, Set<Key> others, PartitionState after) {
       for (String member : MEMBERS) {
-        Key place = TableKeys.element(owner, CollectionType.SET, Bytes.utf8(member));
-        if (!others.contains(place)) {
-          history.wrote(dot, place, true, after.seen(place));
+        Key row = TableKeys.element(owner, CollectionType.SET, Bytes.utf8(member));
+        if (!others.contains(row)) {
+          history.wrote(dot, row, true, after.seen(row));
         }
       }
     }
@@ -153,19 +152,19 @@ class ReplicatedCollectionsTest {
     }
 
     /** Sends all that another replica lacks, in pieces. */
-    private void mend(Node other) {
-      while (!other.state.clock().hasAll(state.clock())) {
+    private void repair(Node other) {
+      while (!other.state.versionVector().containsAll(state.versionVector())) {
         other.state.merge(
-            state.lackedBy(other.state.clock(), other.state.openHash(), 2).orElseThrow());
+            state.lackedBy(other.state.versionVector(), other.state.openHash(), 2).orElseThrow());
       }
     }
   }
 
-  private void mendAll() {
+  private void repairAll() {
     for (Node from : nodes) {
-      nodes.forEach(from::mend);
+      nodes.forEach(from::repair);
     }
-    nodes.forEach(nodes.getFirst()::mend);
+    nodes.forEach(nodes.getFirst()::repair);
   }
 
   private static SelfUniqueAddress address(int replica) {
@@ -201,7 +200,7 @@ class ReplicatedCollectionsTest {
           }
           default -> {
             int to = (at + 1 + random.nextInt(COUNT - 1)) % COUNT;
-            nodes.get(at).mend(nodes.get(to));
+            nodes.get(at).repair(nodes.get(to));
             judges.set(to, judges.get(to).merge(judge));
           }
         }
@@ -248,12 +247,13 @@ class ReplicatedCollectionsTest {
           for (List<Put.Item> part : parts) {
             nodes.stream()
                 .filter(to -> to != at)
-                .forEach(to -> network.add(() -> to.state.merge(new Put(put.clock(), part))));
+                .forEach(
+                    to -> network.add(() -> to.state.merge(new Put(put.versionVector(), part))));
           }
         }
         checkMembers(seed, step);
       }
-      mendAll();
+      repairAll();
       checkMembers(seed, 100);
       assertThat(nodes.get(1).members()).isEqualTo(nodes.get(0).members());
       assertThat(nodes.get(2).members()).isEqualTo(nodes.get(0).members());
@@ -265,8 +265,8 @@ class ReplicatedCollectionsTest {
       List<String> expected =
           MEMBERS.stream()
               .filter(member -> {
-                Key place = TableKeys.element(KEY, CollectionType.SET, Bytes.utf8(member));
-                return !history.visible(place, node.state.seen(place)).isEmpty();
+                Key row = TableKeys.element(KEY, CollectionType.SET, Bytes.utf8(member));
+                return !history.visible(row, node.state.seen(row)).isEmpty();
               })
               .toList();
       assertThat(node.members()).as("seed %d, step %d", seed, step).isEqualTo(expected);
@@ -282,10 +282,10 @@ class ReplicatedCollectionsTest {
     Node one = nodes.get(0);
     Node other = nodes.get(1);
     one.add("a", "b");
-    one.mend(other);
+    one.repair(other);
     one.execute(expire(Duration.ofSeconds(5)));
     other.add("c");
-    other.mend(one);
+    other.repair(one);
     now += 4_999;
     assertThat(one.members()).containsExactly("a", "b", "c");
     now += 1;
@@ -293,11 +293,11 @@ class ReplicatedCollectionsTest {
     assertThat(other.members()).as("has not heard of the TTL").hasSize(3);
     one.operations.expiry().expire(10);
     assertThat(one.table.contents().rank(AFTER_ALL)).isZero();
-    mendAll();
+    repairAll();
     assertThat(other.members()).isEmpty();
     assertThat(other.add("d")).isEqualTo(1);
     now += 100_000;
-    mendAll();
+    repairAll();
     assertThat(one.members()).as("the new one has no TTL").containsExactly("d");
   }
 
@@ -308,15 +308,15 @@ class ReplicatedCollectionsTest {
     Node other = nodes.get(1);
     one.add("a", "b");
     one.execute(expire(Duration.ofSeconds(5)));
-    one.mend(other);
-    DotSet before = other.state.clock();
+    one.repair(other);
+    DotSet before = other.state.versionVector();
     now += 5_000;
     other.operations.expiry().expire(10);
     assertThat(other.members()).isEmpty();
-    assertThat(other.state.clock()).isEqualTo(before);
+    assertThat(other.state.versionVector()).isEqualTo(before);
     now += 10_000;
     other.operations.expiry().expire(10);
-    assertThat(other.state.clock()).isNotEqualTo(before);
+    assertThat(other.state.versionVector()).isNotEqualTo(before);
     assertThat(other.table.contents().rank(AFTER_ALL)).isZero();
   }
 
@@ -328,13 +328,13 @@ class ReplicatedCollectionsTest {
     for (Node node : nodes) {
       node.execute(new Step.Alter(KEY, CollectionType.HASH, new ElementEdit.Increase(field, 5)));
     }
-    mendAll();
+    repairAll();
     assertThat(other.elements(CollectionType.HASH)).containsExactly("n15");
     ElementEdit remove = new ElementEdit.Remove(List.of(field));
     one.edit(CollectionType.HASH, remove);
     assertThat(one.elements(CollectionType.HASH)).isEmpty();
     other.execute(new Step.Alter(KEY, CollectionType.HASH, new ElementEdit.Increase(field, 1)));
-    mendAll();
+    repairAll();
     assertThat(one.elements(CollectionType.HASH)).as("was not seen").containsExactly("n1");
 
     for (Node node : nodes) {
@@ -342,7 +342,7 @@ class ReplicatedCollectionsTest {
       Element value = new Element(field, Bytes.utf8("of " + node.state.writer()));
       node.edit(CollectionType.HASH, new ElementEdit.Put(List.of(value), true));
     }
-    mendAll();
+    repairAll();
     assertThat(one.elements(CollectionType.HASH)).containsExactly("nof 3");
   }
 
@@ -353,14 +353,14 @@ class ReplicatedCollectionsTest {
     one.add("a");
     now++;
     other.execute(new Step.Make(Operation.Set.of(KEY, Bytes.utf8("text"))));
-    mendAll();
+    repairAll();
     for (Node node : nodes) {
       assertThat(node.operations.execute(new Operation.Get(KEY)).result())
           .isInstanceOf(Result.Found.class);
       assertThat(node.read(new ElementQuery.Size())).isInstanceOf(Result.Failed.class);
     }
     other.delete();
-    mendAll();
+    repairAll();
     assertThat(one.members()).isEmpty();
     assertThat(one.add("b")).isEqualTo(1);
     assertThat(one.members()).containsExactly("b");
@@ -374,10 +374,10 @@ class ReplicatedCollectionsTest {
     one.edit(CollectionType.HASH, new ElementEdit.Put(List.of(field), true));
     now++;
     other.add("a");
-    mendAll();
+    repairAll();
     assertThat(one.members()).containsExactly("a");
     assertThat(one.remove("a")).isEqualTo(1);
-    mendAll();
+    repairAll();
     for (Node node : nodes) {
       assertThat(node.operations.execute(new Operation.Contains(KEY)).result())
           .isInstanceOf(Result.Missing.class);

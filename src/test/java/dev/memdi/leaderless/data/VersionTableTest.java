@@ -70,11 +70,11 @@ class VersionTableTest {
     List<Key> hashes = List.of(Key.utf8("hash"), Key.utf8("hash 2"));
     for (int i = 0; i < 2_000; i++) {
       Bytes field = Bytes.utf8("field " + i);
-      Key place = TableKeys.element(hashes.get(i % 2), HASH, field);
+      Key row = TableKeys.element(hashes.get(i % 2), HASH, field);
       Dot dot = new Dot(1, i + 1);
       List<Version> versions = List.of(new Version(dot, i, Version.NO_DEADLINE, field));
-      table.put(place, versions);
-      plain.put(place, versions);
+      table.put(row, versions);
+      plain.put(row, versions);
     }
     BiPredicate<Key, Supplier<List<Version>>> which =
         (_, versions) -> versions.get().getFirst().dot().count() % 3 > 0;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.LogTask;
-import dev.memdi.leaderless.PartitionLogMessage;
 import dev.memdi.leaderless.core.StoredChange;
 import java.io.IOException;
 import java.nio.file.Files;

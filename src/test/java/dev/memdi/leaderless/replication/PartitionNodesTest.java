@@ -6,8 +6,8 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Siblings;
-import dev.memdi.leaderless.PartitionPlan;
 import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.RetiredWriters;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ class PartitionNodesTest {
             new RetiredWriters(LeaderlessRules.SOUND),
             new AbsentNodes(false, LeaderlessRules.SOUND));
     nodes.changed(view(true));
-    nodes.heard("n2", 0);
+    nodes.onMessageFrom("n2", 0);
     assertThat(nodes.best(List.of("n2", "n3"))).contains("n2");
     assertThat(nodes.areAtRest()).isTrue();
     nodes.changed(view(false));

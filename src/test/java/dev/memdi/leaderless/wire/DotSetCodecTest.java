@@ -21,7 +21,7 @@ class DotSetCodecTest {
       for (int i = 0; i < runs; i++) {
         long writer = random.nextLong(50) << 57;
         long first = 1 + random.nextLong(100);
-        union = union.and(DotSet.ofRun(writer, first, first + 5));
+        union = union.union(DotSet.ofRun(writer, first, first + 5));
         out.putLong(writer);
         out.putVarint(first);
         out.putVarint(5);

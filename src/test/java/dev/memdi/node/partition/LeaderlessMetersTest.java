@@ -53,11 +53,11 @@ class LeaderlessMetersTest {
       Administration administration = cluster.node(0).administration();
       MeterRegistry registry = new SimpleMeterRegistry();
       LeaderlessMeters meters = new LeaderlessMeters(cluster.node(0).routers(), registry);
-      meters.look();
+      meters.refresh();
       assertThat(values(registry, "memdi.leaderless.keys")).isEqualTo(Map.of("presence", 0.0));
 
       assertThat(now(administration.createKeyspace(CARTS))).isInstanceOf(Verdict.Accepted.class);
-      meters.look();
+      meters.refresh();
       now(cluster.node(0).keyspace("carts").set(Key.utf8("k"), Bytes.utf8("12")));
       assertThat(values(registry, "memdi.leaderless.keys"))
           .isEqualTo(Map.of("presence", 0.0, "carts", 1.0));
@@ -65,7 +65,7 @@ class LeaderlessMetersTest {
 
       now(administration.dropKeyspace("carts"));
 
-      meters.look();
+      meters.refresh();
       assertThat(values(registry, "memdi.leaderless.keys")).containsOnlyKeys("presence");
     }
   }

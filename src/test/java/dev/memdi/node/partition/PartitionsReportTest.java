@@ -48,7 +48,7 @@ class PartitionsReportTest {
 
   private void allKnow(boolean complete, String... others) {
     for (int i = 0; i < LeaderlessKeyspace.PARTITIONS; i++) {
-      report.part(i).knows(new ReadQuorum(complete, 0, 3, List.of(others)));
+      report.part(i).quorumChanged(new ReadQuorum(complete, 0, 3, List.of(others)));
     }
   }
 
@@ -112,15 +112,15 @@ class PartitionsReportTest {
   }
 
   @Test
-  void fullNodeWithoutASeatRefusesOnlyWritesThatItWouldKeep() {
+  void fullUnassignedNodeRefusesOnlyWritesThatItWouldKeep() {
     report.part(0).heapChanged(100);
     PartitionsReport.Part elsewhere = report.part(1);
-    elsewhere.seated(List.of("b"));
-    elsewhere.knows(new ReadQuorum(false, 1, 1, List.of("b")));
+    elsewhere.assigned(List.of("b"));
+    elsewhere.quorumChanged(new ReadQuorum(false, 1, 1, List.of("b")));
     assertThat(report.part(0).isFull()).isTrue();
     assertThat(elsewhere.isFull()).isFalse();
 
-    elsewhere.knows(new ReadQuorum(false, 1, 1, List.of()));
+    elsewhere.quorumChanged(new ReadQuorum(false, 1, 1, List.of()));
 
     assertThat(elsewhere.isFull()).isTrue();
   }

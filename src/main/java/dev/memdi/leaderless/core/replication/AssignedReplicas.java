@@ -30,9 +30,9 @@ public final class AssignedReplicas {
   private final boolean here;
   private final boolean wasComplete;
   private final Set<String> others; // with a seat, and not gone for good
-  private final Set<String> seats;
+  private final Set<String> nodes;
   private final int quorum;
-  private final Map<String, ReplicaStatus> heard = new TreeMap<>();
+  private final Map<String, ReplicaStatus> onStatus = new TreeMap<>();
   private final Set<String> merged = new TreeSet<>();
   private final Set<String> mergedComplete = new TreeSet<>();
   private DotSet acknowledged = DotSet.NONE; // all that a quorum had, and perhaps more
@@ -43,31 +43,31 @@ public final class AssignedReplicas {
    */
   public AssignedReplicas(
       String self,
-      PartitionAssignment seats,
-      TargetAssignment goal,
+      PartitionAssignment assignment,
+      TargetAssignment target,
       LeaderlessRules rules,
       long completeAt) {
-    this(self, seats, goal, rules, completeAt, true);
+    this(self, assignment, target, rules, completeAt, true);
   }
 
   private AssignedReplicas(
       String self,
-      PartitionAssignment seats,
-      TargetAssignment goal,
+      PartitionAssignment assignment,
+      TargetAssignment target,
       LeaderlessRules rules,
       long completeAt,
       boolean agreed) {
     this.rules = rules;
     this.agreed = agreed;
-    this.epoch = seats.epoch();
-    this.here = !agreed || seats.nodes().contains(self);
+    this.epoch = assignment.epoch();
+    this.here = !agreed || assignment.nodes().contains(self);
     this.wasComplete =
-        here && completeAt > 0 && rules.staysComplete(seats.isSeatedSince(completeAt, self));
-    this.seats = new TreeSet<>(seats.nodes());
-    this.quorum = seats.nodes().size() / 2 + 1;
-    this.others = new TreeSet<>(seats.nodes());
+        here && completeAt > 0 && rules.staysComplete(assignment.isAssignedSince(completeAt, self));
+    this.nodes = new TreeSet<>(assignment.nodes());
+    this.quorum = assignment.nodes().size() / 2 + 1;
+    this.others = new TreeSet<>(assignment.nodes());
     others.remove(self);
-    others.removeIf(goal::isGone);
+    others.removeIf(target::isGone);
   }
 
   /** Whether the cluster decides which nodes have a replica. */
@@ -80,12 +80,12 @@ public final class AssignedReplicas {
   }
 
   /** Whether this node has a seat. */
-  public boolean isHere() {
+  public boolean includesSelf() {
     return here;
   }
 
   boolean has(String node) {
-    return !agreed || seats.contains(node);
+    return !agreed || nodes.contains(node);
   }
 
   /** Whether this replica counts in quorums. */
@@ -94,37 +94,37 @@ public final class AssignedReplicas {
   }
 
   /** The same for another replica. */
-  boolean counts(String node, ReplicaStatus heard) {
-    return has(node) && (!agreed || rules.countsForSeats(heard.epoch(), epoch));
+  boolean counts(String node, ReplicaStatus status) {
+    return has(node) && (!agreed || rules.countsForEpoch(status.epoch(), epoch));
   }
 
   /**
    * @param own that of this replica
    */
-  void heard(String node, ReplicaStatus now, PartitionState own) {
+  void onStatus(String node, ReplicaStatus now, PartitionState own) {
     if (!others.contains(node)) {
       return;
     }
-    heard.put(node, now);
+    onStatus.put(node, now);
     if (now.epoch() == epoch
         && !now.isFromBefore(own.writer())
-        && own.clock().hasAll(now.clock())) {
+        && own.versionVector().containsAll(now.versionVector())) {
       merged.add(node);
       if (now.complete() && mergedComplete.add(node)) {
-        acknowledged = acknowledged.and(now.clock());
+        acknowledged = acknowledged.union(now.versionVector());
       }
     }
   }
 
   /**
-   * One of any {@code copies - quorum + 1} complete replicas has each write that a quorum has. All
-   * seats are enough as well: then nobody has more.
+   * One of any {@code replicaCount - quorum + 1} complete replicas has each write that a quorum
+   * has. All seats are enough as well: then nobody has more.
    */
   boolean isComplete() {
     return here
         && (wasComplete
             || merged.containsAll(others)
-            || mergedComplete.size() >= seats.size() - quorum + 1);
+            || mergedComplete.size() >= nodes.size() - quorum + 1);
   }
 
   /** Whether this replica keeps what a majority had when it knew these seats. */
@@ -137,8 +137,8 @@ public final class AssignedReplicas {
 
   boolean areSettled(StoredWrites stored) {
     long settled =
-        heard.values().stream().filter(each -> each.epoch() == epoch && each.settled()).count();
-    return rules.maySeatsMove(isSettled(stored) && settled + 1 >= needed());
+        onStatus.values().stream().filter(each -> each.epoch() == epoch && each.settled()).count();
+    return rules.mayAssignmentChange(isSettled(stored) && settled + 1 >= needed());
   }
 
   /** A majority, or all that are left of one. */
@@ -146,13 +146,13 @@ public final class AssignedReplicas {
     return Math.min(quorum, others.size() + (here ? 1 : 0));
   }
 
-  boolean haveAll(DotSet clock, StoredWrites stored) {
+  boolean haveAll(DotSet vector, StoredWrites stored) {
     return rules.mayForget(
         !others.isEmpty()
             && others.stream()
                 .allMatch(node ->
-                    heard.containsKey(node)
-                        && heard.get(node).epoch() >= epoch
-                        && stored.keptBy(heard.get(node)).hasAll(clock)));
+                    onStatus.containsKey(node)
+                        && onStatus.get(node).epoch() >= epoch
+                        && stored.keptBy(onStatus.get(node)).containsAll(vector)));
   }
 }

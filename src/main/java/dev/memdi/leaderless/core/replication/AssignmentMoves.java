@@ -26,47 +26,51 @@ public final class AssignmentMoves {
    */
   public static Optional<PartitionAssignment> next(
       String self,
-      PartitionAssignment seats,
-      TargetAssignment goal,
+      PartitionAssignment assignment,
+      TargetAssignment target,
       Set<String> reachable,
       OtherReplicas others) {
-    if (seats.former().contains(self)) {
-      return others.seatsHaveAll() ? Optional.of(seats.without(self)) : Optional.empty();
+    if (assignment.former().contains(self)) {
+      return others.assignedHaveAll() ? Optional.of(assignment.without(self)) : Optional.empty();
     }
-    if (seats.nodes().stream().allMatch(goal::isGone)) { // the data are lost
-      return goal.nodes().stream().findFirst().equals(Optional.of(self))
-          ? Optional.of(seats.replacedBy(goal.nodes()))
+    if (assignment.nodes().stream().allMatch(target::isGone)) { // the data are lost
+      return target.nodes().stream().findFirst().equals(Optional.of(self))
+          ? Optional.of(assignment.replacedBy(target.nodes()))
           : Optional.empty();
     }
-    return seats.nodes().contains(self) && others.areSeatsSettled()
-        ? next(seats, goal, reachable)
+    return assignment.nodes().contains(self) && others.isAssignmentSettled()
+        ? next(assignment, target, reachable)
         : Optional.empty();
   }
 
   /** Whether all is where it belongs. */
-  public static boolean isOver(PartitionAssignment seats, TargetAssignment goal) {
-    return seats.former().isEmpty()
-        && seats.nodes().size() == goal.nodes().size()
-        && goal.nodes().containsAll(seats.nodes());
+  public static boolean isOver(PartitionAssignment assignment, TargetAssignment target) {
+    return assignment.former().isEmpty()
+        && assignment.nodes().size() == target.nodes().size()
+        && target.nodes().containsAll(assignment.nodes());
   }
 
   private static Optional<PartitionAssignment> next(
-      PartitionAssignment seats, TargetAssignment goal, Set<String> reachable) {
-    List<String> nodes = seats.nodes();
-    Optional<String> gone = nodes.stream().filter(goal::isGone).findFirst();
+      PartitionAssignment assignment, TargetAssignment target, Set<String> reachable) {
+    List<String> nodes = assignment.nodes();
+    Optional<String> gone = nodes.stream().filter(target::isGone).findFirst();
     if (gone.isPresent() && nodes.size() > 1) {
-      return gone.map(seats::without);
+      return gone.map(assignment::without);
     }
-    if (nodes.size() > goal.nodes().size()) {
+    if (nodes.size() > target.nodes().size()) {
       return nodes.stream()
-          .filter(node -> !goal.nodes().contains(node))
+          .filter(node -> !target.nodes().contains(node))
           .findFirst()
-          .map(seats::leftBy);
+          .map(assignment::leftBy);
     }
-    return goal.nodes().stream()
+    return target.nodes().stream()
         .filter(node -> !nodes.contains(node) && reachable.contains(node))
         .findFirst()
-        .map(seats::with)
-        .or(() -> seats.former().stream().filter(goal::isGone).findFirst().map(seats::without));
+        .map(assignment::with)
+        .or(() ->
+            assignment.former().stream()
+                .filter(target::isGone)
+                .findFirst()
+                .map(assignment::without));
   }
 }

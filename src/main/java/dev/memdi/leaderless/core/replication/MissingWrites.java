@@ -29,9 +29,9 @@ final class MissingWrites {
     }
 
     /** Returns what it has lacked for some time. */
-    private DotSet look(DotSet lacks) {
-      stalled = late.isEmpty() || !lacks.hasAll(late) ? 0 : stalled + 1;
-      late = lacks.in(lacked);
+    private DotSet check(DotSet lacks) {
+      stalled = late.isEmpty() || !lacks.containsAll(late) ? 0 : stalled + 1;
+      late = lacks.intersect(lacked);
       lacked = lacks;
       if (lacks.isEmpty()) {
         backoff = new ResendBackoff();
@@ -68,44 +68,44 @@ final class MissingWrites {
   }
 
   /**
-   * See {@link OtherReplicas#remedy}.
+   * See {@link OtherReplicas#repair}.
    *
-   * @param heard what the other replicas have told
+   * @param statuses what the other replicas have told
    */
-  Optional<Repair> remedy(
+  Optional<Repair> repair(
       String node,
-      Map<String, ReplicaStatus> heard,
+      Map<String, ReplicaStatus> statuses,
       Set<String> reachable,
-      boolean isLevel,
+      boolean isInSync,
       int limit) {
-    ReplicaStatus other = heard.get(node);
+    ReplicaStatus other = statuses.get(node);
     if (other == null) {
       return Optional.empty();
     }
     Receiver to = receiver(node, other);
-    DotSet late = to.look(state.clock().without(other.clock()));
+    DotSet late = to.check(state.versionVector().without(other.versionVector()));
     if (to.isAwaited()) {
       return Optional.empty();
     }
     to.keys = Optional.empty();
-    DotSet due = to.stalled < MOST_STALLED ? mine(late, node, heard, reachable) : late;
+    DotSet due = to.stalled < MOST_STALLED ? mine(late, node, statuses, reachable) : late;
     if (!due.isEmpty()) {
-      return Optional.of(remedy(state.keysOf(due).map(missed -> to.next(missed, limit))));
+      return Optional.of(repair(state.keysOf(due).map(missed -> to.next(missed, limit))));
     }
-    boolean differs = other.clock().equals(state.clock()) && !isLevel;
+    boolean differs = other.versionVector().equals(state.versionVector()) && !isInSync;
     return differs
-        ? Optional.of(remedy(state.lackedBy(other.clock(), other.openHash(), limit)))
+        ? Optional.of(repair(state.lackedBy(other.versionVector(), other.openHash(), limit)))
         : Optional.empty();
   }
 
-  private static Repair remedy(Optional<Put> put) {
-    return put.<Repair>map(Repair.Send::new).orElseGet(Repair.Compare::new);
+  private static Repair repair(Optional<Put> put) {
+    return put.<Repair>map(Repair.Send::new).orElseGet(Repair.SyncAll::new);
   }
 
   /** What to send next to a replica that has taken in what it was sent last, if it lacks more. */
   Optional<Put> next(String node, ReplicaStatus other, int limit) {
     Receiver to = receiver(node, other);
-    if (to.keys.isEmpty() || !other.clock().hasAll(to.last)) {
+    if (to.keys.isEmpty() || !other.versionVector().containsAll(to.last)) {
       return Optional.empty();
     }
     to.backoff.answered();
@@ -115,22 +115,22 @@ final class MissingWrites {
 
   /** The writes that this replica has to send: of those that have a write, the first one does. */
   private DotSet mine(
-      DotSet lacks, String to, Map<String, ReplicaStatus> heard, Set<String> reachable) {
+      DotSet lacks, String to, Map<String, ReplicaStatus> statuses, Set<String> reachable) {
     DotSet[] mine = {DotSet.NONE};
     lacks.forEachRun((writer, first, last) -> {
       DotSet run = DotSet.ofRun(writer, first, last);
       boolean another =
-          heard.entrySet().stream()
+          statuses.entrySet().stream()
               .filter(other -> !other.getKey().equals(to) && reachable.contains(other.getKey()))
               .anyMatch(other -> precedes(other.getValue(), run));
       if (!another) {
-        mine[0] = mine[0].and(run);
+        mine[0] = mine[0].union(run);
       }
     });
     return mine[0];
   }
 
   private boolean precedes(ReplicaStatus other, DotSet writes) {
-    return other.writer() < state.writer() && other.clock().hasAll(writes);
+    return other.writer() < state.writer() && other.versionVector().containsAll(writes);
   }
 }

@@ -1,6 +1,6 @@
 package dev.memdi.leaderless.core.replication;
 
-import dev.memdi.leaderless.core.NodeLives;
+import dev.memdi.leaderless.core.Incarnations;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.version.DotSet;
@@ -23,16 +23,16 @@ public final class OtherReplicas {
   private final Map<String, ReplicaStatus> others = new TreeMap<>();
   private final Map<String, DotSet> left = new TreeMap<>(); // what nodes had that may come back
   private final Set<Long> met = new TreeSet<>(); // the writers that any replica has reported
-  private NodeLives lives = NodeLives.UNKNOWN;
+  private Incarnations incarnations = Incarnations.UNKNOWN;
   private List<String> nodes = List.of();
   private Set<String> reachable = new TreeSet<>();
-  private int copies = Integer.MAX_VALUE;
-  private int mostCopies = Integer.MAX_VALUE; // that anybody knows of
+  private int replicaCount = Integer.MAX_VALUE;
+  private int highestCount = Integer.MAX_VALUE; // that anybody knows of
   private List<Long> writers = List.of(); // of the others
   private boolean complete;
   private boolean metIncomplete;
   private boolean areAll; // no further node is away with data
-  private AssignedReplicas seated = AssignedReplicas.EVERYWHERE;
+  private AssignedReplicas assigned = AssignedReplicas.EVERYWHERE;
   private final StoredWrites stored;
   private Optional<ReadQuorum> readQuorum = Optional.empty(); // until something changes
 
@@ -56,28 +56,28 @@ public final class OtherReplicas {
   }
 
   /** The cluster has other seats for the partition. To be called before {@link #changed}. */
-  public void moved(AssignedReplicas now) {
-    seated = now;
+  public void assignmentChanged(AssignedReplicas now) {
+    assigned = now;
     complete = now.isComplete();
   }
 
   /** The nodes have changed, and none is away with data. */
-  public void changed(List<String> nodes, Set<String> reachable, int copies) {
-    changed(nodes, reachable, copies, true);
+  public void changed(List<String> nodes, Set<String> reachable, int replicaCount) {
+    changed(nodes, reachable, replicaCount, true);
   }
 
   /**
    * @param nodes the names of the other nodes
    * @param reachable those of them that answer
-   * @param copies how many replicas there should be, with this one
+   * @param replicaCount how many replicas there should be, with this one
    * @param areAll whether it is certain that no further node is away with data
    */
-  public void changed(List<String> nodes, Set<String> reachable, int copies, boolean areAll) {
+  public void changed(List<String> nodes, Set<String> reachable, int replicaCount, boolean areAll) {
     this.nodes = List.copyOf(nodes);
     this.reachable = new TreeSet<>(reachable);
     this.areAll = areAll;
-    counted.changed(copies, areAll);
-    this.copies = seated.areAgreed() ? copies : counted.get();
+    counted.changed(replicaCount, areAll);
+    this.replicaCount = assigned.areAgreed() ? replicaCount : counted.get();
     noteWhoLeft();
     others.keySet().retainAll(nodes);
     count();
@@ -87,16 +87,16 @@ public final class OtherReplicas {
   /** A node that stops in order leaves the cluster, and may come back with what it had. */
   private void noteWhoLeft() {
     left.keySet().removeAll(nodes);
-    others.forEach((node, heard) -> {
-      if (!nodes.contains(node) && !seated.areAgreed()) {
-        left.put(node, heard.clock());
+    others.forEach((node, status) -> {
+      if (!nodes.contains(node) && !assigned.areAgreed()) {
+        left.put(node, status.versionVector());
       }
     });
   }
 
   /** These processes are in the cluster now. To be called before {@link #changed}. */
-  public void changed(NodeLives now) {
-    lives = now;
+  public void changed(Incarnations now) {
+    incarnations = now;
   }
 
   /**
@@ -108,7 +108,7 @@ public final class OtherReplicas {
   }
 
   /** The same, as of now: what has just come may be the last that was missing. */
-  public boolean reviewed() {
+  public boolean checkComplete() {
     review();
     return complete;
   }
@@ -118,7 +118,7 @@ public final class OtherReplicas {
    * has lost its data too is heard of before it counts as complete again.
    */
   public boolean othersKeptAll() {
-    return !metIncomplete && (complete || !hasSeat()) && firstComplete().isPresent();
+    return !metIncomplete && (complete || !isAssigned()) && firstComplete().isPresent();
   }
 
   /** The first node that can be reached and has a complete replica. */
@@ -127,18 +127,18 @@ public final class OtherReplicas {
   }
 
   /**
-   * One of any {@code copies - quorum + 1} complete replicas has each write that a quorum has. They
-   * also know of this one by then, so later quorums count it. All replicas are enough as well: then
-   * nobody has more. A node that has met no other one can't tell.
+   * One of any {@code replicaCount - quorum + 1} complete replicas has each write that a quorum
+   * has. They also know of this one by then, so later quorums count it. All replicas are enough as
+   * well: then nobody has more. A node that has met no other one can't tell.
    */
   private void review() {
-    if (seated.areAgreed()) {
-      others.forEach((node, other) -> seated.heard(node, other, state));
-      complete = seated.isComplete();
+    if (assigned.areAgreed()) {
+      others.forEach((node, other) -> assigned.onStatus(node, other, state));
+      complete = assigned.isComplete();
       return;
     }
     if (counted.review(nodes, complete)) {
-      copies = counted.get();
+      replicaCount = counted.get();
       count();
     }
     if (complete) {
@@ -150,13 +150,13 @@ public final class OtherReplicas {
       ReplicaStatus other = others.get(node);
       if (other != null
           && !other.isFromBefore(state.writer())
-          && state.clock().hasAll(other.clock())) {
+          && state.versionVector().containsAll(other.versionVector())) {
         merged++;
-        mergedComplete += other.complete() && other.copies() >= copies ? 1 : 0;
+        mergedComplete += other.complete() && other.replicaCount() >= replicaCount ? 1 : 0;
       }
     }
-    boolean all = merged == nodes.size() && (merged > 0 || copies == 1);
-    complete = all || mergedComplete >= mostCopies - majority(mostCopies) + 1;
+    boolean all = merged == nodes.size() && (merged > 0 || replicaCount == 1);
+    complete = all || mergedComplete >= highestCount - majority(highestCount) + 1;
   }
 
   private static int majority(int replicas) {
@@ -164,48 +164,49 @@ public final class OtherReplicas {
   }
 
   /** How many replicas there are. When nodes join, some of them know it earlier than others. */
-  public int copies() {
-    return seated.areAgreed() ? copies : mostCopies;
+  public int replicaCount() {
+    return assigned.areAgreed() ? replicaCount : highestCount;
   }
 
   /** The number for the log, so that it holds after a restart. */
   public int counted() {
-    return seated.areAgreed() ? 0 : counted.get();
+    return assigned.areAgreed() ? 0 : counted.get();
   }
 
   private void count() {
-    mostCopies =
+    highestCount =
         others.entrySet().stream()
             .filter(other -> reachable.contains(other.getKey()))
-            .mapToInt(other -> other.getValue().copies())
-            .reduce(copies, Math::max);
+            .mapToInt(other -> other.getValue().replicaCount())
+            .reduce(replicaCount, Math::max);
     writers = others.values().stream().map(ReplicaStatus::writer).toList();
     readQuorum = Optional.empty();
   }
 
   /** More than half of all replicas: any two quorums have one in common. */
   public int quorum() {
-    return majority(copies());
+    return majority(replicaCount());
   }
 
   /** What a quorum read has to know. */
   public ReadQuorum readQuorum() {
     if (readQuorum.isEmpty() || readQuorum.get().complete() != complete) {
-      readQuorum = Optional.of(new ReadQuorum(complete, seated.epoch(), copies(), complete()));
+      readQuorum =
+          Optional.of(new ReadQuorum(complete, assigned.epoch(), replicaCount(), complete()));
     }
     return readQuorum.get();
   }
 
   /** What this replica says of itself. */
-  public ReplicaStatus own() {
+  public ReplicaStatus ownStatus() {
     return new ReplicaStatus(
         state.writer(),
-        stored.taken(state.clock()),
+        stored.acknowledged(state.versionVector()),
         state.openHash(),
         complete,
-        copies,
-        seated.epoch(),
-        seated.isSettled(stored),
+        replicaCount,
+        assigned.epoch(),
+        assigned.isSettled(stored),
         stored.onDisk(),
         stored.isAwaited(),
         writers);
@@ -214,19 +215,19 @@ public final class OtherReplicas {
   /** The complete replicas that can be reached, without this one. */
   public List<String> complete() {
     return nodes.stream()
-        .filter(node -> reachable.contains(node) && seated.has(node))
+        .filter(node -> reachable.contains(node) && assigned.has(node))
         .filter(node -> others.containsKey(node) && others.get(node).complete())
         .toList();
   }
 
   /** A replica has told of itself. */
-  public void heard(String node, ReplicaStatus heard) {
-    metIncomplete |= !heard.complete() && (seated.has(node) || seated.epoch() == 0);
-    if (!isLate(node, heard)) {
-      counted.heard(node, heard);
-      if (!heard.isOfSameReplica(others.put(node, heard))) {
-        met.add(heard.writer());
-        met.addAll(heard.others());
+  public void onStatus(String node, ReplicaStatus status) {
+    metIncomplete |= !status.complete() && (assigned.has(node) || assigned.epoch() == 0);
+    if (!isLate(node, status)) {
+      counted.onStatus(node, status);
+      if (!status.isOfSameReplica(others.put(node, status))) {
+        met.add(status.writer());
+        met.addAll(status.others());
         count();
       }
     }
@@ -239,19 +240,20 @@ public final class OtherReplicas {
     return met.contains(writer);
   }
 
-  private boolean isLate(String node, ReplicaStatus heard) {
+  private boolean isLate(String node, ReplicaStatus status) {
     ReplicaStatus known = others.get(node);
-    if (known == null || known.writer() != heard.writer()) {
-      return lives.isOver(
-          node, heard.writer(), Optional.ofNullable(known).map(ReplicaStatus::writer));
+    if (known == null || known.writer() != status.writer()) {
+      return incarnations.isSuperseded(
+          node, status.writer(), Optional.ofNullable(known).map(ReplicaStatus::writer));
     }
-    return heard.epoch() < known.epoch() || !heard.clock().hasAll(known.clock()); // they only grow
+    return status.epoch() < known.epoch()
+        || !status.versionVector().containsAll(known.versionVector()); // they only grow
   }
 
   /** To be called after writes: a single replica is all that there are. */
   public void wrote() {
-    if (copies == 1 && nodes.isEmpty() && seated.isHere()) {
-      state.heldByAll(alsoByAbsent(state.clock()), DotSet.NONE, state.clock());
+    if (replicaCount == 1 && nodes.isEmpty() && assigned.includesSelf()) {
+      state.heldByAll(alsoByAbsent(state.versionVector()), DotSet.NONE, state.versionVector());
     }
   }
 
@@ -262,8 +264,8 @@ public final class OtherReplicas {
     }
     DotSet common = common();
     DotSet needless = common;
-    for (DotSet clock : left.values()) {
-      needless = needless.in(clock);
+    for (DotSet vector : left.values()) {
+      needless = needless.intersect(vector);
     }
     state.heldByAll(alsoByAbsent(common), known(), needless);
   }
@@ -278,10 +280,10 @@ public final class OtherReplicas {
 
   /** The writes that every replica has. */
   private DotSet common() {
-    DotSet common = stored.taken(state.clock());
+    DotSet common = stored.acknowledged(state.versionVector());
     for (String node : nodes) {
       ReplicaStatus other = others.get(node);
-      common = other == null ? DotSet.NONE : common.in(other.clock());
+      common = other == null ? DotSet.NONE : common.intersect(other.versionVector());
     }
     return common;
   }
@@ -291,7 +293,7 @@ public final class OtherReplicas {
     DotSet known = DotSet.NONE;
     for (String node : nodes) {
       ReplicaStatus other = others.get(node);
-      known = other == null ? known : known.and(other.clock());
+      known = other == null ? known : known.union(other.versionVector());
     }
     return known;
   }
@@ -299,7 +301,7 @@ public final class OtherReplicas {
   /** See {@link StableWrites}. */
   public DotSet stable() {
     if (areAll) {
-      stable.advance(common(), known(), state.clock());
+      stable.advance(common(), known(), state.versionVector());
     }
     return stable.get();
   }
@@ -311,14 +313,14 @@ public final class OtherReplicas {
    * @param disk whether only those count that have them on disk
    */
   public int holders(DotSet writes, boolean disk) {
-    DotSet taken = disk ? stored.onDisk() : stored.taken(state.clock());
-    int holders = seated.counts(complete) && taken.hasAll(writes) ? 1 : 0;
+    DotSet taken = disk ? stored.onDisk() : stored.acknowledged(state.versionVector());
+    int holders = assigned.counts(complete) && taken.containsAll(writes) ? 1 : 0;
     for (String node : nodes) {
       ReplicaStatus other = others.get(node);
       if (other != null
           && other.complete()
           && counts(node, other)
-          && (disk ? other.onDisk() : other.clock()).hasAll(writes)) {
+          && (disk ? other.onDisk() : other.versionVector()).containsAll(writes)) {
         holders++;
       }
     }
@@ -326,51 +328,51 @@ public final class OtherReplicas {
   }
 
   /** Whether an answer of that replica counts in quorums. */
-  public boolean counts(String node, ReplicaStatus heard) {
-    return seated.counts(node, heard);
+  public boolean counts(String node, ReplicaStatus status) {
+    return assigned.counts(node, status);
   }
 
   /** How many of these replicas, and this one, are in a quorum. */
   public int countWithThis(Set<String> answered) {
-    return (int) answered.stream().filter(seated::has).count() + (seated.counts(true) ? 1 : 0);
+    return (int) answered.stream().filter(assigned::has).count() + (assigned.counts(true) ? 1 : 0);
   }
 
   /** Whether every seat has what this replica has, which may forget it then. */
-  public boolean seatsHaveAll() {
-    return seated.haveAll(state.clock(), stored);
+  public boolean assignedHaveAll() {
+    return assigned.haveAll(state.versionVector(), stored);
   }
 
   /** Whether this replica counts in quorums once it is complete. */
-  public boolean hasSeat() {
-    return seated.isHere();
+  public boolean isAssigned() {
+    return assigned.includesSelf();
   }
 
   /** See {@link AssignmentMoves}. */
-  public boolean areSeatsSettled() {
-    return !seated.areAgreed() || seated.areSettled(stored);
+  public boolean isAssignmentSettled() {
+    return !assigned.areAgreed() || assigned.areSettled(stored);
   }
 
   /** Whether another replica has said that it has all, and the same. */
-  public boolean isLevel(String node) {
+  public boolean isInSync(String node) {
     ReplicaStatus other = others.get(node);
     return other != null
-        && other.clock().equals(state.clock())
+        && other.versionVector().equals(state.versionVector())
         && other.openHash() == state.openHash()
-        && !stored.mayComeFrom(other, state.clock());
+        && !stored.mayComeFrom(other, state.versionVector());
   }
 
   /** Whether every replica that can be reached is level with this one. */
-  public boolean areLevel() {
-    return nodes.stream().filter(reachable::contains).allMatch(this::isLevel);
+  public boolean areInSync() {
+    return nodes.stream().filter(reachable::contains).allMatch(this::isInSync);
   }
 
   /**
    * To be called from time to time. What a replica has just been sent is given the time until the
    * next call to arrive.
    */
-  public Optional<Repair> remedy(String node, int limit) {
+  public Optional<Repair> repair(String node, int limit) {
     return reachable.contains(node)
-        ? missing.remedy(node, others, reachable, isLevel(node), limit)
+        ? missing.repair(node, others, reachable, isInSync(node), limit)
         : Optional.empty();
   }
 

@@ -36,7 +36,7 @@ public record PartitionAssignment(
   }
 
   /** Whether a node has had its seat without a break since that epoch, in which it had one. */
-  boolean isSeatedSince(long earlier, String node) {
+  boolean isAssignedSince(long earlier, String node) {
     return nodes.contains(node) && after.getOrDefault(node, 0L) < earlier;
   }
 

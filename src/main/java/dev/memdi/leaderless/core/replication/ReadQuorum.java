@@ -7,10 +7,10 @@ import java.util.List;
  *
  * @param complete see {@link OtherReplicas#isComplete}
  * @param epoch that of the seats that it knows
- * @param copies how many replicas there are
+ * @param replicaCount how many replicas there are
  * @param others the complete ones that can be reached, without this one
  */
-public record ReadQuorum(boolean complete, long epoch, int copies, List<String> others) {
+public record ReadQuorum(boolean complete, long epoch, int replicaCount, List<String> others) {
   /** Of a replica that counts in none. */
   public static final ReadQuorum NONE = new ReadQuorum(false, 0, 0, List.of());
 
@@ -20,6 +20,6 @@ public record ReadQuorum(boolean complete, long epoch, int copies, List<String> 
 
   /** How many replicas a quorum has. */
   public int size() {
-    return copies / 2 + 1;
+    return replicaCount / 2 + 1;
   }
 }

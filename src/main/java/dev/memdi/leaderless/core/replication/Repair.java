@@ -8,5 +8,5 @@ public sealed interface Repair {
   record Send(Put put) implements Repair {}
 
   /** Compare all keys. */
-  record Compare() implements Repair {}
+  record SyncAll() implements Repair {}
 }

@@ -45,9 +45,9 @@ final class ReplicaCount {
   }
 
   /** The first report is kept: under load, this replica may never have all of the latest one. */
-  void heard(String node, ReplicaStatus heard) {
-    if (wanted < counted && !heard.isOfSameReplica(since.get(node))) {
-      since.put(node, heard);
+  void onStatus(String node, ReplicaStatus status) {
+    if (wanted < counted && !status.isOfSameReplica(since.get(node))) {
+      since.put(node, status);
     }
   }
 
@@ -66,7 +66,7 @@ final class ReplicaCount {
         nodes.stream()
             .filter(since::containsKey)
             .map(since::get)
-            .filter(other -> state.clock().hasAll(other.clock()))
+            .filter(other -> state.versionVector().containsAll(other.versionVector()))
             .toList();
     long complete = merged.stream().filter(ReplicaStatus::complete).count() + (isComplete ? 1 : 0);
     boolean hasAll =

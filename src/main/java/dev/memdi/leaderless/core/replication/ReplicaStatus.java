@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * What a replica says of itself.
  *
  * @param writer under which it counts its own writes
- * @param clock the writes that it has taken in, and keeps as its keyspace demands
+ * @param versionVector the writes that it has taken in, and keeps as its keyspace demands
  * @param openHash see {@code PartitionState.openHash}
  * @param complete see {@link OtherReplicas#isComplete}
- * @param copies how many replicas there are, as it knows
+ * @param replicaCount how many replicas there are, as it knows
  * @param epoch that of the seats that it knows
  * @param settled see {@link AssignmentMoves}
  * @param onDisk the writes that a loss of power leaves
@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplicaStatus(
     long writer,
-    DotSet clock,
+    DotSet versionVector,
     int openHash,
     boolean complete,
-    int copies,
+    int replicaCount,
     long epoch,
     boolean settled,
     DotSet onDisk,
@@ -35,18 +35,29 @@ public record ReplicaStatus(
   }
 
   /** That of a replica of which each node has one. */
-  public ReplicaStatus(long writer, DotSet clock, int openHash, boolean complete, int copies) {
-    this(writer, clock, openHash, complete, copies, 0, false, DotSet.NONE, false, List.of());
+  public ReplicaStatus(
+      long writer, DotSet versionVector, int openHash, boolean complete, int replicaCount) {
+    this(
+        writer,
+        versionVector,
+        openHash,
+        complete,
+        replicaCount,
+        0,
+        false,
+        DotSet.NONE,
+        false,
+        List.of());
   }
 
   /** With other clocks. */
   public ReplicaStatus with(UnaryOperator<DotSet> change) {
     return new ReplicaStatus(
         writer,
-        change.apply(clock),
+        change.apply(versionVector),
         openHash,
         complete,
-        copies,
+        replicaCount,
         epoch,
         settled,
         change.apply(onDisk),
@@ -59,7 +70,7 @@ public record ReplicaStatus(
     return before != null
         && before.writer == writer
         && before.complete == complete
-        && before.copies == copies
+        && before.replicaCount == replicaCount
         && before.epoch == epoch;
   }
 

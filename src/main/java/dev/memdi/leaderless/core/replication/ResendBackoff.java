@@ -8,21 +8,21 @@ public final class ResendBackoff {
   private static final int MOST = 16;
 
   private int wait = 2;
-  private int looks;
+  private int checks;
 
   /** To be called from time to time. Whether to send it again. */
   public boolean isDue() {
-    looks++;
-    if (looks < wait) {
+    checks++;
+    if (checks < wait) {
       return false;
     }
-    looks = 0;
+    checks = 0;
     wait = Math.min(2 * wait, MOST);
     return true;
   }
 
   /** There is an answer. The next message gets as much time as the last one. */
   public void answered() {
-    looks = 0;
+    checks = 0;
   }
 }

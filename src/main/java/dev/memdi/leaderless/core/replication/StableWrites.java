@@ -22,14 +22,14 @@ final class StableWrites {
    * @param common the writes that every replica has reported
    * @param known those that any replica has reported
    */
-  void advance(DotSet common, DotSet known, DotSet clock) {
-    if (clock.hasAll(awaited)) {
-      stable = stable.and(next);
+  void advance(DotSet common, DotSet known, DotSet vector) {
+    if (vector.containsAll(awaited)) {
+      stable = stable.union(next);
       next = common;
       awaited = known;
     }
-    if (clock.hasAll(known)) {
-      stable = stable.and(common);
+    if (vector.containsAll(known)) {
+      stable = stable.union(common);
       next = DotSet.NONE;
       awaited = DotSet.NONE;
     }

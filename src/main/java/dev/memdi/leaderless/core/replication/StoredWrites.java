@@ -35,22 +35,22 @@ public final class StoredWrites {
   }
 
   /** What the replica has taken in, of what it knows. */
-  DotSet taken(DotSet clock) {
-    return durability == Durability.SYNC ? onDisk : clock;
+  DotSet acknowledged(DotSet vector) {
+    return durability == Durability.SYNC ? onDisk : vector;
   }
 
   /** Whether this replica keeps these writes as long as its keyspace can keep any. */
   boolean keeps(DotSet writes) {
-    return durability == Durability.MEMORY || onDisk.hasAll(writes);
+    return durability == Durability.MEMORY || onDisk.containsAll(writes);
   }
 
   /** The writes that another replica keeps in the same way. */
   DotSet keptBy(ReplicaStatus other) {
-    return durability == Durability.MEMORY ? other.clock() : other.onDisk();
+    return durability == Durability.MEMORY ? other.versionVector() : other.onDisk();
   }
 
   /** Whether another replica may still tell what clients wait for. */
-  boolean mayComeFrom(ReplicaStatus other, DotSet clock) {
-    return awaited && !other.onDisk().hasAll(clock);
+  boolean mayComeFrom(ReplicaStatus other, DotSet vector) {
+    return awaited && !other.onDisk().containsAll(vector);
   }
 }

@@ -53,8 +53,8 @@ public final class DotSet {
     return at < 0 ? Runs.NONE : runs[at];
   }
 
-  public boolean has(Dot dot) {
-    return Runs.has(runsOf(dot.writer()), dot.count());
+  public boolean contains(Dot dot) {
+    return Runs.contains(runsOf(dot.writer()), dot.count());
   }
 
   /**
@@ -76,11 +76,11 @@ public final class DotSet {
   }
 
   /** The writes that are in this set or in the other one. */
-  public DotSet and(DotSet other) {
-    if (hasAll(other)) {
+  public DotSet union(DotSet other) {
+    if (containsAll(other)) {
       return this;
     }
-    if (other.hasAll(this)) {
+    if (other.containsAll(this)) {
       return other;
     }
     if (other.writers.length == 1) {
@@ -112,8 +112,8 @@ public final class DotSet {
     return of(all, union, size);
   }
 
-  public DotSet and(Dot dot) {
-    return has(dot) ? this : and(of(dot));
+  public DotSet union(Dot dot) {
+    return contains(dot) ? this : union(of(dot));
   }
 
   /** The writes of this set that the other one lacks. */
@@ -145,7 +145,7 @@ public final class DotSet {
   }
 
   /** The writes that are in both sets. */
-  public DotSet in(DotSet other) {
+  public DotSet intersect(DotSet other) {
     return without(without(other));
   }
 
@@ -154,7 +154,7 @@ public final class DotSet {
     return this == other;
   }
 
-  public boolean hasAll(DotSet other) {
+  public boolean containsAll(DotSet other) {
     if (isSame(other)) {
       return true;
     }
@@ -163,7 +163,7 @@ public final class DotSet {
       at = find(other.writers[i], at);
       if (at == writers.length
           || writers[at] != other.writers[i]
-          || !Runs.hasAll(runs[at], other.runs[i])) {
+          || !Runs.containsAll(runs[at], other.runs[i])) {
         return false;
       }
     }

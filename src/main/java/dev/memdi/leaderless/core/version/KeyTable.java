@@ -64,7 +64,7 @@ public interface KeyTable {
   List<Key> due(long now, Predicate<Key> which, int limit);
 
   /** Whether there are places of elements that have only what was taken from a counter. */
-  boolean hasSpentElements();
+  boolean hasCancelledElements();
 
   void clear();
 

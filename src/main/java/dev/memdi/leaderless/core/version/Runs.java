@@ -11,7 +11,7 @@ final class Runs {
 
   private Runs() {}
 
-  static boolean has(long[] runs, long count) {
+  static boolean contains(long[] runs, long count) {
     int low = 0;
     int high = runs.length / 2; // the first run that begins after the count
     while (low < high) {
@@ -26,7 +26,7 @@ final class Runs {
   }
 
   @SuppressWarnings("ReferenceEquality") // fast, and a needless comparison does no harm
-  static boolean hasAll(long[] runs, long[] others) {
+  static boolean containsAll(long[] runs, long[] others) {
     if (runs == others) {
       return true;
     }
@@ -67,7 +67,7 @@ final class Runs {
   }
 
   static long[] difference(long[] from, long[] removed) {
-    if (hasAll(removed, from)) {
+    if (containsAll(removed, from)) {
       return NONE;
     }
     long[] left = new long[from.length + removed.length];

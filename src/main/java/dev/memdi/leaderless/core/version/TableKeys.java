@@ -42,8 +42,8 @@ public final class TableKeys {
     return new Key(SECRETS.concat(Bytes.wrap(bytes)));
   }
 
-  public static boolean isSecret(Key place) {
-    return place.bytes().startsWith(SECRETS);
+  public static boolean isSecret(Key row) {
+    return row.bytes().startsWith(SECRETS);
   }
 
   /** The place of a client's key. */
@@ -60,8 +60,8 @@ public final class TableKeys {
     return !prefix.isEmpty() && prefix.at(0) == ESCAPE;
   }
 
-  public static boolean isElement(Key place) {
-    return place.bytes().startsWith(ELEMENTS);
+  public static boolean isElement(Key row) {
+    return row.bytes().startsWith(ELEMENTS);
   }
 
   /** The place of an element. */
@@ -93,13 +93,13 @@ public final class TableKeys {
 
   /** Stands for all elements of the key to which an element belongs, and comes before them. */
   public static Key collection(Key element) {
-    byte[] place = element.bytes().array();
-    int end = ownerEnd(place);
-    return end == place.length ? element : new Key(Bytes.wrap(Arrays.copyOf(place, end)));
+    byte[] row = element.bytes().array();
+    int end = ownerEnd(row);
+    return end == row.length ? element : new Key(Bytes.wrap(Arrays.copyOf(row, end)));
   }
 
-  public static boolean isCollection(Key place) {
-    return isElement(place) && ownerEnd(place.bytes().array()) == place.bytes().length();
+  public static boolean isCollection(Key row) {
+    return isElement(row) && ownerEnd(row.bytes().array()) == row.bytes().length();
   }
 
   /** A place after all elements of a collection. */
@@ -114,46 +114,46 @@ public final class TableKeys {
     return new Key(elements(key, AFTER_TYPES).concat(Bytes.wrap(write.array())));
   }
 
-  public static boolean isDeletion(Key place) {
-    if (!isElement(place)) {
+  public static boolean isDeletion(Key row) {
+    if (!isElement(row)) {
       return false;
     }
-    byte[] bytes = place.bytes().array();
+    byte[] bytes = row.bytes().array();
     int end = ownerEnd(bytes);
     return end < bytes.length && bytes[end] == (byte) AFTER_TYPES;
   }
 
   /** The length of the client's key, or of the element's name. */
-  public static int length(Key place) {
-    int length = place.bytes().length();
-    return isElement(place) ? length - ownerEnd(place.bytes().array()) - 1 : length;
+  public static int length(Key row) {
+    int length = row.bytes().length();
+    return isElement(row) ? length - ownerEnd(row.bytes().array()) - 1 : length;
   }
 
   /** The key of the client to which a place belongs. */
-  public static Key owner(Key place) {
-    byte[] bytes = place.bytes().array();
-    if (isElement(place)) {
+  public static Key owner(Key row) {
+    byte[] bytes = row.bytes().array();
+    if (isElement(row)) {
       return new Key(Bytes.wrap(Arrays.copyOfRange(bytes, ownerAt(bytes), ownerEnd(bytes))));
     }
-    return place.bytes().startsWith(ESCAPED)
-        ? new Key(Bytes.wrap(new byte[] {ESCAPE}).concat(rest(place.bytes(), 2)))
-        : place;
+    return row.bytes().startsWith(ESCAPED)
+        ? new Key(Bytes.wrap(new byte[] {ESCAPE}).concat(rest(row.bytes(), 2)))
+        : row;
   }
 
   /** Where the client's key begins in the place of an element. */
-  private static int ownerAt(byte[] place) {
+  private static int ownerAt(byte[] row) {
     int at = ELEMENTS.length();
-    while (place[at] < 0) {
+    while (row[at] < 0) {
       at++;
     }
     return at + 1;
   }
 
-  private static int ownerEnd(byte[] place) {
-    int begin = ownerAt(place);
+  private static int ownerEnd(byte[] row) {
+    int begin = ownerAt(row);
     int length = 0;
     for (int at = begin - 1; at >= ELEMENTS.length(); at--) {
-      length = (length << 7) | (place[at] & 0x7F);
+      length = (length << 7) | (row[at] & 0x7F);
     }
     return begin + length;
   }

@@ -9,7 +9,7 @@ package dev.memdi.leaderless.core.version;
 public record Timing(long deadline, long setAt) {
   public static final Timing NONE = new Timing(Version.NO_DEADLINE, 0);
 
-  Timing or(Timing other) {
+  Timing latest(Timing other) {
     if (setAt == other.setAt) {
       return deadline <= other.deadline ? this : other;
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param dot the write that has set it
  * @param stamp decides between concurrent versions where only one may stay
  * @param deadline when it expires, in milliseconds of the wall clock, or {@link #NO_DEADLINE}
- * @param share of a counter, which has no value
+ * @param counter of a counter, which has no value
  * @param header of a collection, which has no value either
  */
 public record Version(
@@ -18,7 +18,7 @@ public record Version(
     long stamp,
     long deadline,
     Bytes value,
-    Optional<Share> share,
+    Optional<CounterEntry> counter,
     Optional<Header> header) {
   public static final long NO_DEADLINE = Long.MAX_VALUE;
 
@@ -42,8 +42,8 @@ public record Version(
   }
 
   /** A writer's share of a counter. */
-  public Version(Dot dot, long stamp, long deadline, Share share) {
-    this(dot, stamp, deadline, Bytes.EMPTY, Optional.of(share), Optional.empty());
+  public Version(Dot dot, long stamp, long deadline, CounterEntry counter) {
+    this(dot, stamp, deadline, Bytes.EMPTY, Optional.of(counter), Optional.empty());
   }
 
   /** A key that holds a collection. */
@@ -75,47 +75,49 @@ public record Version(
 
   /** Whether it is neither a share nor a header. */
   public boolean isValue() {
-    return !isShare() && !isHeader();
+    return !isCounter() && !isHeader();
   }
 
   public boolean isHeader() {
     return header.isPresent();
   }
 
-  public boolean isShare() {
-    return share.isPresent();
+  public boolean isCounter() {
+    return counter.isPresent();
   }
 
   /** Whether all of it was taken away. It stays until every replica knows that. */
-  public boolean isSpent() {
-    return share.isPresent() && share.get().takenAt() == dot.count();
+  public boolean isCancelled() {
+    return counter.isPresent() && counter.get().cancelledAt() == dot.count();
   }
 
-  public boolean isShareOf(long writer) {
-    return share.isPresent() && dot.writer() == writer;
+  public boolean isCounterOf(long writer) {
+    return counter.isPresent() && dot.writer() == writer;
   }
 
   /** After a write that has seen this share. */
-  public Version spentBy(Dot by) {
-    return new Version(dot, 0, NO_DEADLINE, share.orElseThrow().takenBy(by, dot.count()));
+  public Version cancelledBy(Dot by) {
+    return new Version(dot, 0, NO_DEADLINE, counter.orElseThrow().cancelledBy(by, dot.count()));
   }
 
   /** What was taken away from the share, without what was added later. */
-  public Optional<Version> taken() {
-    return share
-        .filter(each -> each.takenAt() > 0)
+  public Optional<Version> cancelledPart() {
+    return counter
+        .filter(each -> each.cancelledAt() > 0)
         .map(each ->
             new Version(
-                new Dot(dot.writer(), each.takenAt()), 0, NO_DEADLINE, each.withoutTheRest()));
+                new Dot(dot.writer(), each.cancelledAt()), 0, NO_DEADLINE, each.withoutTheRest()));
   }
 
-  /** The share after what {@code taken} says was taken away, if that is about the same share. */
-  public Version withTaken(Optional<Version> taken) {
-    Share mine = share.orElseThrow();
-    return taken
-        .flatMap(Version::share)
+  /**
+   * The share after what {@code cancelled} says was taken away, if that is about the same share.
+   */
+  public Version withCancelled(Optional<Version> cancelled) {
+    CounterEntry mine = counter.orElseThrow();
+    return cancelled
+        .flatMap(Version::counter)
         .filter(other -> other.start() == mine.start())
-        .map(other -> new Version(dot, stamp, deadline, mine.withTakenOf(other)))
+        .map(other -> new Version(dot, stamp, deadline, mine.withCancelledOf(other)))
         .orElse(this);
   }
 

@@ -60,7 +60,7 @@ public final class VisibleCollection {
     for (Version version : versions) {
       if (version.isHeader()) {
         long setAt = version.header().orElseThrow().timedAt();
-        timing = timing.or(new Timing(version.deadline(), setAt));
+        timing = timing.latest(new Timing(version.deadline(), setAt));
       }
     }
     return timing;

@@ -75,10 +75,10 @@ public final class VisibleVersions {
   private static List<Version> values(List<Version> versions, long now, boolean siblings) {
     if (versions.size() == 1) { // nearly always
       Version only = versions.getFirst();
-      return only.isShare() || only.deadline() <= now ? List.of() : versions;
+      return only.isCounter() || only.deadline() <= now ? List.of() : versions;
     }
     List<Version> values = new ArrayList<>(versions);
-    values.removeIf(Version::isShare);
+    values.removeIf(Version::isCounter);
     if (siblings) {
       values.removeIf(version -> version.deadline() <= now);
       values.sort(Version.BY_STAMP.reversed());
@@ -98,23 +98,23 @@ public final class VisibleVersions {
 
   /** The sum of the shares; empty if there are none. */
   private static Optional<Version> counter(List<Version> versions, long now) {
-    List<Version> shares = new ArrayList<>(versions);
-    shares.removeIf(version -> !isActive(version) || isExpired(version, versions, now));
-    if (shares.isEmpty()) {
+    List<Version> entries = new ArrayList<>(versions);
+    entries.removeIf(version -> !isActive(version) || isExpired(version, versions, now));
+    if (entries.isEmpty()) {
       return Optional.empty(); // nearly always
     }
-    Version last = shares.getFirst();
-    long[] amounts = new long[shares.size()];
+    Version last = entries.getFirst();
+    long[] amounts = new long[entries.size()];
     for (int i = 0; i < amounts.length; i++) {
-      Version share = shares.get(i);
-      last = Version.BY_STAMP.compare(share, last) > 0 ? share : last;
-      amounts[i] = share.share().orElseThrow().amount();
+      Version counter = entries.get(i);
+      last = Version.BY_STAMP.compare(counter, last) > 0 ? counter : last;
+      amounts[i] = counter.counter().orElseThrow().amount();
     }
-    return Optional.of(number(last, timing(shares).deadline(), sum(amounts)));
+    return Optional.of(number(last, timing(entries).deadline(), sum(amounts)));
   }
 
   private static boolean isActive(Version version) {
-    return version.isShare() && !version.isSpent();
+    return version.isCounter() && !version.isCancelled();
   }
 
   /** When a counter expires to which the next increment belongs. */
@@ -131,7 +131,9 @@ public final class VisibleVersions {
     Timing timing = Timing.NONE;
     for (Version version : versions) {
       if (isActive(version)) {
-        timing = timing.or(new Timing(version.deadline(), version.share().orElseThrow().timedAt()));
+        timing =
+            timing.latest(
+                new Timing(version.deadline(), version.counter().orElseThrow().timedAt()));
       }
     }
     return timing;
@@ -141,12 +143,12 @@ public final class VisibleVersions {
    * Whether the share belongs to a counter that has expired. An increment may not have known of the
    * deadline.
    */
-  public static boolean isExpired(Version share, List<Version> versions, long now) {
+  public static boolean isExpired(Version counter, List<Version> versions, long now) {
     for (Version version : versions) {
-      if (!version.isShare()
+      if (!version.isCounter()
           && !version.isHeader()
           && version.deadline() <= now
-          && share.stamp() < Version.stampAt(version.expiresAt())) {
+          && counter.stamp() < Version.stampAt(version.expiresAt())) {
         return true;
       }
     }
@@ -161,8 +163,9 @@ public final class VisibleVersions {
     return versions.stream()
         .filter(version ->
             version.isHeader()
-                || (version.isShare()
-                    ? version.share().get().takenAt() > 0 || !isExpired(version, versions, now)
+                || (version.isCounter()
+                    ? version.counter().get().cancelledAt() > 0
+                        || !isExpired(version, versions, now)
                     : version.deadline() > now))
         .toList();
   }

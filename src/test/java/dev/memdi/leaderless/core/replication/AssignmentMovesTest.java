@@ -28,7 +28,7 @@ class AssignmentMovesTest {
     int answers = 0;
     int moves = 0;
     for (long seed = 0; seed < RUNS; seed++) {
-      SeatedCluster cluster = new SeatedCluster(seed, LeaderlessRules.SOUND, durability);
+      AssignedCluster cluster = new AssignedCluster(seed, LeaderlessRules.SOUND, durability);
       try {
         cluster.run(STEPS);
       } catch (AssertionError e) {
@@ -42,15 +42,15 @@ class AssignmentMovesTest {
   }
 
   private static void assertCaught(PlantedBug bug, LeaderlessRules broken) {
-    bug.assertCaught(500, seed -> new SeatedCluster(seed, broken).run(STEPS));
+    bug.assertCaught(500, seed -> new AssignedCluster(seed, broken).run(STEPS));
   }
 
   /** A node that has not heard of new seats asks one that kept its seat, and has missed a write. */
-  private static void readByEarlierSeats(LeaderlessRules rules) {
-    SeatedCluster cluster = new SeatedCluster(1, rules).seats("n1", "n2", "n3");
+  private static void readInEarlierEpoch(LeaderlessRules rules) {
+    AssignedCluster cluster = new AssignedCluster(1, rules).assignment("n1", "n2", "n3");
     cluster.exchange(20);
     cluster.isLate("n1");
-    cluster.seats("n2", "n4", "n5").exchange(40);
+    cluster.assignment("n2", "n4", "n5").exchange(40);
     cluster.cutOff("n4", "n5");
     cluster.write("n4");
     cluster.exchange(2);
@@ -60,38 +60,38 @@ class AssignmentMovesTest {
   }
 
   @Test
-  void nodeThatKnowsLaterSeatsDoesNotCountForEarlierOnes() {
-    readByEarlierSeats(LeaderlessRules.SOUND);
+  void nodeThatKnowsALaterEpochDoesNotCountForEarlierOnes() {
+    readInEarlierEpoch(LeaderlessRules.SOUND);
     LeaderlessRules broken =
         new LeaderlessRules() {
           @Override
-          public boolean countsForSeats(long theirEpoch, long epoch) {
+          public boolean countsForEpoch(long theirEpoch, long epoch) {
             return true;
           }
         };
-    assertThatThrownBy(() -> readByEarlierSeats(broken)).hasMessageContaining("QuorumsMeet");
+    assertThatThrownBy(() -> readInEarlierEpoch(broken)).hasMessageContaining("QuorumsMeet");
   }
 
   /** Two nodes have a write. They lose their seats to others that have not got it yet. */
   private static void moveAwayFromWrite(LeaderlessRules rules) {
-    SeatedCluster cluster = new SeatedCluster(1, rules).seats("n1", "n2", "n3");
+    AssignedCluster cluster = new AssignedCluster(1, rules).assignment("n1", "n2", "n3");
     cluster.exchange(20);
     cluster.cutOff("n1", "n2");
     cluster.write("n1");
     cluster.exchange(2);
     assertThat(cluster.acknowledged().size()).isEqualTo(1);
-    cluster.seats("n3", "n4", "n5").exchange(20);
+    cluster.assignment("n3", "n4", "n5").exchange(20);
     cluster.read("n3");
     cluster.exchange(2);
   }
 
   @Test
-  void seatsMoveWhenAMajorityHasWhatWasAcknowledged() {
+  void assignmentChangesWhenAMajorityHasAllAcknowledgedWrites() {
     moveAwayFromWrite(LeaderlessRules.SOUND);
     LeaderlessRules broken =
         new LeaderlessRules() {
           @Override
-          public boolean maySeatsMove(boolean settled) {
+          public boolean mayAssignmentChange(boolean settled) {
             return true;
           }
         };
@@ -104,7 +104,7 @@ class AssignmentMovesTest {
         new PlantedBug("counts a holder without a seat", "QuorumsMeet", 6),
         new LeaderlessRules() {
           @Override
-          public boolean countsInQuorum(boolean hasSeat) {
+          public boolean countsInQuorum(boolean isAssigned) {
             return true;
           }
         });
@@ -116,7 +116,7 @@ class AssignmentMovesTest {
         new PlantedBug("forgets before the seats have all", "AcceptedIsHeld", 1),
         new LeaderlessRules() {
           @Override
-          public boolean mayForget(boolean seatsHaveAll) {
+          public boolean mayForget(boolean assignedHaveAll) {
             return true;
           }
         });
@@ -135,11 +135,11 @@ class AssignmentMovesTest {
   }
 
   @Test
-  void nodeThatDoesNotKnowTheSeatsIsNotAlone() {
+  void nodeThatDoesNotKnowTheAssignmentIsNotAlone() {
     PartitionState state = new PartitionState(1, 350, new TreeKeyTable(), LeaderlessRules.SOUND);
     OtherReplicas others = new OtherReplicas(state, false, new StoredWrites(Durability.MEMORY));
     TargetAssignment none = new TargetAssignment(List.of(), Set.of());
-    others.moved(
+    others.assignmentChanged(
         new AssignedReplicas("n1", PartitionAssignment.UNKNOWN, none, LeaderlessRules.SOUND, 0));
     others.changed(List.of(), Set.of(), 1);
     state.set(Key.utf8("k"), 1, Version.NO_DEADLINE, Bytes.EMPTY);
@@ -149,15 +149,15 @@ class AssignmentMovesTest {
 
   /** Seats move to nodes that have a write, but not on disk. Then all lose power. */
   private static void moveToFullDisks(LeaderlessRules rules) {
-    SeatedCluster cluster =
-        new SeatedCluster(1, rules, Durability.SYNC).seats("n1", "n2", "n3").exchange(20);
+    AssignedCluster cluster =
+        new AssignedCluster(1, rules, Durability.SYNC).assignment("n1", "n2", "n3").exchange(20);
     cluster.cutOff("n1", "n2");
     cluster.write("n1");
     cluster.exchange(3);
     assertThat(cluster.acknowledged().size()).isEqualTo(1);
     cluster.disksAreFull("n3", "n4", "n5");
     cluster.cutOff();
-    cluster.seats("n3", "n4", "n5").exchange(20);
+    cluster.assignment("n3", "n4", "n5").exchange(20);
     cluster.losePower(List.of("n1", "n2", "n3", "n4", "n5"));
     cluster.cutOff("n1", "n2");
     cluster.exchange(10);
@@ -166,7 +166,7 @@ class AssignmentMovesTest {
   }
 
   @Test
-  void seatsMoveWhenAMajorityHasItOnDisk() {
+  void assignmentChangesWhenAMajorityHasItOnDisk() {
     moveToFullDisks(LeaderlessRules.SOUND);
     LeaderlessRules broken =
         new LeaderlessRules() {
@@ -182,16 +182,16 @@ class AssignmentMovesTest {
    * A node is away while it loses its seat and gets one again, and has missed a write. Then one of
    * the two nodes that have the write forgets it.
    */
-  private static void comeBackToAnotherSeat(LeaderlessRules rules) {
-    SeatedCluster cluster =
-        new SeatedCluster(1, rules, Durability.SYNC).seats("n1", "n2", "n3").exchange(20);
+  private static void beAssignedAgain(LeaderlessRules rules) {
+    AssignedCluster cluster =
+        new AssignedCluster(1, rules, Durability.SYNC).assignment("n1", "n2", "n3").exchange(20);
     cluster.isLate("n1");
-    cluster.seats("n2", "n3", "n4").exchange(20);
+    cluster.assignment("n2", "n3", "n4").exchange(20);
     cluster.cutOff("n3", "n4");
     cluster.write("n3");
     cluster.exchange(3);
     assertThat(cluster.acknowledged().size()).isEqualTo(1);
-    cluster.seats("n1", "n3", "n4").exchange(3);
+    cluster.assignment("n1", "n3", "n4").exchange(3);
     cluster.losePower(List.of("n1"));
     cluster.isLate("");
     cluster.forget("n3");
@@ -202,15 +202,15 @@ class AssignmentMovesTest {
   }
 
   @Test
-  void nodeWithAnotherSeatHasToHearWhatItHasMissed() {
-    comeBackToAnotherSeat(LeaderlessRules.SOUND);
+  void nodeThatIsAssignedAgainMustCatchUp() {
+    beAssignedAgain(LeaderlessRules.SOUND);
     LeaderlessRules broken =
         new LeaderlessRules() {
           @Override
-          public boolean staysComplete(boolean sameSeat) {
+          public boolean staysComplete(boolean stayedAssigned) {
             return true;
           }
         };
-    assertThatThrownBy(() -> comeBackToAnotherSeat(broken)).hasMessageContaining("QuorumsMeet");
+    assertThatThrownBy(() -> beAssignedAgain(broken)).hasMessageContaining("QuorumsMeet");
   }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
+import dev.memdi.leaderless.core.Incarnations;
 import dev.memdi.leaderless.core.LeaderlessRules;
-import dev.memdi.leaderless.core.NodeLives;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.Version;
@@ -23,12 +23,12 @@ class OtherReplicasTest {
       new OtherReplicas(state, true, new StoredWrites(Durability.MEMORY));
 
   private void isThere(long process) {
-    others.changed(new NodeLives(Map.of("n2", List.of(process))));
+    others.changed(new Incarnations(Map.of("n2", List.of(process))));
     others.changed(List.of("n2"), Set.of("n2"), 2);
   }
 
-  private static ReplicaStatus heard(long writer, DotSet clock) {
-    return new ReplicaStatus(writer, clock, 0, true, 2);
+  private static ReplicaStatus status(long writer, DotSet vector) {
+    return new ReplicaStatus(writer, vector, 0, true, 2);
   }
 
   /** Else it would delete its quarantined log, which is the only copy. */
@@ -45,25 +45,25 @@ class OtherReplicasTest {
   void lateMessageOfAnEarlierProcessChangesNothing() {
     DotSet write = DotSet.of(state.set(KEY, 1, Version.NO_DEADLINE, KEY.bytes()));
     isThere(70);
-    others.heard("n2", heard(70, write));
+    others.onStatus("n2", status(70, write));
     assertThat(others.holders(write, false)).isEqualTo(2);
     isThere(50);
-    others.heard("n2", heard(50, DotSet.NONE));
+    others.onStatus("n2", status(50, DotSet.NONE));
     assertThat(others.holders(write, false)).isEqualTo(1);
-    others.heard("n2", heard(70, write));
+    others.onStatus("n2", status(70, write));
     assertThat(others.holders(write, false)).isEqualTo(1);
   }
 
   @Test
-  void lateMessageFromBeforeAReplicaBeganAnewChangesNothing() {
+  void lateMessageFromBeforeAResetChangesNothing() {
     DotSet write = DotSet.of(state.set(KEY, 1, Version.NO_DEADLINE, KEY.bytes()));
     isThere(70);
     long second = LeaderlessRules.SOUND.nextWriter(70);
     long third = LeaderlessRules.SOUND.nextWriter(second);
-    others.heard("n2", heard(third, DotSet.NONE));
-    others.heard("n2", heard(second, write));
+    others.onStatus("n2", status(third, DotSet.NONE));
+    others.onStatus("n2", status(second, write));
     assertThat(others.holders(write, false)).isEqualTo(1);
-    others.heard("n2", heard(LeaderlessRules.SOUND.nextWriter(third), write));
+    others.onStatus("n2", status(LeaderlessRules.SOUND.nextWriter(third), write));
     assertThat(others.holders(write, false)).isEqualTo(2);
   }
 
@@ -74,10 +74,10 @@ class OtherReplicasTest {
       state.set(Key.utf8("k" + i), 1, Version.NO_DEADLINE, KEY.bytes());
     }
     others.changed(List.of("first", "away"), Set.of("first", "away"), 3);
-    others.heard("first", heard(0, state.clock()));
+    others.onStatus("first", status(0, state.versionVector()));
     for (int got = 1; got < 10; got++) {
-      others.heard("away", heard(7, DotSet.ofRun(1, 1, got)));
-      assertThat(others.remedy("away", 100)).isEmpty();
+      others.onStatus("away", status(7, DotSet.ofRun(1, 1, got)));
+      assertThat(others.repair("away", 100)).isEmpty();
     }
   }
 
@@ -85,11 +85,11 @@ class OtherReplicasTest {
   void sendsWhatIsMissingIfNobodyElseDoes() {
     state.set(KEY, 1, Version.NO_DEADLINE, KEY.bytes());
     others.changed(List.of("first", "away"), Set.of("first", "away"), 3);
-    others.heard("first", heard(0, state.clock()));
-    others.heard("away", heard(7, DotSet.NONE));
-    int looks = 1;
-    while (others.remedy("away", 100).isEmpty()) {
-      assertThat(looks++).isLessThan(10);
+    others.onStatus("first", status(0, state.versionVector()));
+    others.onStatus("away", status(7, DotSet.NONE));
+    int checks = 1;
+    while (others.repair("away", 100).isEmpty()) {
+      assertThat(checks++).isLessThan(10);
     }
   }
 
@@ -98,10 +98,10 @@ class OtherReplicasTest {
   void sendsAgainToASilentNodeLessAndLessOften() {
     state.set(KEY, 1, Version.NO_DEADLINE, KEY.bytes());
     isThere(70);
-    others.heard("n2", heard(70, DotSet.NONE));
+    others.onStatus("n2", status(70, DotSet.NONE));
     int sent = 0;
-    for (int looks = 0; looks < 100; looks++) {
-      sent += others.remedy("n2", 100).isPresent() ? 1 : 0;
+    for (int checks = 0; checks < 100; checks++) {
+      sent += others.repair("n2", 100).isPresent() ? 1 : 0;
     }
     assertThat(sent).isBetween(5, 12);
   }

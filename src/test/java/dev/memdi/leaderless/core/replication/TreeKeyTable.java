@@ -66,11 +66,11 @@ public final class TreeKeyTable implements KeyTable {
   }
 
   @Override
-  public boolean hasSpentElements() {
+  public boolean hasCancelledElements() {
     return keys.entrySet().stream()
         .anyMatch(each ->
             TableKeys.isElement(each.getKey())
-                && each.getValue().stream().allMatch(Version::isSpent));
+                && each.getValue().stream().allMatch(Version::isCancelled));
   }
 
   @Override

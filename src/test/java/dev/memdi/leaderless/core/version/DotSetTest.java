@@ -20,7 +20,7 @@ class DotSetTest {
       long writer = random.nextInt(3) - 1;
       long first = 1 + random.nextInt(MOST);
       long last = Math.min(MOST, first + random.nextInt(4));
-      dots = dots.and(DotSet.ofRun(writer, first, last));
+      dots = dots.union(DotSet.ofRun(writer, first, last));
       for (long count = first; count <= last; count++) {
         plain.add(new Dot(writer, count));
       }
@@ -37,14 +37,14 @@ class DotSetTest {
       assertSame(a.dots(), a.plain());
       Set<Dot> union = new HashSet<>(a.plain());
       union.addAll(b.plain());
-      assertSame(a.dots().and(b.dots()), union);
+      assertSame(a.dots().union(b.dots()), union);
       Set<Dot> rest = new HashSet<>(a.plain());
       rest.removeAll(b.plain());
       assertSame(a.dots().without(b.dots()), rest);
       Set<Dot> common = new HashSet<>(a.plain());
       common.retainAll(b.plain());
-      assertSame(a.dots().in(b.dots()), common);
-      assertThat(a.dots().hasAll(b.dots())).isEqualTo(a.plain().containsAll(b.plain()));
+      assertSame(a.dots().intersect(b.dots()), common);
+      assertThat(a.dots().containsAll(b.dots())).isEqualTo(a.plain().containsAll(b.plain()));
       assertThat(a.dots().equals(b.dots())).isEqualTo(a.plain().equals(b.plain()));
     }
   }
@@ -58,11 +58,11 @@ class DotSetTest {
       Both b = ofWriters(random, 1 << random.nextInt(7));
       Set<Dot> union = new HashSet<>(a.plain());
       union.addAll(b.plain());
-      assertThat(dots(a.dots().and(b.dots()))).isEqualTo(union);
+      assertThat(dots(a.dots().union(b.dots()))).isEqualTo(union);
       Set<Dot> rest = new HashSet<>(a.plain());
       rest.removeAll(b.plain());
       assertThat(dots(a.dots().without(b.dots()))).isEqualTo(rest);
-      assertThat(a.dots().hasAll(b.dots())).isEqualTo(a.plain().containsAll(b.plain()));
+      assertThat(a.dots().containsAll(b.dots())).isEqualTo(a.plain().containsAll(b.plain()));
     }
   }
 
@@ -71,7 +71,7 @@ class DotSetTest {
     Set<Dot> plain = new HashSet<>();
     for (int i = random.nextInt(most + 1); i > 0; i--) {
       Dot dot = new Dot(random.nextInt(100), 1 + random.nextInt(2));
-      dots = dots.and(dot);
+      dots = dots.union(dot);
       plain.add(dot);
     }
     return new Both(dots, plain);
@@ -93,18 +93,18 @@ class DotSetTest {
     for (long writer = -1; writer <= 1; writer++) {
       for (long count = 1; count <= MOST + 4; count++) {
         Dot dot = new Dot(writer, count);
-        assertThat(dots.has(dot)).isEqualTo(plain.contains(dot));
+        assertThat(dots.contains(dot)).isEqualTo(plain.contains(dot));
       }
     }
     DotSet[] again = {DotSet.NONE};
     dots.forEachRun(
-        (writer, first, last) -> again[0] = again[0].and(DotSet.ofRun(writer, first, last)));
+        (writer, first, last) -> again[0] = again[0].union(DotSet.ofRun(writer, first, last)));
     assertThat(again[0]).isEqualTo(dots).hasSameHashCodeAs(dots);
   }
 
   @Test
   void runsAreShown() {
-    DotSet dots = DotSet.ofRun(0xb, 1, 812).and(DotSet.ofRun(0xc, 1, 2)).and(new Dot(0xc, 4));
+    DotSet dots = DotSet.ofRun(0xb, 1, 812).union(DotSet.ofRun(0xc, 1, 2)).union(new Dot(0xc, 4));
     assertThat(dots).hasToString("b:1-812 c:1-2,4");
     assertThatThrownBy(() -> DotSet.ofRun(1, 0, 3)).isInstanceOf(IllegalArgumentException.class);
   }

@@ -22,21 +22,21 @@ class TableKeysTest {
   }
 
   @Test
-  void placesHaveTheOrderOfTheirKeysAndBelongToThem() {
+  void rowsHaveTheOrderOfTheirKeysAndBelongToThem() {
     for (int i = 0; i < 20_000; i++) {
       Key one = new Key(bytes());
       Key other = new Key(bytes());
-      Key place = TableKeys.of(one);
-      assertThat(Integer.signum(place.compareTo(TableKeys.of(other))))
+      Key row = TableKeys.of(one);
+      assertThat(Integer.signum(row.compareTo(TableKeys.of(other))))
           .isEqualTo(Integer.signum(one.compareTo(other)));
-      assertThat(place.bytes().startsWith(TableKeys.of(other.bytes())))
+      assertThat(row.bytes().startsWith(TableKeys.of(other.bytes())))
           .isEqualTo(one.bytes().startsWith(other.bytes()));
-      assertThat(TableKeys.owner(place)).isEqualTo(one);
-      assertThat(TableKeys.isElement(place)).isFalse();
-      assertThat(TableKeys.length(place)).isEqualTo(place.bytes().length());
+      assertThat(TableKeys.owner(row)).isEqualTo(one);
+      assertThat(TableKeys.isElement(row)).isFalse();
+      assertThat(TableKeys.length(row)).isEqualTo(row.bytes().length());
       Key element = TableKeys.element(one, CollectionType.SET, other.bytes());
       assertThat(TableKeys.isElement(element)).isTrue();
-      assertThat(element).isGreaterThan(place);
+      assertThat(element).isGreaterThan(row);
       assertThat(TableKeys.owner(element)).isEqualTo(one);
       assertThat(TableKeys.length(element)).isEqualTo(other.bytes().length());
       assertThat(element.bytes().startsWith(TableKeys.elements(other)))
@@ -56,9 +56,9 @@ class TableKeysTest {
       assertThat(TableKeys.isDeletion(deletion)).isTrue();
       assertThat(TableKeys.isCollection(element) || TableKeys.isDeletion(element)).isFalse();
       assertThat(List.of(collection, deletion))
-          .allSatisfy(place -> {
-            assertThat(TableKeys.collection(place)).isEqualTo(collection);
-            assertThat(TableKeys.owner(place)).isEqualTo(key);
+          .allSatisfy(row -> {
+            assertThat(TableKeys.collection(row)).isEqualTo(collection);
+            assertThat(TableKeys.owner(row)).isEqualTo(key);
           });
     }
   }

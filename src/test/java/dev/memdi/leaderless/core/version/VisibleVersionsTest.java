@@ -27,8 +27,8 @@ class VisibleVersionsTest {
         versions.add(new Version(dot, stamp, deadline, Bytes.utf8("" + random.nextInt(3))));
       } else {
         long timedAt = deadline == Version.NO_DEADLINE ? 0 : Version.stampAt(random.nextInt(2));
-        Share share = Share.from(1).plus(random.nextInt(5), timedAt);
-        versions.add(new Version(dot, stamp, deadline, share));
+        CounterEntry counter = CounterEntry.from(1).plus(random.nextInt(5), timedAt);
+        versions.add(new Version(dot, stamp, deadline, counter));
       }
     }
     return versions;

@@ -1,0 +1,63 @@
+package dev.memdi.leaderless.core;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Tells the lives of a replica apart. A process that starts counts its writes under its
+ * incarnation. Each time its replica forgets everything, it takes the next name after that.
+ *
+ * @param processes the incarnations of each node that is in the cluster
+ */
+public record Incarnations(Map<String, List<Long>> processes) {
+  /** Without a cluster, nobody can tell which process is the later one. */
+  public static final Incarnations UNKNOWN = new Incarnations(Map.of());
+
+  private static final long STEP = 0x9E3779B97F4A7C15L;
+  private static final long BACK = inverse(STEP);
+  private static final long MOST_STEPS = 1L << 32;
+
+  /** The writer of the next life in the same process. */
+  static long next(long writer) {
+    return writer + STEP;
+  }
+
+  /** The number that gives 1 when it is multiplied by this odd one. */
+  private static long inverse(long odd) {
+    long inverse = odd;
+    for (int i = 0; i < 6; i++) {
+      inverse *= 2 - odd * inverse; // twice as many bits are right
+    }
+    return inverse;
+  }
+
+  /** Whether a life is the same as an earlier one, or follows it in the same process. */
+  private static boolean follows(long writer, long earlier) {
+    long steps = (writer - earlier) * BACK;
+    return steps >= 0 && steps < MOST_STEPS;
+  }
+
+  /** Whether a writer will write no more, since its process is not in the cluster. */
+  boolean hasEnded(long writer) {
+    for (List<Long> ofNode : processes.values()) {
+      for (long process : ofNode) {
+        if (follows(writer, process) || follows(ProposedWrites.writer(writer), process)) {
+          return false;
+        }
+      }
+    }
+    return !processes.isEmpty();
+  }
+
+  /**
+   * Whether a replica has ended, so that its messages are late.
+   *
+   * @param known the writer of the node's replica, as far as anybody has told
+   */
+  public boolean isSuperseded(String node, long writer, Optional<Long> known) {
+    List<Long> now = processes.getOrDefault(node, List.of());
+    return known.filter(later -> follows(later, writer)).isPresent()
+        || (!now.isEmpty() && now.stream().noneMatch(process -> follows(writer, process)));
+  }
+}

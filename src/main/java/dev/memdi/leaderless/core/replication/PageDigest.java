@@ -1,0 +1,87 @@
+package dev.memdi.leaderless.core.replication;
+
+import dev.memdi.leaderless.core.Page;
+import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.StateHash;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.KeyTable;
+import dev.memdi.leaderless.core.version.KeyVersions;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A page without its items: only a hash of each. Who has some of them asks for the others.
+ *
+ * @param page without items
+ */
+public record PageDigest(Page page, List<Long> hashes) {
+  public PageDigest {
+    hashes = List.copyOf(hashes);
+  }
+
+  /** Empty if keys take more into account than the clock of their replica: only they tell that. */
+  public static Optional<PageDigest> of(Page page) {
+    boolean isPlain =
+        page.open().isEmpty()
+            && page.items().stream().allMatch(item -> item.state().open().isEmpty());
+    return isPlain
+        ? Optional.of(
+            new PageDigest(
+                page.with(List.of()), page.items().stream().map(PageDigest::hash).toList()))
+        : Optional.empty();
+  }
+
+  private static long hash(Put.Item item) {
+    return StateHash.of(item.key(), item.state().versions());
+  }
+
+  /** Those of the page's items that a replica has as well. */
+  public List<Put.Item> knownTo(KeyTable table) {
+    Set<Long> all = new HashSet<>(hashes);
+    List<Put.Item> known = new ArrayList<>();
+    table
+        .contents()
+        .scan(
+            page.after(),
+            (key, versions) -> {
+              if (page.holds(key)) {
+                KeyVersions state = new KeyVersions(versions, DotSet.NONE);
+                Put.Item item = new Put.Item(key, state, DotSet.NONE);
+                if (all.contains(hash(item))) {
+                  known.add(item);
+                }
+              }
+              return page.holds(key);
+            });
+    return known;
+  }
+
+  /** The hashes of the other items. */
+  public List<Long> without(List<Put.Item> known) {
+    Set<Long> found = new HashSet<>();
+    known.forEach(item -> found.add(hash(item)));
+    return hashes.stream().filter(hash -> !found.contains(hash)).toList();
+  }
+
+  /** The page with only these items. */
+  public static Page rest(Page whole, List<Long> hashes) {
+    Set<Long> wanted = new HashSet<>(hashes);
+    return whole.with(whole.items().stream().filter(item -> wanted.contains(hash(item))).toList());
+  }
+
+  /**
+   * The whole page, from those items that a replica had and the rest. Empty if that is the rest of
+   * another page, or was wanted when the replica had others: without some of its items, a page
+   * would delete keys.
+   */
+  public Optional<Page> join(List<Put.Item> known, Page rest) {
+    List<Put.Item> all = new ArrayList<>(known);
+    all.addAll(rest.items());
+    boolean isAll =
+        all.size() == hashes.size() && without(all).isEmpty() && rest.with(List.of()).equals(page);
+    return isAll ? Optional.of(page.with(all)) : Optional.empty();
+  }
+}

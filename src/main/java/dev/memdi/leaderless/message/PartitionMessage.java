@@ -1,0 +1,153 @@
+package dev.memdi.leaderless.message;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.OperationSize;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.api.SizeEstimate;
+import dev.memdi.leaderless.core.Page;
+import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.RetiredWriters;
+import dev.memdi.leaderless.core.replication.PageDigest;
+import dev.memdi.leaderless.core.replication.ReplicaStatus;
+import dev.memdi.leaderless.core.version.DotSet;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** What the replicas of a partition send each other. */
+public sealed interface PartitionMessage extends PartitionCommand {
+  /** For all but keys and values. */
+  int OTHER_BYTES = 512;
+
+  /** The name of the node that sends it. */
+  String from();
+
+  /** The approximate size. */
+  default int sizeEstimate() {
+    long size =
+        switch (this) {
+          case Replicate states -> states.put().bytes();
+          case SyncPage sync -> sync.page().bytes();
+          case SyncDigest digest -> 8L * digest.digest().hashes().size();
+          case SyncRequest wanted -> 8L * wanted.hashes().size();
+          case Forwarded forwarded -> OperationSize.of(forwarded.request().operation());
+          case Answered answered -> SizeEstimate.of(answered.outcome());
+          case ReplicaAck ack -> 0;
+          case SyncAck ack -> 0;
+          case ReadRequest read ->
+              read.keys().stream().mapToLong(key -> 8L + key.bytes().length()).sum();
+          case ReadResponse response -> response.put().bytes();
+          case Slice slice -> slice.bytes().length();
+          case SliceAck ack -> 0;
+          case Compressed compressed -> compressed.report().sizeEstimate() - OTHER_BYTES;
+        };
+    return (int) Math.min(Integer.MAX_VALUE, OTHER_BYTES + size);
+  }
+
+  /** A message that tells what its sender has taken in. */
+  sealed interface Report extends PartitionMessage {
+    ReplicaStatus status();
+
+    /** The same with other clocks. */
+    Report with(UnaryOperator<DotSet> change);
+  }
+
+  private static Put with(UnaryOperator<DotSet> change, Put put) {
+    return new Put(change.apply(put.versionVector()), put.items());
+  }
+
+  /**
+   * A message whose clocks leave out what the receiver has as well: see {@link RetiredWriters}.
+   *
+   * @param retired the name of what its sender can leave out, and put back
+   * @param leftOut the name of what is left out, or {@link #WHOLE}
+   */
+  record Compressed(String from, long retired, long leftOut, Report report)
+      implements PartitionMessage {
+    public static final long WHOLE = 0;
+  }
+
+  /** Whole states of some keys, with all that the sender has taken in. */
+  record Replicate(String from, ReplicaStatus status, Put put) implements Report {
+    @Override
+    public Replicate with(UnaryOperator<DotSet> change) {
+      return new Replicate(from, status.with(change), PartitionMessage.with(change, put));
+    }
+  }
+
+  /**
+   * What the sender has taken in; the answer to {@link Replicate} too.
+   *
+   * @param asks whether the sender wants to know the same of the receiver
+   */
+  record ReplicaAck(String from, ReplicaStatus status, boolean asks) implements Report {
+    @Override
+    public ReplicaAck with(UnaryOperator<DotSet> change) {
+      return new ReplicaAck(from, status.with(change), asks);
+    }
+  }
+
+  /** All keys of a range. The answer is {@link SyncAck}, or {@link SyncRequest}. */
+  record SyncDigest(String from, PageDigest digest) implements PartitionMessage {}
+
+  /** Those that the receiver of an outline does not have. The answer is {@link SyncAll}. */
+  record SyncRequest(String from, List<Long> hashes) implements PartitionMessage {
+    public SyncRequest {
+      hashes = List.copyOf(hashes);
+    }
+  }
+
+  /**
+   * All keys of a range. The answer is {@link SyncAck}.
+   *
+   * @param isRest whether these are only the keys that were wanted
+   */
+  record SyncPage(String from, Page page, boolean isRest) implements PartitionMessage {}
+
+  /**
+   * @param follows whether the page followed the one before; else the sender begins anew
+   */
+  record SyncAck(String from, ReplicaStatus status, boolean follows) implements Report {
+    @Override
+    public SyncAck with(UnaryOperator<DotSet> change) {
+      return new SyncAck(from, status.with(change), follows);
+    }
+  }
+
+  /** A request that the sender can't execute, since its replica is not complete. */
+  record Forwarded(String from, long number, Request request) implements PartitionMessage {}
+
+  /** The answer to {@link Forwarded}. */
+  record Answered(String from, long number, Outcome outcome) implements PartitionMessage {}
+
+  /** Asks what the receiver has of some keys, for a read that one replica can't answer. */
+  record ReadRequest(String from, long number, List<Key> keys) implements PartitionMessage {
+    public ReadRequest {
+      keys = List.copyOf(keys);
+    }
+  }
+
+  /** The answer to {@link ReadRequest}. */
+  record ReadResponse(String from, ReplicaStatus status, long number, Put put) implements Report {
+    @Override
+    public ReadResponse with(UnaryOperator<DotSet> change) {
+      return new ReadResponse(
+          from, status.with(change), number, PartitionMessage.with(change, put));
+    }
+  }
+
+  /**
+   * A part of a message that is too large for the transport. The answer is {@link SliceAck}.
+   *
+   * @param total the length of the message
+   * @param begin where the slice begins in it
+   */
+  record Slice(String from, long number, int total, int begin, Bytes bytes)
+      implements PartitionMessage {}
+
+  /**
+   * @param length how much of the message has arrived
+   */
+  record SliceAck(String from, long number, int length) implements PartitionMessage {}
+}

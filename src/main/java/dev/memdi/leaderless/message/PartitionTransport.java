@@ -1,0 +1,6 @@
+package dev.memdi.leaderless.message;
+
+/** Sends messages to the same partition on other nodes. They may be lost. */
+public interface PartitionTransport {
+  void send(String address, PartitionMessage message);
+}

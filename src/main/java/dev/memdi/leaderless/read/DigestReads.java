@@ -1,0 +1,304 @@
+package dev.memdi.leaderless.read;
+
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Clock;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.api.SizeEstimate;
+import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.replication.QuorumReads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers quorum reads of a leaderless keyspace from this node's replicas, if enough other nodes
+ * have the same. They only compare digests, for all partitions at once. Where anything differs, or
+ * an answer is late, the partition itself reads from the others, and repairs them.
+ */
+public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
+  public sealed interface Command permits DigestMessage, Read, ViewChanged, Flush, Review, Drop {}
+
+  /** {@code whenDone} runs on this actor's thread, or on that of the partition. */
+  public record Read(int partition, Request request, Consumer<Outcome> whenDone)
+      implements Command {}
+
+  public record ViewChanged(ClusterView view) implements Command {}
+
+  /** The keyspace was dropped. */
+  public record Drop() implements Command {}
+
+  record Flush() implements Command {}
+
+  record Review() implements Command {}
+
+  /** How long requests may still come after the keyspace was dropped. */
+  private static final Duration KNOWN_FOR = Duration.ofMinutes(1);
+
+  /** How long a node that was late is not asked. */
+  private static final long AVOIDED_NANOS = 1_000_000_000;
+
+  private static final class Waiting {
+    private final Read read;
+    private final Outcome outcome;
+    private int missing;
+
+    private Waiting(Read read, Outcome outcome, int missing) {
+      this.read = read;
+      this.outcome = outcome;
+      this.missing = missing;
+    }
+  }
+
+  /** What goes to one node together. */
+  private record Batch(List<Waiting> reads, List<DigestMessage.Digest> digests) {}
+
+  private record Sent(String node, long at, List<Waiting> reads) {}
+
+  private final String self;
+  private final Clock clock;
+  private final List<LocalReads> partitions;
+  private final LeaderlessRules rules;
+  private final long answerBytes;
+  private final BiConsumer<String, DigestMessage> transport;
+  private final Consumer<Read> partition;
+  private final TimerScheduler<Command> timers;
+  private final Map<String, String> addresses = new HashMap<>();
+  private final Map<String, Long> lateAt = new HashMap<>();
+  private final Map<String, Batch> gathered = new TreeMap<>();
+  private final Map<Long, Sent> sent = new TreeMap<>();
+  private long last;
+  private boolean dropped;
+
+  private DigestReads(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      NodeId self,
+      Clock clock,
+      List<LocalReads> partitions,
+      LeaderlessRules rules,
+      long answerBytes,
+      BiConsumer<String, DigestMessage> transport,
+      Consumer<Read> partition) {
+    super(context);
+    this.timers = timers;
+    this.self = self.name();
+    this.last = self.incarnation() & Long.MAX_VALUE; // answers to the node's earlier lives may come
+    this.clock = clock;
+    this.partitions = List.copyOf(partitions);
+    this.rules = rules;
+    this.answerBytes = answerBytes;
+    this.transport = transport;
+    this.partition = partition;
+  }
+
+  /**
+   * @param partitions this node's replicas
+   * @param answerBytes the largest answer to one request. The partition refuses what is larger.
+   * @param transport sends a message to the same actor of the node with that address
+   * @param partition reads from the others
+   */
+  public static Behavior<Command> create(
+      NodeId self,
+      Clock clock,
+      List<LocalReads> partitions,
+      LeaderlessRules rules,
+      long answerBytes,
+      BiConsumer<String, DigestMessage> transport,
+      Consumer<Read> partition) {
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers ->
+            new DigestReads(
+                context,
+                timers,
+                self,
+                clock,
+                partitions,
+                rules,
+                answerBytes,
+                transport,
+                partition)));
+  }
+
+  /** Whether a request may be for this. */
+  public static boolean takes(Request request) {
+    return (request.consistency() == Consistency.QUORUM || request.consistency() == Consistency.ALL)
+        && (request.operation() instanceof Operation.Get
+            || request.operation() instanceof Operation.Contains
+            || request.operation() instanceof Operation.GetMany)
+        && request.timeout().compareTo(QuorumReads.LATE.multipliedBy(5)) > 0;
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder().onAnyMessage(this::on).build();
+  }
+
+  private Behavior<Command> on(Command command) {
+    switch (command) {
+      case Read read -> begin(read);
+      case DigestMessage.DigestRequest request -> answer(request);
+      case DigestMessage.DigestResponse same -> answered(same);
+      case Flush _ -> flush();
+      case Review _ -> review();
+      case ViewChanged(ClusterView view) -> {
+        addresses.clear();
+        view.nodes().forEach(node -> addresses.put(node.id().name(), node.address()));
+      }
+      case Drop again when dropped -> {
+        return Behaviors.stopped();
+      }
+      case Drop drop -> {
+        dropped = true; // the partitions refuse what is still under way
+        timers.startSingleTimer(Drop.class, drop, KNOWN_FOR);
+      }
+    }
+    return this;
+  }
+
+  private void begin(Read read) {
+    LocalReads.Draft draft = dropped ? null : draft(read);
+    int replicaCount = draft == null ? 0 : draft.quorum().replicaCount();
+    boolean all = read.request().consistency() == Consistency.ALL;
+    int needed = draft == null ? 0 : all ? replicaCount : draft.quorum().size();
+    List<String> nodes = draft == null ? List.of() : choose(draft.quorum().others(), needed - 1);
+    if (draft == null || nodes.size() < needed - 1) {
+      partition.accept(read);
+      return;
+    }
+    Outcome outcome =
+        new Outcome.Done(draft.result(), new Assurance.Replicas(needed, replicaCount));
+    if (nodes.isEmpty()) {
+      read.whenDone().accept(outcome);
+      return;
+    }
+    Waiting waiting = new Waiting(read, outcome, nodes.size());
+    DigestMessage.Digest digest =
+        new DigestMessage.Digest(
+            read.partition(), draft.quorum().epoch(), replicaCount, draft.keys(), draft.digest());
+    if (gathered.isEmpty()) {
+      getContext().getSelf().tell(new Flush()); // once the rest of the mailbox was handled
+    }
+    for (String node : nodes) {
+      Batch batch =
+          gathered.computeIfAbsent(node, _ -> new Batch(new ArrayList<>(), new ArrayList<>()));
+      batch.reads().add(waiting);
+      batch.digests().add(digest);
+    }
+  }
+
+  private LocalReads.@Nullable Draft draft(Read read) {
+    LocalReads.Draft draft =
+        partitions.get(read.partition()).draft((Operation.Read) read.request().operation());
+    return draft == null || SizeEstimate.of(draft.result()) > answerBytes ? null : draft;
+  }
+
+  /** Prefers nodes that are asked anyway, and takes turns else. Leaves out those that were late. */
+  private List<String> choose(List<String> from, int count) {
+    List<String> chosen = new ArrayList<>(count);
+    for (String node : from) {
+      if (chosen.size() < count && gathered.containsKey(node)) {
+        chosen.add(node);
+      }
+    }
+    for (int i = 0; i < from.size() && chosen.size() < count; i++) {
+      String node = from.get((int) ((last + i) % from.size()));
+      if (!chosen.contains(node) && !lateAt.containsKey(node) && addresses.containsKey(node)) {
+        chosen.add(node);
+      }
+    }
+    return chosen;
+  }
+
+  private void flush() {
+    gathered.forEach((node, batch) -> {
+      String address = addresses.get(node);
+      if (address == null) { // it has left since
+        batch.reads().forEach(this::readFromOthers);
+        return;
+      }
+      sent.put(++last, new Sent(node, clock.nanos(), batch.reads()));
+      transport.accept(address, new DigestMessage.DigestRequest(self, last, batch.digests()));
+    });
+    gathered.clear();
+    reviewLater();
+  }
+
+  private void reviewLater() {
+    if (!timers.isTimerActive(Review.class)) {
+      timers.startSingleTimer(Review.class, new Review(), QuorumReads.LATE);
+    }
+  }
+
+  private void answer(DigestMessage.DigestRequest request) {
+    String address = addresses.get(request.from());
+    if (address != null) {
+      List<Boolean> same =
+          request.digests().stream()
+              .map(digest ->
+                  digest.partition() < partitions.size()
+                      && rules.countsAsSame(partitions.get(digest.partition()).hasSame(digest)))
+              .toList();
+      transport.accept(address, new DigestMessage.DigestResponse(self, request.number(), same));
+    }
+  }
+
+  private void answered(DigestMessage.DigestResponse answer) {
+    Sent question = sent.remove(answer.number());
+    if (question == null) {
+      return; // it comes late
+    }
+    for (int i = 0; i < question.reads().size(); i++) {
+      Waiting waiting = question.reads().get(i);
+      if (i >= answer.same().size() || !answer.same().get(i)) {
+        readFromOthers(waiting);
+      } else if (--waiting.missing == 0) {
+        waiting.read.whenDone().accept(waiting.outcome);
+      }
+    }
+  }
+
+  private void readFromOthers(Waiting waiting) {
+    if (waiting.missing > 0) {
+      waiting.missing = 0; // and less with each further answer
+      partition.accept(waiting.read);
+    }
+  }
+
+  private void review() {
+    long now = clock.nanos();
+    lateAt.values().removeIf(at -> now - at >= AVOIDED_NANOS);
+    List<Sent> late = new ArrayList<>();
+    sent.values()
+        .removeIf(question -> {
+          boolean isLate = now - question.at() >= QuorumReads.LATE.toNanos();
+          if (isLate) {
+            late.add(question);
+          }
+          return isLate;
+        });
+    for (Sent question : late) {
+      lateAt.put(question.node(), now);
+      question.reads().forEach(this::readFromOthers);
+    }
+    if (!sent.isEmpty() || !lateAt.isEmpty()) {
+      reviewLater();
+    }
+  }
+}

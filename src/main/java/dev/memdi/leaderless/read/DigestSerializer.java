@@ -1,0 +1,92 @@
+package dev.memdi.leaderless.read;
+
+import dev.memdi.api.Key;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.cluster.transport.ActorMessageSerializer;
+import java.io.NotSerializableException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Serializes {@link DigestMessage} messages. Registered in {@code reference.conf}. */
+public final class DigestSerializer extends ActorMessageSerializer<DigestMessage> {
+  /** Every node knows this number: it must never change. */
+  public static final int IDENTIFIER = 4116;
+
+  private static final String REQUEST = "c1";
+  private static final String RESPONSE = "s1";
+
+  public DigestSerializer() {
+    super(IDENTIFIER, DigestMessage.class, "message about digests of keys");
+  }
+
+  @Override
+  protected String nameOf(DigestMessage message) {
+    return switch (message) {
+      case DigestMessage.DigestRequest _ -> REQUEST;
+      case DigestMessage.DigestResponse _ -> RESPONSE;
+    };
+  }
+
+  @Override
+  protected void write(DigestMessage message, ByteWriter out) {
+    out.putText(message.from());
+    switch (message) {
+      case DigestMessage.DigestRequest request -> {
+        out.putVarint(request.number());
+        out.putVarint(request.digests().size());
+        request.digests().forEach(digest -> write(digest, out));
+      }
+      case DigestMessage.DigestResponse answer -> {
+        out.putVarint(answer.number());
+        out.putVarint(answer.same().size());
+        answer.same().forEach(out::putBoolean);
+      }
+    }
+  }
+
+  private static void write(DigestMessage.Digest digest, ByteWriter out) {
+    out.putVarint(digest.partition());
+    out.putVarint(digest.epoch());
+    out.putVarint(digest.replicaCount());
+    out.putVarint(digest.keys().size());
+    digest.keys().forEach(key -> out.putBytes(key.bytes()));
+    out.putLong(digest.digest());
+  }
+
+  @Override
+  protected DigestMessage read(String name, ByteReader in) throws NotSerializableException {
+    String from = in.takeText();
+    return switch (name) {
+      case REQUEST -> new DigestMessage.DigestRequest(from, in.takeVarint(), readDigests(in));
+      case RESPONSE -> new DigestMessage.DigestResponse(from, in.takeVarint(), readSame(in));
+      default -> throw unknown(name);
+    };
+  }
+
+  private static List<DigestMessage.Digest> readDigests(ByteReader in) {
+    int count = in.takeCount("digests");
+    List<DigestMessage.Digest> digests = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      int partition = (int) in.takeUpTo(Integer.MAX_VALUE, "partition");
+      long epoch = in.takeVarint();
+      int replicaCount = (int) in.takeUpTo(Integer.MAX_VALUE, "copies");
+      int keys = in.takeCount("keys");
+      List<Key> of = new ArrayList<>(keys);
+      for (int k = 0; k < keys; k++) {
+        of.add(new Key(in.takeBytes()));
+      }
+      digests.add(new DigestMessage.Digest(partition, epoch, replicaCount, of, in.takeLong()));
+    }
+    return digests;
+  }
+
+  private static List<Boolean> readSame(ByteReader in) {
+    int count = in.takeCount("answers");
+    List<Boolean> same = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      same.add(in.takeBoolean());
+    }
+    return same;
+  }
+}

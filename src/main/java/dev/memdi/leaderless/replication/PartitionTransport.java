@@ -1,8 +1,0 @@
-package dev.memdi.leaderless.replication;
-
-import dev.memdi.leaderless.PartitionMessage;
-
-/** Sends messages to the same partition on other nodes. They may be lost. */
-public interface PartitionTransport {
-  void send(String address, PartitionMessage message);
-}

@@ -1,0 +1,89 @@
+package dev.memdi.leaderless.replication;
+
+import dev.memdi.leaderless.core.RetiredEntries;
+import dev.memdi.leaderless.core.RetiredWriters;
+import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.message.PartitionMessage;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Leaves out of messages what their receivers have told as well. See {@link RetiredWriters}. */
+final class VectorCompression {
+  /** All clocks of a message are alike, and often those of the next one. */
+  private static final class Last {
+    private RetiredEntries retired = new RetiredEntries(0, DotSet.NONE);
+    private DotSet from = DotSet.NONE;
+    private DotSet to = DotSet.NONE;
+
+    private DotSet change(RetiredEntries with, DotSet vector, UnaryOperator<DotSet> change) {
+      if (vector.isEmpty()) {
+        return vector; // nothing is on disk
+      }
+      if (!retired.equals(with) || !from.equals(vector)) {
+        to = change.apply(vector);
+        from = vector;
+        retired = with;
+      }
+      return to;
+    }
+  }
+
+  private final String self;
+  private final RetiredWriters retired;
+  private final Last sent = new Last();
+  private final Last opened = new Last();
+
+  VectorCompression(String self, RetiredWriters retired) {
+    this.self = self;
+    this.retired = retired;
+  }
+
+  /** What to send to a node instead of this message. */
+  PartitionMessage compress(String node, PartitionMessage message) {
+    if (!(message instanceof PartitionMessage.Report report)) {
+      return message;
+    }
+    retired.update(report.status().versionVector());
+    return retired
+        .latest()
+        .<PartitionMessage>map(latest -> compressed(latest.name(), retired.knownTo(node), report))
+        .orElse(message);
+  }
+
+  private PartitionMessage.Compressed compressed(
+      long latest, Optional<RetiredEntries> known, PartitionMessage.Report report) {
+    return known
+        .map(same ->
+            new PartitionMessage.Compressed(
+                self,
+                latest,
+                same.name(),
+                report.with(vector -> sent.change(same, vector, same::compress))))
+        .orElseGet(() ->
+            new PartitionMessage.Compressed(
+                self, latest, PartitionMessage.Compressed.WHOLE, report));
+  }
+
+  /** The message as it was. A brief one stays if this node does not know what was left out. */
+  PartitionMessage expand(PartitionMessage message) {
+    if (message instanceof PartitionMessage.Compressed compressed) {
+      retired.reported(compressed.from(), Optional.of(compressed.retired()));
+      return compressed.leftOut() == PartitionMessage.Compressed.WHOLE
+          ? compressed.report()
+          : restored(compressed);
+    }
+    if (message instanceof PartitionMessage.Report report) {
+      retired.reported(report.from(), Optional.empty());
+    }
+    return message;
+  }
+
+  private PartitionMessage restored(PartitionMessage.Compressed compressed) {
+    PartitionMessage.Report report = compressed.report();
+    return retired
+        .find(compressed.leftOut(), report.status().versionVector())
+        .<PartitionMessage>map(
+            known -> report.with(vector -> opened.change(known, vector, known::expand)))
+        .orElse(compressed);
+  }
+}

@@ -1,0 +1,101 @@
+package dev.memdi.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Operation;
+import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.linearizability.Linearizability;
+import dev.memdi.linearizability.Verdict;
+import dev.memdi.sim.engine.SimNode;
+import java.time.Duration;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Conditional writes at all nodes of a keyspace without leaders, while nodes fail. */
+class SequencerSimulationTest {
+  private static final LeaderlessRules FORGETS_DECISIONS =
+      new LeaderlessRules() {
+        @Override
+        public boolean mayForgetDecision(boolean heldByQuorum) {
+          return true;
+        }
+      };
+
+  static LongStream seeds() {
+    return Seeds.fixed(1, 8);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void conditionalWritesAreLinearizable(long seed) {
+    run(seed, LeaderlessRules.SOUND).orFail();
+  }
+
+  /** Each node that stops comes back with this release. */
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("upgradeSeeds")
+  void conditionalWritesAreLinearizableInARollingUpgrade(long seed) {
+    try (SequencedCluster cluster =
+        new SequencedCluster(seed, LeaderlessRules.SOUND, SequencedCluster.Setup.EARLIER_RELEASE)) {
+      cluster.world().nodes().forEach(cluster::upgrade);
+      Linearizability.check(cluster.run()).orFail();
+      assertThat(cluster.done()).isGreaterThan(30);
+    }
+  }
+
+  static LongStream upgradeSeeds() {
+    return Seeds.fixed(1, 3);
+  }
+
+  @Test
+  void lockOfANodeThatStopsIsNotHandedOutAgain() {
+    lockOfANodeThatStops(LeaderlessRules.SOUND).orFail();
+    assertThat(lockOfANodeThatStops(FORGETS_DECISIONS)).isInstanceOf(Verdict.Violation.class);
+  }
+
+  private static Operation lock(int key, String owner) {
+    return new Operation.Set(
+        SequencedCluster.KEYS.get(key), Bytes.utf8(owner), Expiry.NEVER, Condition.ABSENT);
+  }
+
+  /**
+   * A node takes a lock, which it can't tell others, and makes another write at once. Then it
+   * stops, and others want the lock.
+   */
+  private static Verdict lockOfANodeThatStops(LeaderlessRules rules) {
+    try (SequencedCluster cluster = new SequencedCluster(1, rules)) {
+      SimNode first = cluster.world().nodes().getFirst(); // decides on the conditions of all
+      cluster.world().run(Duration.ofSeconds(3));
+      cluster
+          .sequencer()
+          .whenDecided(node -> {
+            cluster.world().network().mute(node);
+            cluster.world().schedule(Duration.ofMillis(10), cluster.world().network()::heal);
+          });
+      cluster.submit(first, 1, lock(0, "1"));
+      cluster.world().run(Duration.ofMillis(20));
+      cluster.sequencer().whenDecided(cluster::stop);
+      cluster.submit(first, 1, lock(1, "1"));
+      cluster.world().run(Duration.ofSeconds(10));
+      cluster.sequencer().whenDecided(node -> {});
+      cluster.submit(first, 2, lock(0, "2"));
+      cluster.world().run(Duration.ofSeconds(10));
+      Verdict verdict = Linearizability.check(cluster.history());
+      assertThat(cluster.done()).as("answers, except to the node that stopped").isEqualTo(2);
+      return verdict;
+    }
+  }
+
+  private static Verdict run(long seed, LeaderlessRules rules) {
+    try (SequencedCluster cluster = new SequencedCluster(seed, rules)) {
+      Verdict verdict = Linearizability.check(cluster.run());
+      assertThat(cluster.done()).isGreaterThan(30);
+      return verdict;
+    }
+  }
+}
