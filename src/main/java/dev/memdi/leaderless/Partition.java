@@ -6,14 +6,16 @@ import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.leaderless.conditional.ConditionalWrites;
+import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.replication.CatalogMembers;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.replication.PartitionAssignment;
-import dev.memdi.leaderless.core.replication.ReplicaStatus;
 import dev.memdi.leaderless.core.replication.TargetAssignment;
 import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.KeyOperations;
 import dev.memdi.leaderless.data.PartitionSnapshot;
 import dev.memdi.leaderless.log.LocalReplica;
@@ -24,10 +26,11 @@ import dev.memdi.leaderless.replication.AntiEntropy;
 import dev.memdi.leaderless.replication.AssignmentFollower;
 import dev.memdi.leaderless.replication.PartitionNodes;
 import dev.memdi.leaderless.replication.PendingAcks;
-import dev.memdi.leaderless.replication.ReceivedPages;
+import dev.memdi.leaderless.replication.QuorumReads;
+import dev.memdi.leaderless.replication.WaitingWrites;
 import dev.memdi.leaderless.replication.WriteFanOut;
 import dev.memdi.leaderless.request.Coordinator;
-import dev.memdi.leaderless.request.RequestsOfOthers;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -77,26 +80,26 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
 
   record Tick() implements Local {}
 
-  private static final int KEYS_AT_ONCE = 500;
+  private static final int EXPIRED_AT_ONCE = 500;
   private static final long PAGE_BYTES = 4 << 20;
+  private static final Duration TICK = Duration.ofMillis(500);
 
   private final PartitionParts parts;
-  private final NodeId self;
-  private final PartitionNodes nodes;
   private final Clock clock;
-  private final PartitionTimers timers;
-  private final PartitionState state;
-  private final KeyOperations operations;
+  private final TimerScheduler<PartitionCommand> timers;
+  private final LocalReplica replica;
   private final OtherReplicas others;
+  private final PartitionNodes nodes;
+  private final KeyOperations operations;
+  private final QuorumReads reads;
+  private final WaitingWrites writes;
   private final Coordinator coordinator;
-  private final RequestsOfOthers ofOthers;
-  private final AntiEntropy antiEntropy;
-  private final ReceivedPages pages;
-  private final AssignmentFollower assignment;
-  private final LocalReplica disk;
-  private final PendingAcks reports;
   private final WriteFanOut fanOut;
+  private final PendingAcks acks;
+  private final AntiEntropy antiEntropy;
+  private final AssignmentFollower assignment;
   private ClusterView view = ClusterView.EMPTY;
+  private Optional<AssignmentChanged> lastAssignment = Optional.empty();
   private boolean flushing;
   private int reportedCount; // of replicas
 
@@ -104,32 +107,53 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       ActorContext<PartitionCommand> context,
       TimerScheduler<PartitionCommand> timers,
       PartitionParts parts,
-      LocalReplica disk,
-      boolean readsLog) {
+      LocalReplica replica,
+      boolean wasRecovering) {
     super(context);
     this.parts = parts;
-    this.self = parts.self();
-    this.nodes = PartitionNodes.of(parts, disk.isOnDisk());
     this.clock = parts.clock();
-    this.timers = new PartitionTimers(timers);
-    this.disk = disk;
-    this.reports = new PendingAcks(disk);
-    this.state = disk.state();
-    this.operations = KeyOperations.of(parts, disk, nodes.retired(), PAGE_BYTES);
-    this.others = disk.others();
+    this.timers = timers;
+    this.replica = replica;
+    this.others = replica.others();
+    PartitionPlan plan = parts.plan();
+    long answerBytes = parts.answerBytes();
+    NodeId self = new NodeId(replica.name(), replica.state().writer());
+    this.nodes =
+        new PartitionNodes(
+            self, plan, parts.transport(), parts.rules(), answerBytes, replica.isOnDisk());
+    this.operations =
+        new KeyOperations(
+            plan.keyspace(),
+            plan.siblings(),
+            replica.state(),
+            nodes.retired(),
+            clock,
+            parts.isFull(),
+            PAGE_BYTES,
+            answerBytes,
+            parts.listener(),
+            others::stable);
+    this.reads = new QuorumReads(replica, nodes, clock);
+    this.writes = new WaitingWrites(others);
     Executor thread = code -> context.getSelf().tell(new Resume(code));
-    this.ofOthers = new RequestsOfOthers(parts.rules());
-    this.coordinator = new Coordinator(parts, nodes, disk, operations, thread, this::merge);
-    this.antiEntropy = new AntiEntropy(self.name(), nodes, state, others, KEYS_AT_ONCE);
-    this.pages = new ReceivedPages(parts, nodes, disk);
-    this.fanOut = new WriteFanOut(parts, nodes, others, state);
-    this.assignment = new AssignmentFollower(parts, nodes, disk, readsLog);
+    ConditionalWrites conditional =
+        new ConditionalWrites(
+            replica, nodes, operations, reads, writes, parts.sequencer(), thread, clock);
+    this.coordinator =
+        new Coordinator(replica, nodes, operations, reads, writes, conditional, clock, answerBytes);
+    this.fanOut = new WriteFanOut(replica, nodes, clock);
+    this.acks = new PendingAcks(replica);
+    this.antiEntropy = new AntiEntropy(replica, nodes);
+    this.assignment =
+        new AssignmentFollower(replica, nodes, parts.moves(), parts.listener(), wasRecovering);
   }
 
+  /** A partition in memory. {@link PartitionRecovery} creates one on disk. */
   public static Behavior<PartitionCommand> create(PartitionParts parts) {
-    LocalReplica no = LocalReplica.none(parts);
+    PartitionState state = parts.emptyState(parts.self().incarnation());
+    LocalReplica empty = parts.replica(state, Optional.empty(), parts.plan().initialCompleteness());
     return Behaviors.withTimers(
-        timers -> Behaviors.setup(context -> new Partition(context, timers, parts, no, false)));
+        timers -> Behaviors.setup(context -> new Partition(context, timers, parts, empty, false)));
   }
 
   @Override
@@ -138,11 +162,17 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   }
 
   private Behavior<PartitionCommand> on(PartitionCommand command) {
-    if (command instanceof PartitionMessage message
-        && nodes.onMessageFrom(message.from(), clock.nanos())) {
-      nodesChanged();
-    }
-    switch (command instanceof PartitionMessage sent ? nodes.expand(sent) : command) {
+    return switch (command) {
+      case Local local -> onLocal(local);
+      case PartitionMessage message -> onReplica(message);
+      case PartitionLogMessage.Shutdown(Runnable whenDone) -> shutDown(whenDone);
+      case PartitionLogMessage message -> onLog(message);
+      default -> Behaviors.unhandled();
+    };
+  }
+
+  private Behavior<PartitionCommand> onLocal(Local command) {
+    switch (command) {
       case Submit(Request request, Consumer<Outcome> whenDone) ->
           coordinator.submit(request, whenDone);
       case OpenSnapshot(Consumer<Optional<PartitionSnapshot>> whenDone) ->
@@ -159,191 +189,200 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
         nodes.absent().changed(members);
         replicasChanged();
       }
-      case AssignmentChanged changed when assignment.changed(changed) -> replicasChanged();
-      case AssignmentChanged known -> {}
-      case Flush flush -> {
+      case AssignmentChanged changed -> {
+        if (assignment.changed(changed.assignment(), changed.target())) {
+          lastAssignment = Optional.of(changed);
+          replicasChanged();
+        }
+      }
+      case Flush _ -> {
         flush();
         return this;
       }
-      case Drop drop -> {
+      case Drop _ -> {
         coordinator.end();
         assignment.end();
         return parts.end();
       }
-      case PartitionLogMessage.Shutdown settle -> {
-        return disk.settle(fanOut.sendAll(operations.takeWritten()), settle.whenDone(), this);
-      }
-      case PartitionLogMessage about -> {
-        if (disk.on(about)) {
-          reports.stored();
-          coordinator.review();
-        }
-      }
-      case Tick tick when assignment.isHandoffComplete() && coordinator.isIdle() -> {
+      case Tick _ when assignment.isHandoffComplete() && coordinator.isIdle() -> {
         return reset();
       }
-      case Tick tick -> tick();
-      case Expire expire -> expire();
-      case Resume(Runnable code) -> code.run();
-      case PartitionMessage.Replicate states -> {
-        merge(states.put());
-        status(states.from(), states.status());
-        reports.add(states.from(), states.status().forDisk());
-      }
-      case PartitionMessage.ReplicaAck ack -> {
-        status(ack.from(), ack.status());
-        if (ack.asks()) {
-          reports.add(ack.from(), ack.status().forDisk());
+      case Tick _ -> tick();
+      case Expire _ -> {
+        if (operations.expiry().expire(EXPIRED_AT_ONCE)) {
+          getContext().getSelf().tell(new Expire());
         }
       }
-      case PartitionMessage.SyncDigest digest -> pages.take(digest);
-      case PartitionMessage.SyncRequest wanted -> antiEntropy.send(wanted);
-      case PartitionMessage.SyncPage sync -> pages.take(sync);
-      case PartitionMessage.SyncAck ack -> {
-        status(ack.from(), ack.status());
-        antiEntropy.answered(ack);
+      case Resume(Runnable code) -> code.run();
+    }
+    return stepped();
+  }
+
+  private Behavior<PartitionCommand> onReplica(PartitionMessage message) {
+    if (nodes.onMessageFrom(message.from(), clock.nanos())) {
+      nodesChanged();
+    }
+    switch (nodes.expand(message)) {
+      case PartitionMessage.Replicate states -> {
+        replica.merge(states.put());
+        onStatus(states);
+        acks.add(states.from(), states.status().forDisk());
       }
-      case PartitionMessage.Forwarded asked when !ofOthers.execute(asked) -> {}
-      case PartitionMessage.Forwarded asked ->
-          coordinator.executeForwarded(
-              asked.request(),
-              outcome ->
-                  nodes.send(
-                      asked.from(),
-                      new PartitionMessage.Answered(self.name(), asked.number(), outcome)));
-      case PartitionMessage.Answered answered -> coordinator.answered(answered);
+      case PartitionMessage.ReplicaAck ack -> {
+        onStatus(ack);
+        if (ack.asks()) {
+          acks.add(ack.from(), ack.status().forDisk());
+        }
+      }
+      case PartitionMessage.SyncDigest digest -> antiEntropy.onDigest(digest);
+      case PartitionMessage.SyncRequest request -> antiEntropy.onRequest(request);
+      case PartitionMessage.SyncPage page -> antiEntropy.onPage(page);
+      case PartitionMessage.SyncAck ack -> {
+        onStatus(ack);
+        antiEntropy.onAck(ack);
+      }
+      case PartitionMessage.Forwarded forwarded -> coordinator.onForwarded(forwarded);
+      case PartitionMessage.Answered answered -> coordinator.onAnswered(answered);
       case PartitionMessage.ReadRequest read -> {
-        coordinator.quorumReads().onRequest(read);
+        reads.onRequest(read);
         return this; // nothing has changed
       }
       case PartitionMessage.ReadResponse response -> {
-        Put news = response.put().newsFor(state);
-        merge(news);
-        if (coordinator.quorumReads().isNews(response)) {
-          status(response.from(), response.status());
+        Put news = response.put().newsFor(replica.state());
+        replica.merge(news);
+        if (reads.isNews(response)) {
+          onStatus(response);
         }
-        coordinator.quorumReads().onResponse(response, !news.items().isEmpty());
+        reads.onResponse(response, !news.items().isEmpty());
       }
-      case PartitionMessage.Compressed unclear -> reports.add(unclear.from(), false);
+      case PartitionMessage.Compressed unreadable -> acks.add(unreadable.from(), false);
       case PartitionMessage.Slice slice ->
           nodes.onSlice(slice).ifPresent(getContext().getSelf()::tell);
       case PartitionMessage.SliceAck ack -> nodes.onSliceAck(ack);
-      default -> throw new IllegalArgumentException("unknown message: " + command);
     }
-    parts.table().endChanges(); // of pages
-    flushLater();
-    assignment.report();
-    parts.listener().stepped(state);
-    return this;
+    return stepped();
   }
 
-  private void merge(Put put) {
-    disk.merges(put);
-    parts.listener().replaced(state.merge(put));
-    parts.table().endChanges();
-  }
-
-  private void status(String from, ReplicaStatus status) {
-    fanOut.onAck(from, status.versionVector());
-    antiEntropy.onStatus(from, status);
+  private void onStatus(PartitionMessage.Report report) {
+    fanOut.onAck(report.from(), report.status().versionVector());
+    antiEntropy.onStatus(report.from(), report.status());
     coordinator.review();
   }
 
-  /** Sends what has gathered, once the rest of the mailbox was handled. */
-  private void flushLater() {
+  private Behavior<PartitionCommand> onLog(PartitionLogMessage message) {
+    if (replica.on(message)) {
+      acks.stored();
+      coordinator.review();
+    }
+    return stepped();
+  }
+
+  /** Ends a step. The flush comes after the rest of the mailbox, so it covers many steps. */
+  private Behavior<PartitionCommand> stepped() {
+    parts.table().endChanges(); // of pages
     if (!flushing) {
       flushing = true;
       getContext().getSelf().tell(new Flush());
     }
+    assignment.report();
+    parts.listener().stepped(replica.state());
+    return this;
   }
 
+  /** Sends and logs the writes since the last flush, and acknowledges those of other replicas. */
   private void flush() {
     operations.expiry().dropTombstones();
     Map<Key, DotSet> written = operations.takeWritten();
-    disk.awaitDisk(coordinator.waitsForDisk() || assignment.waitForDisk());
+    replica.awaitDisk(writes.waitForDisk() || assignment.waitForDisk());
     others.wrote();
-    reports.sentTo(fanOut.send(written, coordinator.takeAwaited()));
-    disk.save(written, reports.waitForDisk());
-    if (others.counted() < reportedCount) { // quorums shrink when all have heard of that
-      nodes.others().forEach(node -> reports.add(node, false));
+    acks.sentTo(fanOut.send(written, writes.takeAwaited()));
+    replica.save(written, acks.waitForDisk());
+    if (others.counted() < reportedCount) { // quorums shrink only when all replicas know
+      nodes.others().forEach(node -> acks.add(node, false));
     }
     reportedCount = others.counted();
-    for (String node : reports.take()) {
-      nodes.send(node, new PartitionMessage.ReplicaAck(self.name(), others.ownStatus(), false));
-    }
+    acks.take().forEach(node -> nodes.send(node, replica.ack(false)));
     flushing = false;
-    if (fanOut.isBehind()) {
-      timers.sendLater(fanOut.restAfter(), () -> reports.sentTo(fanOut.sendRest()));
-    }
-    rest();
+    startTimers();
   }
 
-  /** Without anything to do, nothing wakes this actor. */
-  private void rest() {
-    if (!timers.areTicking()
-        && (!coordinator.isIdle()
-            || !nodes.areAtRest()
-            || !assignment.isAtRest()
-            || countsTooMany())) {
-      timers.tick();
+  /** Starts only the timers that have work to do, so an idle partition never wakes. */
+  private void startTimers() {
+    Duration wait = fanOut.restAfter(); // also the key: a longer wait never replaces a shorter one
+    if (fanOut.isBehind() && !timers.isTimerActive(wait)) {
+      timers.startSingleTimer(wait, new Resume(() -> acks.sentTo(fanOut.sendRest())), wait);
     }
-    if (coordinator.reads()) {
-      timers.reviewReads(coordinator::review);
+    if (!timers.isTimerActive(Tick.class) && !isAtRest()) {
+      timers.startSingleTimer(Tick.class, new Tick(), TICK);
     }
-    timers.expire(parts::untilExpiry);
-  }
-
-  /** Frees memory. Nobody sees what has expired, even before that. */
-  private void expire() {
-    if (operations.expiry().expire(KEYS_AT_ONCE)) {
-      getContext().getSelf().tell(new Expire());
+    if (!reads.isEmpty() && !timers.isTimerActive(QuorumReads.class)) {
+      timers.startSingleTimer(QuorumReads.class, new Resume(coordinator::review), QuorumReads.LATE);
+    }
+    long expiry =
+        timers.isTimerActive(Expire.class) ? Version.NO_DEADLINE : parts.table().nextDeadline();
+    if (expiry != Version.NO_DEADLINE) {
+      long millis = Math.clamp(expiry - clock.epochMillis(), 1_000, 60_000);
+      timers.startSingleTimer(Expire.class, new Expire(), Duration.ofMillis(millis));
     }
   }
 
-  private void nodesChanged() {
-    nodes.update(others);
-    antiEntropy.retain(nodes.reachable());
-    pages.retain(nodes.reachable());
+  private boolean isAtRest() {
+    return coordinator.isIdle() && nodes.areAtRest() && assignment.isAtRest() && !countsTooMany();
   }
 
   private void tick() {
     if (nodes.review(clock.nanos())) {
       nodesChanged();
     }
-    nodes.probe(
-        clock.nanos(), new PartitionMessage.ReplicaAck(self.name(), others.ownStatus(), true));
-    askForReports();
+    nodes.probe(clock.nanos(), replica.ack(true));
+    requestStatuses();
     coordinator.review();
     antiEntropy.repair();
     assignment.requestMoves();
+  }
+
+  private void nodesChanged() {
+    nodes.update(others);
+    antiEntropy.retain(nodes.reachable());
   }
 
   private void replicasChanged() {
     nodes.review(clock.nanos());
     nodesChanged();
     coordinator.review();
-    nodes.all().forEach(node -> reports.add(node, false));
-    askForReports();
+    nodes.all().forEach(node -> acks.add(node, false));
+    requestStatuses();
   }
 
-  /** Whether nodes have left, and quorums still count them. */
+  /** Whether quorums still count nodes that have left. */
   private boolean countsTooMany() {
     return !view.nodes().isEmpty() && others.replicaCount() > nodes.replicaCount();
   }
 
-  private void askForReports() {
+  private void requestStatuses() {
     if (countsTooMany()) {
-      PartitionMessage question =
-          new PartitionMessage.ReplicaAck(self.name(), others.ownStatus(), true);
-      nodes.others().forEach(node -> nodes.send(node, question));
+      nodes.others().forEach(node -> nodes.send(node, replica.ack(true)));
     }
   }
 
-  /** Forgets everything, as if the node had restarted. */
+  /** Sends all unsent writes. A partition on disk saves them, and then serves nothing any more. */
+  private Behavior<PartitionCommand> shutDown(Runnable whenDone) {
+    Map<Key, DotSet> written = operations.takeWritten();
+    fanOut.send(written, Integer.MAX_VALUE);
+    if (!replica.isOnDisk()) {
+      whenDone.run();
+      return this;
+    }
+    replica.save(written, true);
+    return replica.shutDown(whenDone);
+  }
+
+  /** Drops all data after a handoff. To other replicas, this looks like a restart. */
   private Partition reset() {
-    PartitionParts own = parts.anew();
-    Partition next = new Partition(getContext(), timers.scheduler(), own, disk.anew(own), false);
-    next.on(assignment.present());
+    parts.table().clear();
+    PartitionState empty = parts.emptyState(parts.rules().nextWriter(replica.state().writer()));
+    Partition next = new Partition(getContext(), timers, parts, replica.reset(empty), false);
+    lastAssignment.ifPresent(next::on);
     next.on(new ViewChanged(view));
     nodes.absent().members().map(MembersChanged::new).ifPresent(next::on);
     return next;

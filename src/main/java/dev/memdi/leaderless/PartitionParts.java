@@ -6,19 +6,15 @@ import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.leaderless.core.version.KeyTable;
-import dev.memdi.leaderless.core.version.Version;
-import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PartitionListener;
-import dev.memdi.leaderless.data.PublishedKeys;
-import dev.memdi.leaderless.data.TableListener;
-import dev.memdi.leaderless.data.VersionTable;
-import dev.memdi.leaderless.data.WatchedTable;
+import dev.memdi.leaderless.log.LocalReplica;
+import dev.memdi.leaderless.log.PartitionLog;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionTransport;
 import dev.memdi.leaderless.replication.AssignmentRequests;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -46,16 +42,13 @@ public record PartitionParts(
     AssignmentRequests moves,
     Sequencer sequencer,
     PartitionListener listener) {
-  public PartitionState emptyState() {
-    return new PartitionState(self.incarnation(), recentBytes, table, rules);
+  PartitionState emptyState(long writer) {
+    return new PartitionState(writer, recentBytes, table, rules);
   }
 
-  /** When to look for versions that have expired; empty if none will. */
-  Optional<Duration> untilExpiry() {
-    long next = table.nextDeadline();
-    return next == Version.NO_DEADLINE
-        ? Optional.empty()
-        : Optional.of(Duration.ofMillis(Math.clamp(next - clock.epochMillis(), 1_000, 60_000)));
+  LocalReplica replica(
+      PartitionState state, Optional<PartitionLog> log, StoredChange.Complete found) {
+    return new LocalReplica(self.name(), plan, listener, state, log, found);
   }
 
   /** The keyspace was dropped: frees the memory. */
@@ -63,60 +56,5 @@ public record PartitionParts(
     listener.quorumChanged(ReadQuorum.NONE);
     table.clear();
     return Behaviors.stopped();
-  }
-
-  /** Those of the same replica after it has forgotten everything. */
-  PartitionParts anew() {
-    table.clear();
-    NodeId next = new NodeId(self.name(), rules.nextWriter(self.incarnation()));
-    return new PartitionParts(
-        next,
-        plan,
-        clock,
-        table,
-        rules,
-        isFull,
-        answerBytes,
-        recentBytes,
-        transport,
-        moves,
-        sequencer,
-        listener);
-  }
-
-  /**
-   * Those of a partition without any keys.
-   *
-   * @param history learns of all changes
-   * @param published for other threads
-   */
-  public static PartitionParts of(
-      NodeId self,
-      PartitionPlan plan,
-      Clock clock,
-      TableListener contents,
-      BooleanSupplier isFull,
-      long answerBytes,
-      LongSupplier recentBytes,
-      PartitionTransport transport,
-      AssignmentRequests moves,
-      Sequencer sequencer,
-      PartitionListener listener,
-      PartitionHistory history,
-      PublishedKeys published) {
-    return new PartitionParts(
-        self,
-        plan,
-        clock,
-        new WatchedTable(
-            new VersionTable(contents, published), history, clock, plan.siblings().shown()),
-        LeaderlessRules.SOUND,
-        isFull,
-        answerBytes,
-        recentBytes,
-        transport,
-        moves,
-        sequencer,
-        listener);
   }
 }

@@ -16,7 +16,7 @@ import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.log.PartitionStorage;
 import dev.memdi.leaderless.log.StoredPartition;
 import dev.memdi.leaderless.message.PartitionCommand;
-import dev.memdi.leaderless.request.RequestChecks;
+import dev.memdi.leaderless.request.Coordinator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     this.parts = parts;
     this.timers = timers;
     this.storage = storage;
-    this.state = parts.emptyState();
+    this.state = parts.emptyState(parts.self().incarnation());
     this.opener =
         context.spawn(LogOpener.create(storage, context.getSelf().narrow()), "log-opener");
     parts.listener().catchesUp(true);
@@ -105,7 +105,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
       case Partition.OpenSnapshot copy -> copy.whenDone().accept(Optional.empty());
       case PartitionLogMessage.Shutdown settle -> settle.whenDone().run();
       case Partition.Drop drop -> {
-        Outcome dropped = new Outcome.Refused(RequestChecks.dropped());
+        Outcome dropped = new Outcome.Refused(Coordinator.DROPPED);
         waiting.forEach(each -> each.submit().whenDone().accept(dropped));
         parts.listener().catchesUp(false);
         return parts.end();
@@ -120,21 +120,15 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     opened = Optional.empty();
     read = 0;
     parts.table().clear();
-    state = parts.emptyState();
+    state = parts.emptyState(parts.self().incarnation());
   }
 
   private void refuseLate() {
-    waiting.removeIf(each -> {
-      boolean isLate = parts.clock().nanos() - each.deadline() >= 0;
-      if (isLate) {
-        each.submit()
-            .whenDone()
-            .accept(
-                new Outcome.Refused(
-                    new Refusal.Unavailable("this node still reads its data from disk")));
-      }
-      return isLate;
-    });
+    long now = parts.clock().nanos();
+    Refusal refusal = new Refusal.Unavailable("this node still reads its data from disk");
+    List<Waiting> late = new ArrayList<>();
+    waiting.removeIf(each -> now - each.deadline() >= 0 && late.add(each));
+    late.forEach(each -> each.submit().whenDone().accept(new Outcome.Refused(refusal)));
   }
 
   private Behavior<PartitionCommand> readOn(PartitionLogMessage.Opened log) {
@@ -167,13 +161,13 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
                       admission.wrote();
                       return new PartitionLogMessage.Replied(reply);
                     }),
-            log);
+            opener);
+    written.begin(log);
     boolean isFirst = !log.found().state().hasBegun() && !log.replacesDamaged();
     StoredChange.Complete found =
         isFirst ? parts.plan().initialCompleteness() : log.found().state().complete();
-    LocalReplica disk =
-        LocalReplica.of(state, written, opener, storage.isSync(), found, parts.plan().expect());
-    return new Partition(getContext(), timers, parts, disk, true);
+    LocalReplica replica = parts.replica(state, Optional.of(written), found);
+    return new Partition(getContext(), timers, parts, replica, true);
   }
 
   /** Returns whether that was all. The snapshot comes first. */

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Adds to numbers that are stored as text; a missing one counts as 0. */
-sealed interface Sums {
+public sealed interface Sums {
   /** Longer text can't be a number within the allowed range. */
   int LONGEST_DECIMAL = 2 * Step.AddDecimal.WHOLE + 16;
 

@@ -16,6 +16,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.testing.PlantedBug;
@@ -104,7 +105,9 @@ class ExpiredValuesTest {
     boolean exists = cluster.ask(any, new Operation.Contains(KEY), Ack.ONE) instanceof Result.Found;
     for (PartitionState state : cluster.checks().states().values()) {
       for (Key row : List.of(KEY, TableKeys.element(KEY, CollectionType.SET, MEMBER))) {
-        assertThat(exists || state.get(row).isAbsent()).as("nothing is left").isTrue();
+        assertThat(exists || state.get(row).equals(TestValues.ABSENT))
+            .as("nothing is left")
+            .isTrue();
       }
     }
     return exists;

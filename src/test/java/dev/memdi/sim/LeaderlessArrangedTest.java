@@ -11,6 +11,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.sim.engine.Disturbance;
 import dev.memdi.sim.engine.LinkProfile;
@@ -83,7 +84,8 @@ class LeaderlessArrangedTest {
       cluster.ask(nodes.getLast(), new Operation.Steps(List.of(), deletions), Ack.QUORUM);
       world.run(Duration.ofSeconds(10));
       assertThat(cluster.checks().states().values())
-          .allMatch(state -> keys.stream().allMatch(key -> state.get(key).isAbsent()));
+          .allMatch(
+              state -> keys.stream().allMatch(key -> state.get(key).equals(TestValues.ABSENT)));
     }
   }
 
@@ -182,7 +184,8 @@ class LeaderlessArrangedTest {
         world.run(Duration.ofMillis(100));
         most = Math.max(most, world.network().bytes() - before);
       }
-      assertThat(cluster.checks().states().get("n3").versionVector().size()).isEqualTo(300);
+      assertThat(TestValues.count(cluster.checks().states().get("n3").versionVector()))
+          .isEqualTo(300);
       return most;
     }
   }

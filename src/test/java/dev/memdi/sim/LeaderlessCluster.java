@@ -56,7 +56,7 @@ final class LeaderlessCluster implements AutoCloseable {
     this.checks = new LeaderlessChecks(run.checksEachStep(), world::fail);
     Siblings siblings =
         run.seed() % 2 == 0 ? Siblings.HIDDEN : new Siblings(true, Siblings.Blind.BESIDE);
-    this.plan = new PartitionPlan("carts", 0, 1, EXPECT, run.copies(), siblings);
+    this.plan = new PartitionPlan("carts", 0, 1, EXPECT, run.copies(), siblings, false);
     this.random = world.random().split();
     this.clients = new LeaderlessClients(random, checks, run.disks().quorum());
     this.assignment =

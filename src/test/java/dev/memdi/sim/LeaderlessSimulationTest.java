@@ -6,6 +6,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
@@ -122,7 +123,7 @@ class LeaderlessSimulationTest {
       assertThat(cluster.done()).as("writes that a quorum has").isEqualTo(3);
       assertThat(cluster.checks().states().values())
           .as("the node between passes on what it has")
-          .allSatisfy(state -> assertThat(state.versionVector().size()).isEqualTo(3));
+          .allSatisfy(state -> assertThat(TestValues.count(state.versionVector())).isEqualTo(3));
     }
   }
 

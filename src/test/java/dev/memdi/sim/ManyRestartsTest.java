@@ -9,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
@@ -42,7 +43,7 @@ class ManyRestartsTest {
       assertThat(cluster.checks().states().values())
           .extracting(PartitionState::versionVector)
           .hasSize(3)
-          .allSatisfy(vector -> assertThat(vector.size()).isEqualTo(RESTARTS + 1))
+          .allSatisfy(vector -> assertThat(TestValues.count(vector)).isEqualTo(RESTARTS + 1))
           .containsOnly(cluster.checks().states().get("n1").versionVector());
       long before = world.network().bytes();
       cluster.ask(node, Operation.Set.of(KEY, Bytes.EMPTY), Ack.ALL);

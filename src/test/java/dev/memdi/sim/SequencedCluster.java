@@ -22,7 +22,6 @@ import dev.memdi.leaderless.data.PartitionListener;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.leaderless.message.PartitionTransport;
-import dev.memdi.leaderless.replication.AssignmentRequests;
 import dev.memdi.linearizability.ClientHistory;
 import dev.memdi.linearizability.HistoryRecorder;
 import dev.memdi.sim.engine.LinkProfile;
@@ -47,7 +46,7 @@ final class SequencedCluster implements AutoCloseable {
   private static final Duration TROUBLE = Duration.ofSeconds(30);
   static final List<Key> KEYS = List.of(Key.utf8("a"), Key.utf8("b"));
   private static final PartitionPlan PLAN =
-      new PartitionPlan("locks", 0, 1, 3, LeaderlessKeyspace.EVERYWHERE, Siblings.HIDDEN);
+      new PartitionPlan("locks", 0, 1, 3, LeaderlessKeyspace.EVERYWHERE, Siblings.HIDDEN, false);
 
   /** One life of a node. */
   private record Life(NodeId id, int level, ActorRef<PartitionCommand> partition) {}
@@ -138,7 +137,7 @@ final class SequencedCluster implements AutoCloseable {
                           1 << 20,
                           () -> 700_000,
                           transport,
-                          AssignmentRequests.NONE,
+                          (_, _) -> {},
                           sequencer.from(machine),
                           new PartitionListener() {
                             @Override

@@ -5,7 +5,6 @@ import dev.memdi.api.NodeId;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionParts;
-import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.leaderless.data.SharedTable;
@@ -59,21 +58,22 @@ record SimReplica(
               }
             },
             moves,
-            Sequencer.NONE,
+            SimSequencer.NONE,
             checks.listener(machine.name(), published));
     ActorRef<PartitionCommand> partition =
         context.spawn(run.disks().partition(parts), plan.actorName());
     ActorRef<DigestReads.Command> reads =
         context.spawn(
             DigestReads.create(
-                id,
-                clock,
-                List.of(new LocalReads(published, clock, plan.siblings().shown())),
-                run.rules(),
-                ANSWER_BYTES,
-                (address, message) ->
-                    locator.<DigestMessage>actorAt(address, "/user/" + READS).tell(message),
-                read -> partition.tell(new Partition.Submit(read.request(), read.whenDone()))),
+                new DigestReads.Parts(
+                    id,
+                    clock,
+                    List.of(new LocalReads(published, clock, plan.siblings().shown())),
+                    run.rules(),
+                    ANSWER_BYTES,
+                    (address, message) ->
+                        locator.<DigestMessage>actorAt(address, "/user/" + READS).tell(message),
+                    read -> partition.tell(new Partition.Submit(read.request(), read.whenDone())))),
             READS);
     return new SimReplica(id, partition, reads);
   }

@@ -24,6 +24,25 @@ import java.util.random.RandomGenerator;
 
 /** A keyspace with leaders that decides for simulated partitions. */
 final class SimSequencer {
+  /** For partitions whose clients use no conditions. */
+  static final Sequencer NONE =
+      new Sequencer() {
+        @Override
+        public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+          whenDone.accept(new Outcome.Refused(new Refusal.Unavailable("there is no sequencer")));
+        }
+
+        @Override
+        public boolean isOnDisk() {
+          return false;
+        }
+
+        @Override
+        public Bytes random(int length) {
+          throw new IllegalStateException("there is no sequencer");
+        }
+      };
+
   private final World world;
   private final RandomGenerator random;
   private final RandomGenerator secrets = new SplittableRandom(1);

@@ -9,19 +9,18 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
-import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.Decisions;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ProposedWrites;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.version.DotSet;
-import dev.memdi.leaderless.data.KeyExpiry;
 import dev.memdi.leaderless.data.KeyOperations;
 import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.replication.AwaitedWrites;
 import dev.memdi.leaderless.replication.PartitionNodes;
 import dev.memdi.leaderless.replication.QuorumReads;
+import dev.memdi.leaderless.replication.WaitingWrites;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,14 +51,14 @@ public final class ConditionalWrites {
   /** Beyond it, a quorum has to have the latest writes before there are more. */
   private static final long MOST_BYTES = 8 << 20;
 
-  private final PartitionParts parts;
+  private final LocalReplica replica;
+  private final PartitionNodes nodes;
   private final Clock clock;
   private final PartitionState state;
   private final OtherReplicas others;
   private final QuorumReads reads;
-  private final KeyExpiry expiry;
-  private final DecidedWrites effects;
-  private final WriteAnswers answers;
+  private final KeyOperations operations;
+  private final WaitingWrites waiting;
   private final DecisionLog log;
   private final DecisionSecrets secrets;
   private final boolean waitsForQuorum;
@@ -72,29 +71,28 @@ public final class ConditionalWrites {
   private boolean deciding; // the referee may have accepted the writes of the round
 
   /**
-   * @param thread runs code on the thread of the replica
+   * @param thread runs code on the thread of the partition
    */
   public ConditionalWrites(
-      PartitionParts parts,
-      LocalReplica disk,
+      LocalReplica replica,
       PartitionNodes nodes,
-      QuorumReads reads,
-      Executor thread,
       KeyOperations operations,
-      DecidedWrites effects,
-      WriteAnswers answers) {
-    this.parts = parts;
-    this.clock = parts.clock();
-    this.state = disk.state();
-    this.others = disk.others();
+      QuorumReads reads,
+      WaitingWrites waiting,
+      Sequencer sequencer,
+      Executor thread,
+      Clock clock) {
+    this.replica = replica;
+    this.nodes = nodes;
+    this.clock = clock;
+    this.state = replica.state();
+    this.others = replica.others();
     this.reads = reads;
-    this.expiry = operations.expiry();
-    this.effects = effects;
-    this.answers = answers;
-    this.log = new DecisionLog(parts.sequencer(), thread, parts.plan());
-    this.secrets = new DecisionSecrets(parts, state, others, nodes, operations.writes());
-    this.waitsForQuorum =
-        parts.rules().waitsForQuorum(disk.isOnDisk() && !parts.sequencer().isOnDisk());
+    this.operations = operations;
+    this.waiting = waiting;
+    this.log = new DecisionLog(sequencer, thread, replica.plan());
+    this.secrets = new DecisionSecrets(replica, nodes.absent(), operations.writes(), sequencer);
+    this.waitsForQuorum = state.rules().waitsForQuorum(replica.isOnDisk() && !sequencer.isOnDisk());
     this.proposals = new ProposedWrites(state.writer());
     this.awaited = new AwaitedWrites(state);
   }
@@ -165,8 +163,14 @@ public final class ConditionalWrites {
 
   private void take(DecisionLog.Known found) {
     known = Optional.of(found);
-    found.decisions().writes().forEach(put -> effects.take(put, false));
+    found.decisions().writes().forEach(this::apply);
     readKeys(found);
+  }
+
+  /** Merges writes that the sequencer has accepted, from any replica. */
+  private void apply(Put decided) {
+    replica.merge(decided);
+    others.wrote();
   }
 
   private Duration timeout() {
@@ -191,15 +195,14 @@ public final class ConditionalWrites {
     reads.begin(
         Consistency.QUORUM,
         rows,
-        clock.nanos(),
         deadline(),
         failure -> failure.ifPresentOrElse(this::notRead, whenRead));
   }
 
   private void catchUp(DecisionLog.Known present) {
     boolean needsAll =
-        round.stream().anyMatch(each -> ElementNeeds.dependsOnAll(each.write(), parts.table()));
-    DotSet writes = needsAll ? parts.rules().awaited(reads.vectors()) : DotSet.NONE;
+        round.stream().anyMatch(each -> ElementNeeds.dependsOnAll(each.write(), state.table()));
+    DotSet writes = needsAll ? state.rules().awaited(reads.vectors()) : DotSet.NONE;
     awaited.await(writes, _ -> isRoundOver(), () -> dryRun(present));
   }
 
@@ -232,15 +235,14 @@ public final class ConditionalWrites {
       next();
       return;
     }
-    rows().forEach(expiry::expire);
+    rows().forEach(operations.expiry()::expire);
     DryRun dryRun =
         new DryRun(
             state,
-            parts.table(),
             present.decisions().lastStamp(),
             clock.epochMillis(),
-            parts.plan().siblings(),
-            parts.isFull().getAsBoolean() ? WriteBounds.Room.FULL : WriteBounds.Room.FREE);
+            replica.plan().siblings(),
+            operations.isFull() ? WriteBounds.Room.FULL : WriteBounds.Room.FREE);
     round.forEach(request -> request.effect(dryRun.run(request.write())));
     dryRun.propose(proposals);
     Put proposal = proposals.take();
@@ -272,7 +274,7 @@ public final class ConditionalWrites {
   private void decide(DecisionLog.Known present, Put proposal, long stamp) {
     deciding = true;
     known = Optional.empty();
-    Decisions next = present.decisions().and(proposal, stamp, this::isHeld, parts.rules());
+    Decisions next = present.decisions().and(proposal, stamp, this::isHeld, state.rules());
     log.replace(
         present,
         next,
@@ -282,8 +284,9 @@ public final class ConditionalWrites {
           known = after;
           if (after.isPresent()) {
             proposals.use(proposal);
-            round.forEach(each -> ElementNeeds.edits(each.write()).forEach(parts.table()::explain));
-            effects.take(proposal, true);
+            round.forEach(each -> ElementNeeds.edits(each.write()).forEach(state.table()::explain));
+            apply(proposal);
+            nodes.others().forEach(node -> nodes.send(node, replica.replicate(proposal)));
             finish(proposal.brings());
           } else {
             attempt();
@@ -305,7 +308,7 @@ public final class ConditionalWrites {
         request.answer(effect.outcome());
       } else if (request.end()) {
         Ack ack = request.request().ack();
-        answers.done(
+        waiting.add(
             result,
             effect.changes() ? writes : DotSet.NONE,
             waitsForQuorum && ack == Ack.ONE ? Ack.QUORUM : ack,

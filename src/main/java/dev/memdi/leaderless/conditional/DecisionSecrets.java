@@ -2,7 +2,6 @@ package dev.memdi.leaderless.conditional;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
-import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.Decisions;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
@@ -15,7 +14,8 @@ import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.LocalWrites;
-import dev.memdi.leaderless.replication.PartitionNodes;
+import dev.memdi.leaderless.log.LocalReplica;
+import dev.memdi.leaderless.replication.AbsentNodes;
 import dev.memdi.leaderless.wire.DecisionsCodec;
 import dev.memdi.leaderless.wire.DecisionsCodec.Secret;
 import java.util.List;
@@ -32,7 +32,7 @@ import java.util.Optional;
 final class DecisionSecrets {
   private final PartitionState state;
   private final OtherReplicas others;
-  private final PartitionNodes nodes;
+  private final AbsentNodes absent;
   private final LocalWrites writes;
   private final Sequencer sequencer;
   private final LeaderlessRules rules;
@@ -40,21 +40,17 @@ final class DecisionSecrets {
   private Optional<Dot> created = Optional.empty(); // the write of this replica's own secret
 
   DecisionSecrets(
-      PartitionParts parts,
-      PartitionState state,
-      OtherReplicas others,
-      PartitionNodes nodes,
-      LocalWrites writes) {
-    this.state = state;
-    this.others = others;
-    this.nodes = nodes;
+      LocalReplica replica, AbsentNodes absent, LocalWrites writes, Sequencer sequencer) {
+    this.state = replica.state();
+    this.others = replica.others();
+    this.absent = absent;
     this.writes = writes;
-    this.sequencer = parts.sequencer();
-    this.rules = parts.rules();
+    this.sequencer = sequencer;
+    this.rules = state.rules();
   }
 
   private boolean encrypts() {
-    return rules.encryptsDecisions(nodes.absent().areAllUpgraded());
+    return rules.encryptsDecisions(absent.areAllUpgraded());
   }
 
   /** The keys to read from a quorum if this replica can't {@link #decode} a value by itself. */

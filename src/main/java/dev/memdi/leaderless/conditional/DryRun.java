@@ -4,6 +4,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.CollectionRevision;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.Condition;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
@@ -57,20 +58,14 @@ final class DryRun {
    *     revision never comes back.
    * @param now in milliseconds of the wall clock
    */
-  DryRun(
-      PartitionState state,
-      KeyTable table,
-      long lastStamp,
-      long now,
-      Siblings siblings,
-      WriteBounds.Room room) {
+  DryRun(PartitionState state, long lastStamp, long now, Siblings siblings, WriteBounds.Room room) {
     this.state = state;
-    this.table = table;
+    this.table = state.table();
     this.stamp = lastStamp;
     this.now = now;
     this.siblings = siblings;
     this.bounds = new WriteBounds(MOST_BYTES, MOST_BYTES, room);
-    this.elements = new DryRunElements(state, table, keys, MOST_BYTES);
+    this.elements = new DryRunElements(state, keys, MOST_BYTES);
   }
 
   /** What has come of a write. */
@@ -102,7 +97,7 @@ final class DryRun {
   /** Copies what a write needs of a key. Returns why it can't be done, if so. */
   private Optional<Refusal> refuse(Operation.Write write, Key key) {
     int values = versions.getOrDefault(key, 0);
-    if (OperationTraits.isAnsweredByAny(write)) {
+    if (isAnsweredByAny(write)) {
       return Optional.empty();
     }
     if (values > 1) {
@@ -125,6 +120,18 @@ final class DryRun {
                 "a transaction that watches, lists, copies or removes some of more than %d elements"
                     .formatted(DryRunElements.MOST)))
         : Optional.empty();
+  }
+
+  /** Whether the answer is the same for each of several values that a key may have. */
+  private static boolean isAnsweredByAny(Operation.Write write) {
+    return switch (write) {
+      case Operation.Set set -> set.condition() instanceof Condition.Absent;
+      case Operation.Steps steps ->
+          steps.steps().isEmpty()
+              && steps.checks().stream()
+                  .noneMatch(check -> check.condition() instanceof Condition.AtRevision);
+      default -> false;
+    };
   }
 
   /** The revision of a key that no write has changed. */

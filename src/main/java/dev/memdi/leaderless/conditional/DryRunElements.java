@@ -49,9 +49,9 @@ final class DryRunElements {
   /**
    * @param keys where the writes are executed
    */
-  DryRunElements(PartitionState state, KeyTable table, DetachedKeys keys, long mostBytes) {
+  DryRunElements(PartitionState state, DetachedKeys keys, long mostBytes) {
     this.state = state;
-    this.table = table;
+    this.table = state.table();
     this.keys = keys;
     this.mostBytes = mostBytes;
   }
@@ -85,7 +85,7 @@ final class DryRunElements {
     if (!before.containsKey(row)) {
       Optional<Version> shown =
           areInTable(row.key(), row.type())
-              ? VisibleVersions.of(table.get(row.inTable()), 0, false).stream().findFirst()
+              ? VisibleVersions.element(table.get(row.inTable()))
               : Optional.empty();
       load(row, shown.map(Version::value));
     }

@@ -3,7 +3,6 @@ package dev.memdi.leaderless.conditional;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Refusal;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -12,24 +11,6 @@ import java.util.function.Consumer;
  * has one key for each partition.
  */
 public interface Sequencer {
-  /** For partitions whose clients use no conditions. */
-  Sequencer NONE =
-      new Sequencer() {
-        @Override
-        public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
-          whenDone.accept(new Outcome.Refused(new Refusal.Unavailable("there is no referee")));
-        }
-
-        @Override
-        public boolean isOnDisk() {
-          return false;
-        }
-
-        @Override
-        public Bytes random(int length) {
-          throw new IllegalStateException("there is no referee");
-        }
-      };
 
   /**
    * Executes an operation, linearizably and at most once.

@@ -31,10 +31,9 @@ final class CollectionDeletions {
    * @param mostBytes beyond it the oldest are forgotten, and replicas that lack them have to
    *     compare all keys
    */
-  CollectionDeletions(
-      PartitionState state, KeyTable table, KeyContexts contexts, LongSupplier mostBytes) {
+  CollectionDeletions(PartitionState state, KeyContexts contexts, LongSupplier mostBytes) {
     this.state = state;
-    this.table = table;
+    this.table = state.table();
     this.contexts = contexts;
     this.mostBytes = mostBytes;
   }
@@ -103,20 +102,17 @@ final class CollectionDeletions {
     return Optional.ofNullable(states.get(dot.first())).orElseGet(() -> present(row, dot));
   }
 
-  /** The state of the collection as of now. */
+  /** The present state of the collection. */
   Put present(Key row, DotSet dot) {
     Key collection = TableKeys.collection(row);
     Set<Key> elements = contexts.elements(collection);
     table
         .contents()
-        .scan(
-            Optional.of(collection),
+        .scanPrefix(
+            collection.bytes(),
             (key, _) -> {
-              boolean isElement = key.compareTo(row) < 0;
-              if (isElement) {
-                elements.add(key);
-              }
-              return isElement;
+              elements.add(key);
+              return true;
             });
     List<Put.Item> items = new ArrayList<>();
     items.add(new Put.Item(row, state.get(collection), dot));

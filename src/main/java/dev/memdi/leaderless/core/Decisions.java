@@ -30,9 +30,4 @@ public record Decisions(long lastStamp, List<Put> writes) {
     all.add(next);
     return new Decisions(stamp, all);
   }
-
-  /** The approximate size of all. */
-  public long bytes() {
-    return writes.stream().mapToLong(Put::bytes).sum();
-  }
 }

@@ -24,16 +24,6 @@ public record PartitionPlan(
     int replicaCount,
     Siblings siblings,
     boolean isInitial) {
-  /** That of a process that may have had the keyspace before, and lost it. */
-  public PartitionPlan(
-      String keyspace,
-      int partition,
-      int partitions,
-      int expect,
-      int replicaCount,
-      Siblings siblings) {
-    this(keyspace, partition, partitions, expect, replicaCount, siblings, false);
-  }
 
   /** Whether the cluster agrees on the nodes that have a replica. */
   public boolean hasAssignment() {

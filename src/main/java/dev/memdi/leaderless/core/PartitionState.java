@@ -40,8 +40,12 @@ public final class PartitionState {
   private final LeaderlessRules rules;
   private final KeyTable table;
   private final RecentWrites recent;
-  private final TakenShares taken;
-  private final Tombstones tombstones;
+  private final LongSupplier recentBytes;
+  private final RecentWrites tombstones = new RecentWrites(() -> Long.MAX_VALUE);
+
+  /** The keys with cancelled counter entries, by the write that cancelled them. */
+  private final RecentWrites cancellations = new RecentWrites(() -> Long.MAX_VALUE);
+
   private final KeyContexts contexts;
   private final CollectionDeletions deletions;
   private DotSet versionVector = DotSet.NONE;
@@ -58,15 +62,9 @@ public final class PartitionState {
     this.recent = new RecentWrites(recentBytes);
     this.table = table;
     this.rules = rules;
-    this.taken = new TakenShares(table, rules);
-    this.tombstones = new Tombstones(recentBytes);
+    this.recentBytes = recentBytes;
     this.contexts = new KeyContexts(rules);
-    this.deletions = new CollectionDeletions(this, table, contexts, recentBytes);
-  }
-
-  /** A state that always has the same memory for such writes. */
-  public PartitionState(long writer, long recentBytes, KeyTable table, LeaderlessRules rules) {
-    this(writer, () -> recentBytes, table, rules);
+    this.deletions = new CollectionDeletions(this, contexts, recentBytes);
   }
 
   public long writer() {
@@ -75,6 +73,10 @@ public final class PartitionState {
 
   public LeaderlessRules rules() {
     return rules;
+  }
+
+  public KeyTable table() {
+    return table;
   }
 
   /** All writes that this replica has taken in. */
@@ -96,11 +98,6 @@ public final class PartitionState {
   public Replaced context(Key key) {
     Key row = TableKeys.of(key);
     return new Replaced(seen(row), table.get(row).stream().filter(Version::isCounter).toList());
-  }
-
-  /** Replaces all versions of a key that this replica has. */
-  public Dot set(Key key, long stamp, long deadline, Bytes value) {
-    return set(key, Replaced.of(seen(key)), stamp, deadline, value);
   }
 
   /** Replaces the versions of a key that {@code replaced} has. */
@@ -164,8 +161,17 @@ public final class PartitionState {
 
   private void put(Key key, List<Version> versions) {
     table.put(key, versions);
-    taken.note(key, versions);
-    tombstones.note(key, versions);
+    for (Version version : versions) {
+      if (version.isCancelled()) {
+        cancellations.add(cancelledBy(version), key);
+      } else if (version.isTombstone()) {
+        tombstones.add(version.dot(), key);
+      }
+    }
+  }
+
+  private static Dot cancelledBy(Version cancelled) {
+    return cancelled.counter().orElseThrow().cancelledBy().orElseThrow();
   }
 
   /**
@@ -181,14 +187,13 @@ public final class PartitionState {
         .filter(Version::isValue)
         .max(Version.BY_STAMP)
         .filter(last -> last.deadline() <= now && rules.leavesTombstone(mayHide.test(last.dot())))
-        .filter(last -> last.isTombstone() || tombstones.haveRoom())
+        .filter(last -> last.isTombstone() || tombstones.bytes() < recentBytes.getAsLong())
         .ifPresent(last -> after.add(last.tombstone()));
-    table.put(key, after);
-    tombstones.note(key, after);
+    put(key, after);
   }
 
   public boolean hasTombstones() {
-    return !tombstones.isEmpty();
+    return tombstones.bytes() > 0;
   }
 
   /** Returns the keys with tombstones of these writes, once. */
@@ -315,7 +320,16 @@ public final class PartitionState {
   public void heldByAll(DotSet dots, DotSet known, DotSet needless) {
     recent.forget(rules.forgotten(needless));
     deletions.forget(rules.forgotten(needless));
-    taken.forget(dots, known, versionVector);
+    // a cancellation must stay until every replica knows of it, and all earlier increments are here
+    for (Key key : cancellations.take(dots)) {
+      List<Version> versions = new ArrayList<>(table.get(key));
+      versions.removeIf(version ->
+          version.isCancelled()
+              && rules.mayForgetCancelled(
+                  dots.contains(cancelledBy(version)),
+                  versionVector.containsAll(known.of(version.dot().writer()))));
+      put(key, versions);
+    }
   }
 
   /** How many writes some replica may lack. */

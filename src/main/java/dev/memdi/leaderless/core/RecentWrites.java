@@ -4,6 +4,7 @@ import dev.memdi.api.Key;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,7 +36,6 @@ final class RecentWrites {
   private static final class Written {
     private final TreeMap<Long, Block> blocks = new TreeMap<>();
     private long bytes;
-    private int size;
 
     @Nullable Key get(long count) {
       Block block = blocks.get(count >> BLOCK_BITS);
@@ -51,7 +51,6 @@ final class RecentWrites {
       Key before = block.keys[at(count)];
       block.keys[at(count)] = key;
       block.size += before == null ? 1 : 0;
-      size += before == null ? 1 : 0;
       bytes += bytes(key) - (before == null ? 0 : bytes(before));
     }
 
@@ -69,7 +68,6 @@ final class RecentWrites {
           if (key != null) {
             block.keys[at(count)] = null;
             block.size--;
-            size--;
             bytes -= bytes(key);
             removed.accept(key);
           }
@@ -91,7 +89,6 @@ final class RecentWrites {
   private final LongSupplier mostBytes;
   private final Map<Long, Written> byWriter = new HashMap<>();
   private long bytes;
-  private int size;
 
   RecentWrites(LongSupplier mostBytes) {
     this.mostBytes = mostBytes;
@@ -103,7 +100,9 @@ final class RecentWrites {
 
   void add(Dot dot, Key key) {
     Written of = byWriter.computeIfAbsent(dot.writer(), _ -> new Written());
-    change(of, () -> of.put(dot.count(), key));
+    bytes -= of.bytes;
+    of.put(dot.count(), key);
+    bytes += of.bytes;
     shrink();
   }
 
@@ -114,20 +113,11 @@ final class RecentWrites {
   }
 
   private void forgetOldest() {
-    Map.Entry<Long, Written> largest =
-        byWriter.entrySet().stream()
-            .max(Comparator.comparingLong(each -> each.getValue().bytes))
-            .orElseThrow();
-    change(largest.getValue(), largest.getValue()::removeOldest);
+    Written largest = Collections.max(byWriter.values(), Comparator.comparingLong(of -> of.bytes));
+    bytes -= largest.bytes;
+    largest.removeOldest();
+    bytes += largest.bytes;
     byWriter.values().removeIf(of -> of.blocks.isEmpty());
-  }
-
-  private void change(Written of, Runnable how) {
-    long bytesBefore = of.bytes;
-    int sizeBefore = of.size;
-    how.run();
-    bytes += of.bytes - bytesBefore;
-    size += of.size - sizeBefore;
   }
 
   void add(DotSet dots, Key key) {
@@ -152,13 +142,11 @@ final class RecentWrites {
   }
 
   private void remove(DotSet dots, Consumer<Key> removed) {
-    byWriter.forEach(
-        (writer, written) -> // few, unlike those that ever wrote
-        change(
-                written,
-                () ->
-                    dots.of(writer)
-                        .forEachRun((_, first, last) -> written.remove(first, last, removed))));
+    byWriter.forEach((writer, written) -> { // few, unlike the writers in dots
+      bytes -= written.bytes;
+      dots.of(writer).forEachRun((_, first, last) -> written.remove(first, last, removed));
+      bytes += written.bytes;
+    });
     byWriter.values().removeIf(of -> of.blocks.isEmpty());
   }
 
@@ -167,7 +155,10 @@ final class RecentWrites {
   }
 
   int size() {
-    return size;
+    return byWriter.values().stream()
+        .flatMap(of -> of.blocks.values().stream())
+        .mapToInt(block -> block.size)
+        .sum();
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.memdi.leaderless.core;
 
+import static dev.memdi.leaderless.core.RendezvousHashing.mix;
+
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
 
@@ -12,10 +14,8 @@ import dev.memdi.leaderless.core.version.DotSet;
 public record RetiredEntries(long name, DotSet writes) {
   static RetiredEntries of(DotSet writes) {
     long[] hash = {1};
-    writes.forEachRun((writer, first, last) ->
-        hash[0] =
-            RendezvousHashing.mix(
-                RendezvousHashing.mix(RendezvousHashing.mix(hash[0] ^ writer) ^ first) ^ last));
+    writes.forEachRun(
+        (writer, first, last) -> hash[0] = mix(mix(mix(hash[0] ^ writer) ^ first) ^ last));
     return new RetiredEntries(hash[0], writes);
   }
 

@@ -1,5 +1,7 @@
 package dev.memdi.leaderless.core;
 
+import static dev.memdi.leaderless.core.RendezvousHashing.mix;
+
 import dev.memdi.api.Key;
 import dev.memdi.leaderless.core.version.CounterEntry;
 import dev.memdi.leaderless.core.version.Header;
@@ -18,29 +20,27 @@ public final class StateHash {
     for (Version version : versions) {
       hash += of(version); // they have no order
     }
-    return RendezvousHashing.mix(hash);
+    return mix(hash);
   }
 
   /** Joins the hashes of several keys, in their order. */
   public static long join(long one, long next) {
-    return RendezvousHashing.mix(one) ^ next;
+    return mix(one) ^ next;
   }
 
   private static long of(Version version) {
-    long hash = RendezvousHashing.mix(version.dot().writer()) ^ version.dot().count();
-    hash = RendezvousHashing.mix(hash) ^ version.stamp();
-    hash = RendezvousHashing.mix(hash) ^ version.deadline();
-    hash = RendezvousHashing.mix(hash) ^ version.counter().map(StateHash::of).orElse(0L);
-    return RendezvousHashing.mix(hash) ^ version.header().map(Header::timedAt).orElse(0L);
+    long hash = mix(version.dot().writer()) ^ version.dot().count();
+    hash = mix(hash) ^ version.stamp();
+    hash = mix(hash) ^ version.deadline();
+    hash = mix(hash) ^ version.counter().map(StateHash::of).orElse(0L);
+    return mix(hash) ^ version.header().map(Header::timedAt).orElse(0L);
   }
 
   /** What was taken from a share. The rest depends on its last increment alone. */
   private static long of(CounterEntry counter) {
     return counter
         .cancelledBy()
-        .map(by ->
-            RendezvousHashing.mix(RendezvousHashing.mix(by.writer()) ^ by.count())
-                ^ counter.cancelledAt())
+        .map(by -> mix(mix(by.writer()) ^ by.count()) ^ counter.cancelledAt())
         .orElse(0L);
   }
 }

@@ -1,7 +1,11 @@
 package dev.memdi.leaderless.data;
 
+import dev.memdi.api.Condition;
 import dev.memdi.api.Context;
 import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Siblings;
 import dev.memdi.leaderless.core.CompressedContext;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Replaced;
@@ -16,11 +20,13 @@ import java.util.Optional;
  */
 final class ClientContexts {
   private final ContextCodec codec;
+  private final Siblings siblings;
   private final PartitionState state;
   private final RetiredWriters retired;
 
-  ClientContexts(String keyspace, PartitionState state, RetiredWriters retired) {
+  ClientContexts(String keyspace, Siblings siblings, PartitionState state, RetiredWriters retired) {
     this.codec = new ContextCodec(keyspace);
+    this.siblings = siblings;
     this.state = state;
     this.retired = retired;
   }
@@ -40,5 +46,34 @@ final class ClientContexts {
           retired.update(state.versionVector());
           return seen.expand(state.seen(TableKeys.of(key)), retired);
         });
+  }
+
+  /** Refuses a write whose context is damaged, or missing where the keyspace demands one. */
+  Optional<Refusal> refuse(Operation operation) {
+    return switch (operation) {
+      case Operation.Set set -> refuse(set.key(), set.condition());
+      case Operation.Delete delete -> refuse(delete.key(), delete.condition());
+      case Operation.SetMany many when refusesBlind() ->
+          many.sets().stream()
+              .filter(set -> set.condition() instanceof Condition.Always)
+              .findFirst()
+              .map(set -> Refusal.Invalid.needsContext(set.key()));
+      default -> Optional.empty();
+    };
+  }
+
+  private Optional<Refusal> refuse(Key key, Condition condition) {
+    return switch (condition) {
+      case Condition.Seen(Context context) when read(key, context).isEmpty() ->
+          Optional.of(
+              new Refusal.Invalid(
+                  "the context is not of this key, or damaged: pass it on as a read returned it"));
+      case Condition.Always _ when refusesBlind() -> Optional.of(Refusal.Invalid.needsContext(key));
+      default -> Optional.empty();
+    };
+  }
+
+  private boolean refusesBlind() {
+    return siblings.shown() && siblings.blind() == Siblings.Blind.REFUSE;
   }
 }

@@ -63,8 +63,8 @@ final class CollectionEvents {
   void changes(Key row, List<Version> versions) {
     Key key = TableKeys.owner(row);
     boolean isMember = row.bytes().startsWith(TableKeys.elements(key, CollectionType.SET.code()));
-    Optional<Version> had = element(table.get(row));
-    Optional<Version> has = element(versions);
+    Optional<Version> had = VisibleVersions.element(table.get(row));
+    Optional<Version> has = VisibleVersions.element(versions);
     if (isMember ? had.isPresent() == has.isPresent() : had.equals(has)) {
       return;
     }
@@ -74,10 +74,6 @@ final class CollectionEvents {
                 .anyMatch(each -> each.isCounter() && each.dot().equals(has.get().dot()));
     Cause ofField = has.isEmpty() ? Cause.HDEL : isIncrement ? Cause.HINCRBY : Cause.HSET;
     changes(key).add(isMember ? (has.isEmpty() ? Cause.SREM : Cause.SADD) : ofField);
-  }
-
-  private static Optional<Version> element(List<Version> versions) {
-    return VisibleVersions.of(versions, WatchedTable.ALWAYS, false).stream().findFirst();
   }
 
   private Optional<Version> shown(Key key, long now) {

@@ -16,6 +16,7 @@ import dev.memdi.leaderless.core.version.Timing;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.core.version.VisibleCollection;
 import dev.memdi.leaderless.core.version.VisibleVersions;
+import dev.memdi.store.Sums;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -36,9 +37,9 @@ final class CollectionOperations {
   private final KeyReader reader;
   private final LocalWrites writes;
 
-  CollectionOperations(PartitionState state, KeyTable table, KeyReader reader, LocalWrites writes) {
+  CollectionOperations(PartitionState state, KeyReader reader, LocalWrites writes) {
     this.state = state;
-    this.table = table;
+    this.table = state.table();
     this.reader = reader;
     this.writes = writes;
   }
@@ -85,7 +86,7 @@ final class CollectionOperations {
   }
 
   private Optional<Version> value(Key row) {
-    return VisibleVersions.of(table.get(row), 0, false).stream().findFirst();
+    return VisibleVersions.element(table.get(row));
   }
 
   private Result remove(Step.Alter alter, List<Bytes> names) {
@@ -110,18 +111,14 @@ final class CollectionOperations {
   /** Adds to what this node has, like an increment of a key. */
   private Result increase(Step.Alter alter, Timing timing, Bytes name, long delta) {
     Key row = TableKeys.element(alter.key(), alter.type(), name);
-    Optional<Version> before = value(row);
-    Optional<Long> number = before.isEmpty() ? Optional.of(0L) : before.get().number();
-    if (number.isEmpty()) {
-      return new Result.Failed(new Refusal.NotAnInteger(alter.key()));
-    }
-    long sum = number.get() + delta;
-    if (((number.get() ^ sum) & (delta ^ sum)) < 0) {
-      return new Result.Failed(new Refusal.Overflow(alter.key()));
-    }
-    writes.add(row, delta);
-    long stamp = writes.change(TableKeys.of(alter.key()), alter.type(), timing);
-    return new Result.Updated(Bytes.utf8(Long.toString(sum)), new Revision(stamp));
+    return switch (Sums.add(alter.key(), value(row).map(Version::value).orElse(null), delta)) {
+      case Sums.None(Refusal refusal) -> new Result.Failed(refusal);
+      case Sums.Sum(Bytes sum) -> {
+        writes.add(row, delta);
+        long stamp = writes.change(TableKeys.of(alter.key()), alter.type(), timing);
+        yield new Result.Updated(sum, new Revision(stamp));
+      }
+    };
   }
 
   /**
@@ -163,18 +160,13 @@ final class CollectionOperations {
   }
 
   private void scan(Key key, BiConsumer<Key, List<Version>> visitor) {
-    Bytes start = TableKeys.elements(key);
     table
         .contents()
-        .scan(
-            start,
-            true,
+        .scanPrefix(
+            TableKeys.elements(key),
             (row, versions) -> {
-              boolean isElement = row.bytes().startsWith(start);
-              if (isElement) {
-                visitor.accept(row, versions);
-              }
-              return isElement;
+              visitor.accept(row, versions);
+              return true;
             });
   }
 }

@@ -60,39 +60,28 @@ public final class ElementCells implements OrderedCells {
         .findFirst();
   }
 
-  /** The same as a header, for a key that has none. */
+  /** A header that stands for the first visible element of that type, for a key without headers. */
   static Optional<Version> any(KeyTable.View table, Key key, CollectionType type) {
     List<Version> found = new ArrayList<>();
-    Bytes start = TableKeys.elements(key, type.code());
-    table.scan(
-        start,
-        true,
-        (row, versions) -> {
-          boolean isElement = row.bytes().startsWith(start);
-          if (isElement) {
-            found.addAll(VisibleVersions.of(versions, 0, false));
-          }
-          return isElement && found.isEmpty();
-        });
+    table.scanPrefix(
+        TableKeys.elements(key, type.code()),
+        (_, versions) -> !found.addAll(VisibleVersions.of(versions, 0, false)));
     return found.stream()
         .findFirst()
         .map(shown ->
             new Version(shown.dot(), shown.stamp(), Version.NO_DEADLINE, new Header(type, 0)));
   }
 
-  /** The places of the elements of some type, up to {@code limit}. */
+  /** The rows of the elements of that type, up to {@code limit}. */
   public static List<Key> rows(KeyTable.View table, Key key, CollectionType type, int limit) {
     List<Key> rows = new ArrayList<>();
-    Bytes start = TableKeys.elements(key, type.code());
-    table.scan(
-        start,
-        true,
+    table.scanPrefix(
+        TableKeys.elements(key, type.code()),
         (row, versions) -> {
-          boolean isElement = row.bytes().startsWith(start);
-          if (isElement && !versions.stream().allMatch(Version::isCancelled)) {
+          if (!versions.stream().allMatch(Version::isCancelled)) {
             rows.add(row);
           }
-          return isElement && rows.size() < limit;
+          return rows.size() < limit;
         });
     return rows;
   }
@@ -117,8 +106,7 @@ public final class ElementCells implements OrderedCells {
   }
 
   private Optional<StoredValue> element(Key row, List<Version> versions) {
-    return VisibleVersions.of(versions, 0, false).stream()
-        .findFirst()
+    return VisibleVersions.element(versions)
         .map(shown -> {
           byte[] bytes = row.bytes().array();
           Bytes name = Bytes.wrap(Arrays.copyOfRange(bytes, start.length(), bytes.length));

@@ -36,7 +36,6 @@ public final class KeyExpiry {
    */
   KeyExpiry(
       PartitionState state,
-      KeyTable table,
       LocalWrites writes,
       Clock clock,
       CollectionOperations collections,
@@ -44,7 +43,7 @@ public final class KeyExpiry {
       Supplier<DotSet> stable) {
     this.stable = stable;
     this.state = state;
-    this.table = table;
+    this.table = state.table();
     this.writes = writes;
     this.clock = clock;
     this.collections = collections;

@@ -13,7 +13,6 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Replaced;
 import dev.memdi.leaderless.core.RetiredWriters;
@@ -21,7 +20,7 @@ import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
-import dev.memdi.leaderless.log.LocalReplica;
+import dev.memdi.store.Sums;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,51 +44,40 @@ public final class KeyOperations {
   private final KeyExpiry expiry;
   private final Siblings siblings;
   private final ClientContexts contexts;
-  private final ContextRefusals contextRefusals;
 
   /**
    * @param isFull whether the node has no memory for more data
-   * @param stable see {@link KeyExpiry}
+   * @param pageBytes the size at which a page of a scan ends
+   * @param answerBytes the largest answer to one request
+   * @param stable the causally stable writes, see {@link KeyExpiry}
    */
-  KeyOperations(
+  public KeyOperations(
+      String keyspace,
+      Siblings siblings,
       PartitionState state,
-      KeyTable table,
-      KeyReader reader,
+      RetiredWriters retired,
       Clock clock,
       BooleanSupplier isFull,
-      Siblings siblings,
-      ClientContexts contexts,
+      long pageBytes,
+      long answerBytes,
       PartitionListener listener,
       Supplier<DotSet> stable) {
     this.state = state;
-    this.table = table;
-    this.reader = reader;
+    this.table = state.table();
     this.clock = clock;
     this.isFull = isFull;
     this.siblings = siblings;
-    this.contexts = contexts;
-    this.contextRefusals = new ContextRefusals(siblings, contexts);
-    this.writes = new LocalWrites(state, table, clock, listener);
-    this.collections = new CollectionOperations(state, table, reader, writes);
-    this.expiry = new KeyExpiry(state, table, writes, clock, collections, siblings.shown(), stable);
+    this.contexts = new ClientContexts(keyspace, siblings, state, retired);
+    this.reader =
+        new KeyReader(table, clock, pageBytes, answerBytes, siblings.shown(), contexts::of);
+    this.writes = new LocalWrites(state, clock, listener);
+    this.collections = new CollectionOperations(state, reader, writes);
+    this.expiry = new KeyExpiry(state, writes, clock, collections, siblings.shown(), stable);
   }
 
-  /** Those of a partition. A page of a scan ends at {@code pageBytes}. */
-  public static KeyOperations of(
-      PartitionParts parts, LocalReplica disk, RetiredWriters retired, long pageBytes) {
-    PartitionState state = disk.state();
-    Siblings siblings = parts.plan().siblings();
-    ClientContexts contexts = new ClientContexts(parts.plan().keyspace(), state, retired);
-    return new KeyOperations(
-        state,
-        parts.table(),
-        KeyReader.of(parts, pageBytes, contexts::of),
-        parts.clock(),
-        parts.isFull(),
-        siblings,
-        contexts,
-        parts.listener(),
-        disk.others()::stable);
+  /** Whether the node has no memory for more data. */
+  public boolean isFull() {
+    return isFull.getAsBoolean();
   }
 
   /** Why this can't be done here; empty if it can. */
@@ -98,9 +86,7 @@ public final class KeyOperations {
         operation instanceof Operation.Set
             || operation instanceof Operation.SetMany
             || operation instanceof Operation.Increment;
-    return adds && isFull.getAsBoolean()
-        ? Optional.of(Refusal.Busy.FULL)
-        : contextRefusals.refuse(operation);
+    return adds && isFull() ? Optional.of(Refusal.Busy.FULL) : contexts.refuse(operation);
   }
 
   public LocalWrites writes() {
@@ -188,7 +174,7 @@ public final class KeyOperations {
   }
 
   private Result edit(Step.Alter alter) {
-    if (isFull.getAsBoolean()
+    if (isFull()
         && !(alter.edit() instanceof ElementEdit.Remove
             || alter.edit() instanceof ElementEdit.Retime)) {
       return new Result.Failed(Refusal.Busy.FULL);
@@ -272,17 +258,11 @@ public final class KeyOperations {
     if (reader.get(key, visible) instanceof Result.Failed several) {
       return several;
     }
-    Optional<Version> before = visible.stream().findFirst();
-    Optional<Long> number = before.isEmpty() ? Optional.of(0L) : before.get().number();
-    if (number.isEmpty()) {
-      return new Result.Failed(new Refusal.NotAnInteger(key));
-    }
-    long sum = number.get() + delta;
-    if (((number.get() ^ sum) & (delta ^ sum)) < 0) {
-      return new Result.Failed(new Refusal.Overflow(key));
-    }
-    long stamp = writes.add(TableKeys.of(key), delta);
-    return new Result.Updated(Bytes.utf8(Long.toString(sum)), new Revision(stamp));
+    return switch (Sums.add(key, visible.isEmpty() ? null : visible.getFirst().value(), delta)) {
+      case Sums.None(Refusal refusal) -> new Result.Failed(refusal);
+      case Sums.Sum(Bytes sum) ->
+          new Result.Updated(sum, new Revision(writes.add(TableKeys.of(key), delta)));
+    };
   }
 
   private Result.Deleted delete(Key key) {

@@ -10,7 +10,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
-import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
@@ -49,20 +48,10 @@ public final class KeyReader {
       Function<Key, Context> contexts) {
     this.table = table;
     this.clock = clock;
-    this.pageBytes = pageBytes;
+    this.pageBytes = Math.min(pageBytes, answerBytes);
     this.answerBytes = answerBytes;
     this.showsSiblings = showsSiblings;
     this.contexts = contexts;
-  }
-
-  static KeyReader of(PartitionParts parts, long pageBytes, Function<Key, Context> contexts) {
-    return new KeyReader(
-        parts.table(),
-        parts.clock(),
-        Math.min(pageBytes, parts.answerBytes()),
-        parts.answerBytes(),
-        parts.plan().siblings().shown(),
-        contexts);
   }
 
   Result read(Operation.Read read) {

@@ -35,9 +35,9 @@ public final class LocalWrites {
   private DotSet ofOperation = DotSet.NONE;
   private long lastStamp;
 
-  LocalWrites(PartitionState state, KeyTable table, Clock clock, PartitionListener listener) {
+  LocalWrites(PartitionState state, Clock clock, PartitionListener listener) {
     this.state = state;
-    this.table = table;
+    this.table = state.table();
     this.clock = clock;
     this.listener = listener;
   }

@@ -22,13 +22,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of a partition in the tree that shards use too. A key's value has all its versions. */
-public final class VersionTable implements KeyTable {
+public sealed class VersionTable implements KeyTable permits WatchedTable {
+  /** Learns by how much the contents of a partition's table have changed. */
+  public interface Listener {
+    /**
+     * @param keys also those that have expired a moment ago
+     * @param bytes the size of keys and values
+     * @param heap what they take in memory
+     */
+    void changed(int keys, long bytes, long heap);
+  }
+
   /** What a version takes at most beside its value, mostly. */
   private static final int BYTES_BESIDE = 48;
 
   private final BPlusTree tree = new BPlusTree();
   private final Deadlines deadlines = new Deadlines();
-  private final TableListener listener;
+  private final Listener listener;
   private final PublishedKeys published;
   private final VersionCache cache = new VersionCache();
   private final View contents = new Contents(tree, this::get);
@@ -36,14 +46,10 @@ public final class VersionTable implements KeyTable {
   private long heap;
   private int cancelledElements;
 
-  public VersionTable(TableListener listener) {
-    this(listener, new PublishedKeys());
-  }
-
   /**
    * @param published for other threads
    */
-  public VersionTable(TableListener listener, PublishedKeys published) {
+  public VersionTable(Listener listener, PublishedKeys published) {
     this.listener = listener;
     this.published = published;
   }

@@ -6,7 +6,6 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.core.version.VisibleVersions;
@@ -14,33 +13,35 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** A table that notes what readers see change, whichever node has written it. */
-public final class WatchedTable implements KeyTable {
+public final class WatchedTable extends VersionTable {
   /** A time at which only tombstones have expired. */
   static final long ALWAYS = 0;
 
-  private final KeyTable table;
   private final PartitionHistory history;
   private final Clock clock;
   private final boolean showsSiblings;
   private final CollectionEvents collections;
 
   public WatchedTable(
-      KeyTable table, PartitionHistory history, Clock clock, boolean showsSiblings) {
-    this.table = table;
+      Listener listener,
+      PublishedKeys published,
+      PartitionHistory history,
+      Clock clock,
+      boolean showsSiblings) {
+    super(listener, published);
     this.history = history;
     this.clock = clock;
     this.showsSiblings = showsSiblings;
-    this.collections = new CollectionEvents(table, showsSiblings);
+    this.collections = new CollectionEvents(this, showsSiblings);
   }
 
   @Override
   public void put(Key key, List<Version> versions) {
     if (!history.isKept()) {
-      table.put(key, versions);
+      super.put(key, versions);
       if (history.isKept()) { // since a moment ago
         history.miss();
       }
@@ -50,14 +51,14 @@ public final class WatchedTable implements KeyTable {
       if (!TableKeys.isSecret(key)) {
         collections.changes(key, versions);
       }
-      table.put(key, versions);
+      super.put(key, versions);
       return;
     }
-    List<Version> before = table.get(key);
+    List<Version> before = get(key);
     if (hasHeader(before) || hasHeader(versions)) {
       collections.changes(TableKeys.owner(key));
     }
-    table.put(key, versions);
+    super.put(key, versions);
     change(key, before, versions).ifPresent(history::add);
   }
 
@@ -65,7 +66,7 @@ public final class WatchedTable implements KeyTable {
   public void removeElements(Key collection, BiPredicate<Key, Supplier<List<Version>>> which) {
     if (history.isKept()) {
       Set<Cause> causes = collections.changes(TableKeys.owner(collection));
-      table.removeElements(
+      super.removeElements(
           collection,
           (row, versions) -> {
             boolean goes = which.test(row, versions);
@@ -75,7 +76,7 @@ public final class WatchedTable implements KeyTable {
             return goes;
           });
     } else {
-      table.removeElements(collection, which);
+      super.removeElements(collection, which);
     }
   }
 
@@ -139,40 +140,5 @@ public final class WatchedTable implements KeyTable {
         new Revision(last.stamp()),
         present.map(Version::value),
         List.of(cause));
-  }
-
-  @Override
-  public List<Version> get(Key key) {
-    return table.get(key);
-  }
-
-  @Override
-  public long nextDeadline() {
-    return table.nextDeadline();
-  }
-
-  @Override
-  public List<Key> due(long now, Predicate<Key> which, int limit) {
-    return table.due(now, which, limit);
-  }
-
-  @Override
-  public boolean hasCancelledElements() {
-    return table.hasCancelledElements();
-  }
-
-  @Override
-  public void clear() {
-    table.clear();
-  }
-
-  @Override
-  public View contents() {
-    return table.contents();
-  }
-
-  @Override
-  public View view() {
-    return table.view();
   }
 }

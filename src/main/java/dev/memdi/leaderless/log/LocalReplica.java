@@ -2,100 +2,86 @@ package dev.memdi.leaderless.log;
 
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
-import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.Page;
+import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.replication.StoredWrites;
 import dev.memdi.leaderless.core.version.DotSet;
+import dev.memdi.leaderless.data.PartitionListener;
 import dev.memdi.leaderless.message.PartitionCommand;
+import dev.memdi.leaderless.message.PartitionMessage;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** What a partition begins with, and its part on disk. If it is in memory, there is none. */
 public final class LocalReplica {
+  private final String name;
+  private final PartitionPlan plan;
+  private final PartitionListener listener;
   private final PartitionState state;
   private final Optional<PartitionLog> log;
-  private final Optional<ActorRef<Object>> opener;
+
   private final Durability durability;
   private final StoredChange.Complete found;
-  private final int expect;
+
   private final StoredWrites stored;
   private final OtherReplicas others;
   private boolean awaited;
   private boolean isUpToDate;
   private long epoch;
 
-  private LocalReplica(
+  /**
+   * @param name of this node
+   * @param log empty if the keyspace is in memory
+   * @param found whether the replica starts with everything that other replicas count on
+   */
+  public LocalReplica(
+      String name,
+      PartitionPlan plan,
+      PartitionListener listener,
       PartitionState state,
       Optional<PartitionLog> log,
-      Optional<ActorRef<Object>> opener,
-      Durability durability,
-      StoredChange.Complete found,
-      int expect) {
+      StoredChange.Complete found) {
+    this.name = name;
+    this.plan = plan;
+    this.listener = listener;
     this.state = state;
     this.log = log;
-    this.opener = opener;
-    this.durability = durability;
+    this.durability = log.map(PartitionLog::durability).orElse(Durability.MEMORY);
     this.found = found;
-    this.expect = expect;
     this.stored = new StoredWrites(durability);
     log.ifPresent(present -> stored.set(present.onDisk()));
     this.others = new OtherReplicas(state, found.complete(), found.replicaCount(), stored);
   }
 
-  /** For a partition in memory that begins without any keys. */
-  public static LocalReplica none(PartitionParts parts) {
-    return new LocalReplica(
-        parts.emptyState(),
-        Optional.empty(),
-        Optional.empty(),
-        Durability.MEMORY,
-        parts.plan().initialCompleteness(),
-        parts.plan().expect());
+  /** The same replica without any data. See {@link PartitionLog#reset}. */
+  public LocalReplica reset(PartitionState empty) {
+    Optional<PartitionLog> emptyLog = log.map(present -> present.reset(empty));
+    return new LocalReplica(name, plan, listener, empty, emptyLog, StoredChange.Complete.NOT);
   }
 
-  /**
-   * @param state what the log says
-   * @param opener the actor that opens the log again if it fails
-   * @param found whether the log has all that other replicas count on
-   * @param expect see {@code PartitionPlan}
-   */
-  public static LocalReplica of(
-      PartitionState state,
-      PartitionLog log,
-      ActorRef<Object> opener,
-      boolean isSync,
-      StoredChange.Complete found,
-      int expect) {
-    return new LocalReplica(
-        state,
-        Optional.of(log),
-        Optional.of(opener),
-        isSync ? Durability.SYNC : Durability.ASYNC,
-        found,
-        expect);
+  /** The name of this node. */
+  public String name() {
+    return name;
   }
 
-  /**
-   * For the same partition after it has forgotten everything. See {@link PartitionLog#reset}.
-   *
-   * @param parts those that it has then
-   */
-  public LocalReplica anew(PartitionParts parts) {
-    PartitionState empty = parts.emptyState();
-    return new LocalReplica(
-        empty,
-        log.map(present -> present.reset(empty)),
-        opener,
-        durability,
-        StoredChange.Complete.NOT,
-        expect);
+  public PartitionPlan plan() {
+    return plan;
+  }
+
+  /** The message that carries these states to another replica. */
+  public PartitionMessage replicate(Put put) {
+    return new PartitionMessage.Replicate(name, others.ownStatus(), put);
+  }
+
+  /** The message that reports this replica's status, and may ask for that of the receiver. */
+  public PartitionMessage ack(boolean asks) {
+    return new PartitionMessage.ReplicaAck(name, others.ownStatus(), asks);
   }
 
   /** Whether the log can begin anew. */
@@ -109,7 +95,7 @@ public final class LocalReplica {
   }
 
   /** The cluster has other seats for the partition. */
-  public void moved(long now) {
+  public void assignmentChanged(long now) {
     epoch = now;
   }
 
@@ -135,14 +121,17 @@ public final class LocalReplica {
     return log.isPresent() && log.get().isBehind();
   }
 
-  /** To be called before these states are merged. */
-  public void merges(Put put) {
+  /** Merges the states of some keys, and queues them for the log. */
+  public void merge(Put put) {
     log.ifPresent(present -> present.unsaved().addNext(put));
+    listener.replaced(state.merge(put));
+    state.table().endChanges();
   }
 
-  /** To be called before this page is merged. */
-  public void merges(Page page) {
+  /** Merges a page of a full sync. Returns false if the page before it is missing. */
+  public boolean merge(Page page) {
     log.ifPresent(present -> present.unsaved().addNext(page));
+    return state.merge(page);
   }
 
   /** Returns whether more is on disk than before. */
@@ -170,34 +159,20 @@ public final class LocalReplica {
       present.unsaved().add(written);
       present.write(complete(), force || awaited);
     });
-    if (!isUpToDate && opener.isPresent() && others.othersKeptAll()) {
+    if (!isUpToDate && log.isPresent() && others.othersKeptAll()) {
       isUpToDate = true;
-      opener.ifPresent(present -> present.tell(new LogOpener.UpToDate()));
+      log.get().caughtUp();
     }
   }
 
   private StoredChange.Complete complete() {
-    int replicaCount = others.counted() > expect ? others.counted() : 0;
+    int replicaCount = others.counted() > plan.expect() ? others.counted() : 0;
     return new StoredChange.Complete(
         others.isComplete(), others.isComplete() ? epoch : 0, replicaCount);
   }
 
-  /**
-   * Writes all that is left. The partition does nothing else any more. One in memory goes on.
-   *
-   * @param partition as it is
-   */
-  public Behavior<PartitionCommand> settle(
-      Map<Key, DotSet> written, Runnable whenDone, Behavior<PartitionCommand> partition) {
-    if (log.isEmpty()) {
-      whenDone.run();
-      return partition;
-    }
-    save(written, true);
-    return settle(whenDone);
-  }
-
-  private Behavior<PartitionCommand> settle(Runnable whenDone) {
+  /** Ignores all messages but those of the log, and calls {@code whenDone} when all is on disk. */
+  public Behavior<PartitionCommand> shutDown(Runnable whenDone) {
     if (log.orElseThrow().shutDown(complete())) {
       whenDone.run();
       return Behaviors.ignore();
@@ -205,7 +180,7 @@ public final class LocalReplica {
     return Behaviors.receiveMessage(command -> {
       if (command instanceof PartitionLogMessage about) {
         on(about);
-        return settle(whenDone);
+        return shutDown(whenDone);
       }
       return Behaviors.same();
     });

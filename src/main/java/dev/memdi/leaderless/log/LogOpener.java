@@ -183,11 +183,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
 
   private Behavior<Object> giveUp() {
     removing = true;
-    log.ifPresent(damaged -> {
-      getContext().unwatch(damaged);
-      getContext().stop(damaged);
-    });
-    log = Optional.empty();
+    stopLog();
     getContext()
         .spawnAnonymous(
             DurableLog.quarantineBesideEarlier(
@@ -255,12 +251,14 @@ public final class LogOpener extends AbstractBehavior<Object> {
             storage.name(),
             DurableLog.reason(cause),
             PAUSE.toSeconds());
-    log.ifPresent(broken -> {
-      getContext().unwatch(broken);
-      getContext().stop(broken);
-    });
-    log = Optional.empty();
+    stopLog();
     timers.startSingleTimer(TryAgain.class, new TryAgain(), PAUSE);
     return this;
+  }
+
+  private void stopLog() {
+    log.ifPresent(getContext()::unwatch);
+    log.ifPresent(getContext()::stop);
+    log = Optional.empty();
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.leaderless.log;
 
+import dev.memdi.api.Durability;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
@@ -36,6 +37,7 @@ public final class PartitionLog {
   private final UnsavedChanges unsaved;
   private final RetainedSegments retained;
   private final ActorRef<DurableLog.Reply> replyTo;
+  private final ActorRef<Object> opener;
   private final List<StoredChange> unwritten = new ArrayList<>(); // of a batch that has failed
   private Optional<ActorRef<DurableLog.Command<PartitionEvent>>> log = Optional.empty();
   private Optional<Batch> writing = Optional.empty();
@@ -50,29 +52,30 @@ public final class PartitionLog {
   private boolean ending;
 
   /**
-   * @param opened the log, of which {@code state} has everything
+   * @param opener reopens the log if it fails
    */
   public PartitionLog(
       PartitionStorage storage,
       PartitionState state,
       RetainedSegments retained,
       ActorRef<DurableLog.Reply> replyTo,
-      PartitionLogMessage.Opened opened) {
-    this(storage, state, retained, replyTo);
-    begin(opened);
-  }
-
-  private PartitionLog(
-      PartitionStorage storage,
-      PartitionState state,
-      RetainedSegments retained,
-      ActorRef<DurableLog.Reply> replyTo) {
+      ActorRef<Object> opener) {
     this.storage = storage;
     this.state = state;
     this.unsaved = new UnsavedChanges(state);
     this.retained = retained;
     this.replyTo = replyTo;
+    this.opener = opener;
     this.onDisk = state.versionVector();
+  }
+
+  Durability durability() {
+    return storage.isSync() ? Durability.SYNC : Durability.ASYNC;
+  }
+
+  /** The replica has caught up, and nothing was lost: a quarantined log is no longer needed. */
+  void caughtUp() {
+    opener.tell(new LogOpener.UpToDate());
   }
 
   /**
@@ -82,7 +85,7 @@ public final class PartitionLog {
    * @param empty what the partition has
    */
   PartitionLog reset(PartitionState empty) {
-    PartitionLog next = new PartitionLog(storage, empty, retained, replyTo);
+    PartitionLog next = new PartitionLog(storage, empty, retained, replyTo, opener);
     next.log = log;
     next.ticket = ticket;
     next.complete = complete;
@@ -96,7 +99,8 @@ public final class PartitionLog {
     return log.isPresent() && writing.isEmpty() && saving.isEmpty();
   }
 
-  private void begin(PartitionLogMessage.Opened opened) {
+  /** Starts to write to a log whose contents the state already has. */
+  public void begin(PartitionLogMessage.Opened opened) {
     log = Optional.of(opened.log());
     complete = opened.complete();
     bytes = opened.found().state().bytes();

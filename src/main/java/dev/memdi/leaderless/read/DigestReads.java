@@ -48,6 +48,23 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
 
   record Review() implements Command {}
 
+  /**
+   * The dependencies of this actor.
+   *
+   * @param partitions this node's replicas
+   * @param answerBytes the largest answer to one request. The partition refuses larger ones.
+   * @param transport sends a message to the same actor on the node with that address
+   * @param fallback passes a read to its partition, for a full quorum read
+   */
+  public record Parts(
+      NodeId self,
+      Clock clock,
+      List<LocalReads> partitions,
+      LeaderlessRules rules,
+      long answerBytes,
+      BiConsumer<String, DigestMessage> transport,
+      Consumer<Read> fallback) {}
+
   /** How long requests may still come after the keyspace was dropped. */
   private static final Duration KNOWN_FOR = Duration.ofMinutes(1);
 
@@ -71,13 +88,7 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
 
   private record Sent(String node, long at, List<Waiting> reads) {}
 
-  private final String self;
-  private final Clock clock;
-  private final List<LocalReads> partitions;
-  private final LeaderlessRules rules;
-  private final long answerBytes;
-  private final BiConsumer<String, DigestMessage> transport;
-  private final Consumer<Read> partition;
+  private final Parts parts;
   private final TimerScheduler<Command> timers;
   private final Map<String, String> addresses = new HashMap<>();
   private final Map<String, Long> lateAt = new HashMap<>();
@@ -86,54 +97,17 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
   private long last;
   private boolean dropped;
 
-  private DigestReads(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      NodeId self,
-      Clock clock,
-      List<LocalReads> partitions,
-      LeaderlessRules rules,
-      long answerBytes,
-      BiConsumer<String, DigestMessage> transport,
-      Consumer<Read> partition) {
+  private DigestReads(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
     super(context);
     this.timers = timers;
-    this.self = self.name();
-    this.last = self.incarnation() & Long.MAX_VALUE; // answers to the node's earlier lives may come
-    this.clock = clock;
-    this.partitions = List.copyOf(partitions);
-    this.rules = rules;
-    this.answerBytes = answerBytes;
-    this.transport = transport;
-    this.partition = partition;
+    this.parts = parts;
+    // responses to an earlier incarnation may still arrive
+    this.last = parts.self().incarnation() & Long.MAX_VALUE;
   }
 
-  /**
-   * @param partitions this node's replicas
-   * @param answerBytes the largest answer to one request. The partition refuses what is larger.
-   * @param transport sends a message to the same actor of the node with that address
-   * @param partition reads from the others
-   */
-  public static Behavior<Command> create(
-      NodeId self,
-      Clock clock,
-      List<LocalReads> partitions,
-      LeaderlessRules rules,
-      long answerBytes,
-      BiConsumer<String, DigestMessage> transport,
-      Consumer<Read> partition) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers ->
-            new DigestReads(
-                context,
-                timers,
-                self,
-                clock,
-                partitions,
-                rules,
-                answerBytes,
-                transport,
-                partition)));
+  public static Behavior<Command> create(Parts parts) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new DigestReads(context, timers, parts)));
   }
 
   /** Whether a request may be for this. */
@@ -179,7 +153,7 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
     int needed = draft == null ? 0 : all ? replicaCount : draft.quorum().size();
     List<String> nodes = draft == null ? List.of() : choose(draft.quorum().others(), needed - 1);
     if (draft == null || nodes.size() < needed - 1) {
-      partition.accept(read);
+      parts.fallback().accept(read);
       return;
     }
     Outcome outcome =
@@ -205,8 +179,8 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
 
   private LocalReads.@Nullable Draft draft(Read read) {
     LocalReads.Draft draft =
-        partitions.get(read.partition()).draft((Operation.Read) read.request().operation());
-    return draft == null || SizeEstimate.of(draft.result()) > answerBytes ? null : draft;
+        parts.partitions().get(read.partition()).draft((Operation.Read) read.request().operation());
+    return draft == null || SizeEstimate.of(draft.result()) > parts.answerBytes() ? null : draft;
   }
 
   /** Prefers nodes that are asked anyway, and takes turns else. Leaves out those that were late. */
@@ -233,8 +207,11 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
         batch.reads().forEach(this::readFromOthers);
         return;
       }
-      sent.put(++last, new Sent(node, clock.nanos(), batch.reads()));
-      transport.accept(address, new DigestMessage.DigestRequest(self, last, batch.digests()));
+      sent.put(++last, new Sent(node, parts.clock().nanos(), batch.reads()));
+      parts
+          .transport()
+          .accept(
+              address, new DigestMessage.DigestRequest(parts.self().name(), last, batch.digests()));
     });
     gathered.clear();
     reviewLater();
@@ -252,10 +229,16 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
       List<Boolean> same =
           request.digests().stream()
               .map(digest ->
-                  digest.partition() < partitions.size()
-                      && rules.countsAsSame(partitions.get(digest.partition()).hasSame(digest)))
+                  digest.partition() < parts.partitions().size()
+                      && parts
+                          .rules()
+                          .countsAsSame(parts.partitions().get(digest.partition()).hasSame(digest)))
               .toList();
-      transport.accept(address, new DigestMessage.DigestResponse(self, request.number(), same));
+      parts
+          .transport()
+          .accept(
+              address,
+              new DigestMessage.DigestResponse(parts.self().name(), request.number(), same));
     }
   }
 
@@ -277,22 +260,15 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
   private void readFromOthers(Waiting waiting) {
     if (waiting.missing > 0) {
       waiting.missing = 0; // and less with each further answer
-      partition.accept(waiting.read);
+      parts.fallback().accept(waiting.read);
     }
   }
 
   private void review() {
-    long now = clock.nanos();
+    long now = parts.clock().nanos();
     lateAt.values().removeIf(at -> now - at >= AVOIDED_NANOS);
     List<Sent> late = new ArrayList<>();
-    sent.values()
-        .removeIf(question -> {
-          boolean isLate = now - question.at() >= QuorumReads.LATE.toNanos();
-          if (isLate) {
-            late.add(question);
-          }
-          return isLate;
-        });
+    sent.values().removeIf(each -> now - each.at() >= QuorumReads.LATE.toNanos() && late.add(each));
     for (Sent question : late) {
       lateAt.put(question.node(), now);
       question.reads().forEach(this::readFromOthers);

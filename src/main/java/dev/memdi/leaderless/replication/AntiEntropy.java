@@ -9,7 +9,9 @@ import dev.memdi.leaderless.core.replication.PageDigest;
 import dev.memdi.leaderless.core.replication.Repair;
 import dev.memdi.leaderless.core.replication.ReplicaStatus;
 import dev.memdi.leaderless.core.replication.ResendBackoff;
+import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.message.PartitionMessage;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +26,7 @@ public final class AntiEntropy {
   /**
    * @param isWhole whether the replica lacks so much that outlines take only time
    */
-  private record Running(FullSync sync, Page page, boolean isWhole, ResendBackoff backoff) {
+  private record Sending(FullSync sync, Page page, boolean isWhole, ResendBackoff backoff) {
     private PartitionMessage message(String self) {
       return Optional.of(page)
           .filter(_ -> !isWhole)
@@ -34,29 +36,31 @@ public final class AntiEntropy {
     }
   }
 
+  /** A page of which this replica has the digest, and has requested the rest. */
+  private record Receiving(PageDigest digest, List<Put.Item> known) {}
+
+  private static final int KEYS_AT_ONCE = 500;
+
   private final String self;
   private final PartitionNodes nodes;
   private final PartitionState state;
   private final OtherReplicas others;
-  private final int keysAtOnce;
-  private final Map<String, Running> running = new TreeMap<>();
+  private final LocalReplica replica;
+  private final Map<String, Sending> sending = new TreeMap<>();
+  private final Map<String, Receiving> receiving = new TreeMap<>();
 
-  public AntiEntropy(
-      String self,
-      PartitionNodes nodes,
-      PartitionState state,
-      OtherReplicas others,
-      int keysAtOnce) {
-    this.self = self;
+  public AntiEntropy(LocalReplica replica, PartitionNodes nodes) {
+    this.self = replica.name();
     this.nodes = nodes;
-    this.state = state;
-    this.others = others;
-    this.keysAtOnce = keysAtOnce;
+    this.state = replica.state();
+    this.others = replica.others();
+    this.replica = replica;
   }
 
   /** Ends those with other nodes. */
   public void retain(Set<String> reachable) {
-    running.keySet().retainAll(reachable);
+    sending.keySet().retainAll(reachable);
+    receiving.keySet().retainAll(reachable);
   }
 
   /** Sends what others have lacked for some time, and asks what they have. */
@@ -64,7 +68,7 @@ public final class AntiEntropy {
     Set<String> busy = nodes.resendSlices();
     for (String node : nodes.others()) {
       if (!others.isInSync(node) || !others.isComplete() || !others.isAssignmentSettled()) {
-        nodes.send(node, new PartitionMessage.ReplicaAck(self, others.ownStatus(), true));
+        nodes.send(node, replica.ack(true));
         if (!busy.contains(node)) {
           repair(node);
         }
@@ -75,15 +79,11 @@ public final class AntiEntropy {
   /** A node has told what it has, and may get the next piece of what it lacks. */
   public void onStatus(String node, ReplicaStatus status) {
     others.onStatus(node, status);
-    others.next(node, keysAtOnce).ifPresent(put -> send(node, put));
-  }
-
-  private void send(String node, Put put) {
-    nodes.send(node, new PartitionMessage.Replicate(self, others.ownStatus(), put));
+    others.next(node, KEYS_AT_ONCE).ifPresent(put -> nodes.send(node, replica.replicate(put)));
   }
 
   private void repair(String node) {
-    Running unanswered = running.get(node);
+    Sending unanswered = sending.get(node);
     if (unanswered != null) {
       if (unanswered.backoff().isDue()) {
         nodes.send(node, unanswered.message(self));
@@ -91,28 +91,28 @@ public final class AntiEntropy {
       return;
     }
     others
-        .repair(node, keysAtOnce)
+        .repair(node, KEYS_AT_ONCE)
         .ifPresent(repair -> {
           switch (repair) {
-            case Repair.Send(Put put) -> send(node, put);
+            case Repair.Send(Put put) -> nodes.send(node, replica.replicate(put));
             case Repair.SyncAll all -> next(node, state.fullSync(), false, new ResendBackoff());
           }
         });
   }
 
   private void next(String node, FullSync sync, boolean isWhole, ResendBackoff backoff) {
-    Running now = new Running(sync, sync.next(keysAtOnce), isWhole, backoff);
-    running.put(node, now);
+    Sending now = new Sending(sync, sync.next(KEYS_AT_ONCE), isWhole, backoff);
+    sending.put(node, now);
     nodes.send(node, now.message(self));
   }
 
   /** Sends what a replica does not have of a page. */
-  public void send(PartitionMessage.SyncRequest wanted) {
-    Running now = running.get(wanted.from());
+  public void onRequest(PartitionMessage.SyncRequest wanted) {
+    Sending now = sending.get(wanted.from());
     if (now != null) {
       now.backoff().answered();
       boolean isMost = wanted.hashes().size() > now.page().items().size() / 2;
-      running.put(wanted.from(), new Running(now.sync(), now.page(), isMost, now.backoff()));
+      sending.put(wanted.from(), new Sending(now.sync(), now.page(), isMost, now.backoff()));
       Page rest = PageDigest.rest(now.page(), wanted.hashes());
       nodes.send(wanted.from(), new PartitionMessage.SyncPage(self, rest, true));
     }
@@ -122,12 +122,47 @@ public final class AntiEntropy {
    * Sends the next page, if there is one. If the node has no page before this one, it has begun
    * another life, and the comparison ends.
    */
-  public void answered(PartitionMessage.SyncAck ack) {
-    Optional.ofNullable(running.remove(ack.from()))
+  public void onAck(PartitionMessage.SyncAck ack) {
+    Optional.ofNullable(sending.remove(ack.from()))
         .filter(before -> ack.follows() && !before.sync().isOver())
         .ifPresent(before -> {
           before.backoff().answered();
           next(ack.from(), before.sync(), before.isWhole(), before.backoff());
         });
+  }
+
+  /** Requests the keys of a page that differ here. */
+  public void onDigest(PartitionMessage.SyncDigest message) {
+    PageDigest digest = message.digest();
+    List<Put.Item> known = digest.knownTo(state.table());
+    List<Long> missing = digest.without(known);
+    receiving.put(message.from(), new Receiving(digest, known));
+    if (missing.isEmpty()) {
+      mergeRest(message.from(), digest.page());
+    } else {
+      nodes.send(message.from(), new PartitionMessage.SyncRequest(self, missing));
+    }
+  }
+
+  public void onPage(PartitionMessage.SyncPage message) {
+    if (message.isRest()) {
+      mergeRest(message.from(), message.page());
+    } else {
+      merge(message.from(), message.page());
+    }
+  }
+
+  /** Does nothing if the digest is unknown: the sender then repeats it. */
+  private void mergeRest(String from, Page rest) {
+    Receiving known = receiving.remove(from);
+    if (known != null) {
+      known.digest().join(known.known(), rest).ifPresent(page -> merge(from, page));
+    }
+  }
+
+  private void merge(String from, Page page) {
+    boolean follows = replica.merge(page);
+    others.checkComplete(); // this page may have been the last that was missing
+    nodes.send(from, new PartitionMessage.SyncAck(self, others.ownStatus(), follows));
   }
 }

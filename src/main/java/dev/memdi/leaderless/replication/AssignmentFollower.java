@@ -1,8 +1,5 @@
 package dev.memdi.leaderless.replication;
 
-import dev.memdi.leaderless.Partition;
-import dev.memdi.leaderless.PartitionParts;
-import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.replication.AssignedReplicas;
 import dev.memdi.leaderless.core.replication.AssignmentMoves;
@@ -23,46 +20,49 @@ public final class AssignmentFollower {
 
   private final String self;
   private final boolean hasAssignment;
-  private final LeaderlessRules rules;
+
   private final AssignmentRequests moves;
   private final PartitionListener listener;
   private final PartitionNodes nodes;
   private final PartitionState state;
   private final OtherReplicas others;
-  private final LocalReplica disk;
+  private final LocalReplica replica;
   private PartitionAssignment assignment = PartitionAssignment.UNKNOWN;
   private TargetAssignment target = NO_TARGET;
   private boolean catchesUp;
 
   /**
-   * @param readsLog whether the node has read its log until now
+   * @param wasRecovering whether the listener has been told that the partition catches up
    */
   public AssignmentFollower(
-      PartitionParts parts, PartitionNodes nodes, LocalReplica disk, boolean readsLog) {
-    this.catchesUp = readsLog;
-    this.self = parts.self().name();
-    this.hasAssignment = parts.plan().hasAssignment();
-    this.rules = parts.rules();
-    this.moves = parts.moves();
-    this.listener = parts.listener();
+      LocalReplica replica,
+      PartitionNodes nodes,
+      AssignmentRequests moves,
+      PartitionListener listener,
+      boolean wasRecovering) {
+    this.catchesUp = wasRecovering;
+    this.self = replica.name();
+    this.hasAssignment = replica.plan().hasAssignment();
+    this.moves = moves;
+    this.listener = listener;
     this.nodes = nodes;
-    this.state = disk.state();
-    this.others = disk.others();
-    this.disk = disk;
+    this.state = replica.state();
+    this.others = replica.others();
+    this.replica = replica;
     if (hasAssignment) {
       follow(0);
     }
   }
 
   /** Returns false if this is not news. */
-  public boolean changed(Partition.AssignmentChanged now) {
-    boolean isNews = now.assignment().epoch() > assignment.epoch() || !now.target().equals(target);
-    if (now.assignment().epoch() < assignment.epoch() || !isNews) {
+  public boolean changed(PartitionAssignment now, TargetAssignment nextTarget) {
+    boolean isNews = now.epoch() > assignment.epoch() || !nextTarget.equals(target);
+    if (now.epoch() < assignment.epoch() || !isNews) {
       return false;
     }
     long completeAt = completeAt();
-    assignment = now.assignment();
-    target = now.target();
+    assignment = now;
+    target = nextTarget;
     follow(completeAt);
     return true;
   }
@@ -70,21 +70,17 @@ public final class AssignmentFollower {
   /** An epoch in which this replica was complete; 0 if it has to become that. */
   private long completeAt() {
     if (!assignment.isKnown()) {
-      return disk.completeAt();
+      return replica.completeAt();
     }
     return others.isComplete() ? assignment.epoch() : 0;
   }
 
   private void follow(long completeAt) {
     nodes.assignmentChanged(assignment);
-    others.assignmentChanged(new AssignedReplicas(self, assignment, target, rules, completeAt));
-    disk.moved(assignment.epoch());
+    others.assignmentChanged(
+        new AssignedReplicas(self, assignment, target, state.rules(), completeAt));
+    replica.assignmentChanged(assignment.epoch());
     listener.assigned(assignment.nodes());
-  }
-
-  /** What this node knows, for its next life. */
-  public Partition.AssignmentChanged present() {
-    return new Partition.AssignmentChanged(assignment, target);
   }
 
   /** Tells what clients can expect of this replica. To be called after each step. */
@@ -145,6 +141,6 @@ public final class AssignmentFollower {
         && !assignment.nodes().contains(self)
         && !assignment.former().contains(self)
         && others.assignedHaveAll()
-        && disk.isIdle();
+        && replica.isIdle();
   }
 }

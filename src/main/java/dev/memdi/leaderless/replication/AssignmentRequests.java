@@ -4,8 +4,6 @@ import dev.memdi.leaderless.core.replication.PartitionAssignment;
 
 /** Asks the cluster to agree on other seats for a partition. */
 public interface AssignmentRequests {
-  /** For partitions that are on every node. */
-  AssignmentRequests NONE = (now, next) -> {};
 
   /**
    * The order is done only if nobody has changed the seats since {@code now}. If it is lost, it

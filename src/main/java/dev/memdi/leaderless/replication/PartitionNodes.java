@@ -1,8 +1,9 @@
 package dev.memdi.leaderless.replication;
 
 import dev.memdi.api.ClusterView;
-import dev.memdi.leaderless.PartitionParts;
+import dev.memdi.api.NodeId;
 import dev.memdi.leaderless.core.Incarnations;
+import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.RetiredWriters;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
@@ -36,7 +37,7 @@ public final class PartitionNodes {
   private final PartitionTransport transport;
   private final MessageSlices slices;
   private final RetiredWriters retired;
-  private final VectorCompression compressed;
+  private final VectorCompression compression;
   private final Map<String, String> addresses = new TreeMap<>();
   private final Set<String> wellKnown = new TreeSet<>(); // nobody finds them unreachable
   private final AbsentNodes absent;
@@ -47,29 +48,25 @@ public final class PartitionNodes {
   private List<String> others = List.of();
   private Incarnations incarnations = new Incarnations(Map.of());
 
-  PartitionNodes(
-      String self,
+  /**
+   * @param answerBytes the largest answer to a client
+   * @param isOnDisk whether nodes keep their replicas when they stop
+   */
+  public PartitionNodes(
+      NodeId self,
       PartitionPlan plan,
       PartitionTransport transport,
-      MessageSlices slices,
-      RetiredWriters retired,
-      AbsentNodes absent) {
-    this.absent = absent;
-    this.slices = slices;
-    this.retired = retired;
-    this.compressed = new VectorCompression(self, retired);
-    this.self = self;
+      LeaderlessRules rules,
+      long answerBytes,
+      boolean isOnDisk) {
+    this.self = self.name();
     this.plan = plan;
     this.transport = transport;
-  }
-
-  public static PartitionNodes of(PartitionParts parts, boolean isOnDisk) {
-    String self = parts.self().name();
-    long largest = parts.rules().sentWhole(parts.answerBytes() + BESIDE_ANSWER);
-    MessageSlices slices = new MessageSlices(self, parts.self().incarnation(), largest);
-    RetiredWriters retired = new RetiredWriters(parts.rules());
-    AbsentNodes absent = new AbsentNodes(isOnDisk, parts.rules());
-    return new PartitionNodes(self, parts.plan(), parts.transport(), slices, retired, absent);
+    this.absent = new AbsentNodes(isOnDisk, rules);
+    long largest = rules.sentWhole(answerBytes + BESIDE_ANSWER);
+    this.slices = new MessageSlices(self.name(), self.incarnation(), largest);
+    this.retired = new RetiredWriters(rules);
+    this.compression = new VectorCompression(self.name(), retired);
   }
 
   public void changed(ClusterView view) {
@@ -190,10 +187,10 @@ public final class PartitionNodes {
   }
 
   /** Puts those last that are slow at the moment. Each partition begins with another one. */
-  List<String> fastestFirst(List<String> replicas, int partition) {
+  List<String> fastestFirst(List<String> replicas) {
     long latest = lastMessageAt.values().stream().reduce(Long.MIN_VALUE, Math::max);
     List<String> fastestFirst = new ArrayList<>(replicas);
-    Collections.rotate(fastestFirst, partition);
+    Collections.rotate(fastestFirst, plan.partition());
     fastestFirst.sort(
         Comparator.comparing(
             node -> latest - lastMessageAt.getOrDefault(node, latest) > SLOW_NANOS));
@@ -217,7 +214,7 @@ public final class PartitionNodes {
     String address = addresses.get(node);
     if (address != null && reachable.contains(node)) {
       slices
-          .toSend(node, compressed.compress(node, message))
+          .toSend(node, compression.compress(node, message))
           .ifPresent(next -> transport.send(address, next));
     }
   }
@@ -226,7 +223,7 @@ public final class PartitionNodes {
    * A message as it was sent. A {@link PartitionMessage.Compressed} one can't be understood here.
    */
   public PartitionMessage expand(PartitionMessage message) {
-    return compressed.expand(message);
+    return compression.expand(message);
   }
 
   /** What messages and contexts leave out. */

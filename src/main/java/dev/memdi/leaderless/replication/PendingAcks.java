@@ -6,22 +6,22 @@ import java.util.TreeSet;
 
 /** The nodes that wait to hear what this replica has taken in, or has on disk. */
 public final class PendingAcks {
-  private final LocalReplica disk;
+  private final LocalReplica replica;
   private final Set<String> now = new TreeSet<>();
   private final Set<String> onceStored = new TreeSet<>();
 
-  public PendingAcks(LocalReplica disk) {
-    this.disk = disk;
+  public PendingAcks(LocalReplica replica) {
+    this.replica = replica;
   }
 
   /**
    * @param forDisk whether the node waits until this one has everything on disk
    */
   public void add(String node, boolean forDisk) {
-    if (!disk.isSync()) {
+    if (!replica.isSync()) {
       now.add(node);
     }
-    if (disk.isSync() || (forDisk && disk.isOnDisk())) {
+    if (replica.isSync() || (forDisk && replica.isOnDisk())) {
       onceStored.add(node);
     }
   }
@@ -43,7 +43,7 @@ public final class PendingAcks {
 
   /** Who should be told now. */
   public Set<String> take() {
-    if (!disk.hasUnsaved()) {
+    if (!replica.hasUnsaved()) {
       now.addAll(onceStored);
       onceStored.clear();
     }

@@ -4,8 +4,6 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
-import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
@@ -17,6 +15,7 @@ import dev.memdi.leaderless.core.version.KeyVersions;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.ElementCells;
+import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.message.PartitionMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,14 +63,14 @@ public final class QuorumReads {
     }
   }
 
-  private final String self;
+  private final LocalReplica replica;
   private final PartitionNodes nodes;
   private final OtherReplicas others;
   private final PartitionState state;
   private final KeyTable table;
   private final LeaderlessRules rules;
   private final Clock clock;
-  private final int partition;
+
   private final Map<Long, Reading> readings = new TreeMap<>();
   private final AwaitedWrites awaited;
   private final Map<String, Long> lateAt = new TreeMap<>();
@@ -79,18 +78,16 @@ public final class QuorumReads {
   private Map<String, Put> answered = Map.of();
   private long last;
 
-  public QuorumReads(
-      PartitionParts parts, PartitionNodes nodes, OtherReplicas others, PartitionState state) {
-    this.self = parts.self().name();
-    this.last = parts.self().incarnation(); // answers to the node's earlier lives may still come
+  public QuorumReads(LocalReplica replica, PartitionNodes nodes, Clock clock) {
+    this.replica = replica;
     this.nodes = nodes;
-    this.others = others;
-    this.state = state;
+    this.others = replica.others();
+    this.state = replica.state();
+    this.last = state.writer(); // responses to an earlier incarnation may still arrive
     this.awaited = new AwaitedWrites(state);
-    this.table = parts.table();
-    this.rules = parts.rules();
-    this.clock = parts.clock();
-    this.partition = parts.plan().partition();
+    this.table = state.table();
+    this.rules = state.rules();
+    this.clock = clock;
   }
 
   public boolean isEmpty() {
@@ -112,15 +109,12 @@ public final class QuorumReads {
    * @param whenRead called when this replica has what enough others had, or with what went wrong
    */
   public void begin(
-      Consistency wanted,
-      List<Key> keys,
-      long now,
-      long deadline,
-      Consumer<Optional<Refusal>> whenRead) {
+      Consistency wanted, List<Key> keys, long deadline, Consumer<Optional<Refusal>> whenRead) {
     if (needed(wanted) == 1) {
       whenRead.accept(Optional.empty());
       return;
     }
+    long now = clock.nanos();
     Reading reading = new Reading(wanted, keys, deadline, whenRead);
     readings.put(++last, reading);
     List<String> first = fastestFirst(now);
@@ -132,8 +126,8 @@ public final class QuorumReads {
    * Gets what a quorum has of the keys that a write is to delete. Without that, the write would
    * leave values that were acknowledged before.
    */
-  public void getTargets(Request write, long deadline, Consumer<Optional<Refusal>> whenRead) {
-    getTargets(WriteTargets.of(write), TARGETS_AT_ONCE, deadline, whenRead);
+  public void getTargets(List<Key> targets, long deadline, Consumer<Optional<Refusal>> whenRead) {
+    getTargets(targets, TARGETS_AT_ONCE, deadline, whenRead);
   }
 
   private void getTargets(
@@ -148,7 +142,6 @@ public final class QuorumReads {
     begin(
         Consistency.QUORUM,
         first,
-        clock.nanos(),
         deadline,
         failure -> {
           boolean isTooLarge = failure.filter(Refusal.Invalid.class::isInstance).isPresent();
@@ -186,7 +179,7 @@ public final class QuorumReads {
     List<String> fastestFirst = new ArrayList<>(others.complete());
     fastestFirst.removeIf(
         node -> now - lateAt.getOrDefault(node, now - AVOIDED_NANOS) < AVOIDED_NANOS);
-    Collections.rotate(fastestFirst, partition);
+    Collections.rotate(fastestFirst, replica.plan().partition());
     return fastestFirst;
   }
 
@@ -195,7 +188,7 @@ public final class QuorumReads {
     reading.askedAt = now;
     for (String node : from) {
       if (!reading.answers.containsKey(node)) {
-        nodes.send(node, new PartitionMessage.ReadRequest(self, number, reading.keys));
+        nodes.send(node, new PartitionMessage.ReadRequest(replica.name(), number, reading.keys));
       }
     }
   }
@@ -208,7 +201,8 @@ public final class QuorumReads {
     }
     nodes.send(
         read.from(),
-        new PartitionMessage.ReadResponse(self, others.ownStatus(), read.number(), states));
+        new PartitionMessage.ReadResponse(
+            replica.name(), others.ownStatus(), read.number(), states));
   }
 
   /** Nobody sees a hash or a set without elements, so there is one of each in the answer. */
@@ -226,7 +220,7 @@ public final class QuorumReads {
     return all;
   }
 
-  /** Whether the replica tells more of itself than with its answer before. */
+  /** Whether the status differs from that in the replica's previous response. */
   public boolean isNews(PartitionMessage.ReadResponse response) {
     return !response.status().equals(statuses.put(response.from(), response.status()));
   }
@@ -301,8 +295,7 @@ public final class QuorumReads {
       }
     }
     if (!differ.isEmpty()) {
-      nodes.send(
-          node, new PartitionMessage.Replicate(self, others.ownStatus(), state.statesOf(differ)));
+      nodes.send(node, replica.replicate(state.statesOf(differ)));
     }
   }
 

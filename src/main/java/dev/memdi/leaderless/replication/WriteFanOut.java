@@ -2,12 +2,9 @@ package dev.memdi.leaderless.replication;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
-import dev.memdi.leaderless.PartitionParts;
-import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
-import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.version.DotSet;
-import dev.memdi.leaderless.message.PartitionMessage;
+import dev.memdi.leaderless.log.LocalReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,11 +30,9 @@ public final class WriteFanOut {
   /** How long a replica is sent its writes with the rest if it has answered after that. */
   private static final long AVOIDED_NANOS = 10_000_000_000L;
 
-  private final String self;
+  private final LocalReplica replica;
   private final PartitionNodes nodes;
-  private final OtherReplicas others;
-  private final PartitionState state;
-  private final int partition;
+
   private final Clock clock;
   private final Map<String, Map<Key, DotSet>> unsent = new TreeMap<>(); // by node
   private final Set<String> asked = new TreeSet<>(); // without an answer
@@ -47,14 +42,10 @@ public final class WriteFanOut {
   private long sentRestAt;
   private boolean isAlone; // with some of the unsent writes
 
-  public WriteFanOut(
-      PartitionParts parts, PartitionNodes nodes, OtherReplicas others, PartitionState state) {
-    this.self = parts.self().name();
-    this.partition = parts.plan().partition();
+  public WriteFanOut(LocalReplica replica, PartitionNodes nodes, Clock clock) {
+    this.replica = replica;
     this.nodes = nodes;
-    this.others = others;
-    this.state = state;
-    this.clock = parts.clock();
+    this.clock = clock;
     this.sentRestAt = clock.nanos() - SOON.toNanos();
   }
 
@@ -96,7 +87,7 @@ public final class WriteFanOut {
   private List<String> fastestFirst() {
     long now = clock.nanos();
     lateAt.values().removeIf(at -> now - at >= AVOIDED_NANOS);
-    List<String> fastestFirst = nodes.fastestFirst(others.readQuorum().others(), partition);
+    List<String> fastestFirst = nodes.fastestFirst(replica.others().readQuorum().others());
     if (!lateAt.isEmpty()) {
       fastestFirst.sort(Comparator.comparing(lateAt::containsKey));
     }
@@ -122,12 +113,6 @@ public final class WriteFanOut {
     return new ArrayList<>(unsent.keySet()).stream().filter(this::send).toList();
   }
 
-  /** Sends these writes and the rest, since the node stops. Returns them. */
-  public Map<Key, DotSet> sendAll(Map<Key, DotSet> written) {
-    send(written, Integer.MAX_VALUE);
-    return written;
-  }
-
   /** Whether some replicas have not been sent everything yet. */
   public boolean isBehind() {
     return !unsent.isEmpty();
@@ -143,8 +128,8 @@ public final class WriteFanOut {
     if (writes == null) {
       return false;
     }
-    for (Put put : state.statesOf(writes)) {
-      nodes.send(node, new PartitionMessage.Replicate(self, others.ownStatus(), put));
+    for (Put put : replica.state().statesOf(writes)) {
+      nodes.send(node, replica.replicate(put));
     }
     return true;
   }

@@ -3,20 +3,13 @@ package dev.memdi.leaderless.request;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Clock;
-import dev.memdi.api.Consistency;
-import dev.memdi.api.Key;
-import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
-import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.conditional.ConditionalWrites;
-import dev.memdi.leaderless.conditional.OperationTraits;
-import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
-import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.data.KeyOperations;
 import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.message.PartitionMessage;
@@ -28,115 +21,143 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Executes requests on this node's replica, or passes them on to a node that can. Answers writes
- * when enough replicas have them.
+ * Coordinates the requests of a partition on this node. It classifies each request as a {@link
+ * RequestKind}, and executes it on the local replica or forwards it to a node that can.
  */
 public final class Coordinator {
-  private final String self;
+  public static final Refusal DROPPED = new Refusal.Unavailable("the keyspace was dropped");
+
+  private static final Refusal INCOMPLETE =
+      new Refusal.Unavailable(
+          "no node that has all of these keys can be reached: some have restarted, or do not have"
+              + " the keyspace yet");
+
+  private final LocalReplica replica;
   private final PartitionNodes nodes;
   private final OtherReplicas others;
   private final KeyOperations operations;
+  private final QuorumReads reads;
+  private final WaitingWrites writes;
+  private final ConditionalWrites conditional;
   private final Clock clock;
   private final long answerBytes;
-  private final int partition;
-  private final Consumer<Put> merge;
-  private final WaitingWrites writes = new WaitingWrites();
   private final ForwardedRequests forwarded;
-  private final QuorumReads reads;
-  private final ConditionalWrites conditional;
-  private final RequestChecks checks;
-  private final EarlyRequests early = new EarlyRequests();
+  private final List<PendingRequest> queued = new ArrayList<>(); // for a complete replica
+  private long queuedBytes;
   private boolean ended;
 
-  /**
-   * @param thread runs code on the thread of the replica
-   * @param merge takes in what others have written
-   */
   public Coordinator(
-      PartitionParts parts,
+      LocalReplica replica,
       PartitionNodes nodes,
-      LocalReplica disk,
       KeyOperations operations,
-      Executor thread,
-      Consumer<Put> merge) {
-    this.self = parts.self().name();
+      QuorumReads reads,
+      WaitingWrites writes,
+      ConditionalWrites conditional,
+      Clock clock,
+      long answerBytes) {
+    this.replica = replica;
     this.nodes = nodes;
-    this.others = disk.others();
+    this.others = replica.others();
     this.operations = operations;
-    this.clock = parts.clock();
-    this.answerBytes = parts.answerBytes();
-    this.partition = parts.plan().partition();
-    this.merge = merge;
-    this.forwarded = new ForwardedRequests(parts.self().incarnation(), parts.rules());
-    this.reads = new QuorumReads(parts, nodes, others, disk.state());
-    this.checks = new RequestChecks(nodes, others, operations, reads);
-    this.conditional =
-        new ConditionalWrites(
-            parts, disk, nodes, reads, thread, operations, this::decided, this::answer);
+    this.reads = reads;
+    this.writes = writes;
+    this.conditional = conditional;
+    this.clock = clock;
+    this.answerBytes = answerBytes;
+    this.forwarded = new ForwardedRequests(replica.state().writer(), replica.state().rules());
   }
 
-  /** Whether nobody waits for an answer. */
+  /** Whether no client waits for an answer. */
   public boolean isIdle() {
     return writes.isEmpty()
         && reads.isEmpty()
         && conditional.isEmpty()
         && forwarded.isEmpty()
-        && early.isEmpty();
+        && queued.isEmpty();
   }
 
-  /** Whether a read waits for other replicas. */
-  public boolean reads() {
-    return !reads.isEmpty();
-  }
-
-  /** A request of this node's clients. */
+  /** Accepts a request from a client of this node. */
   public void submit(Request request, Consumer<Outcome> whenDone) {
-    if (MixedSteps.areIn(request)) {
+    PendingRequest pending = classify(request, whenDone);
+    if (pending.kind() == RequestKind.MIXED_STEPS) {
       new MixedSteps(request, clock, this::submit, whenDone).next();
       return;
     }
     Optional<Refusal> refusal =
-        ended ? Optional.of(RequestChecks.dropped()) : operations.refuse(request.operation());
+        ended ? Optional.of(DROPPED) : operations.refuse(request.operation());
     if (refusal.isPresent()) {
-      whenDone.accept(new Outcome.Refused(refusal.get()));
-      return;
-    }
-    long deadline = clock.nanos() + request.timeout().toNanos();
-    if (early.bytes() + forwarded.bytes() > answerBytes) {
-      whenDone.accept(
-          new Outcome.Refused(new Refusal.Busy("the queue for nodes that have not answered")));
-    } else if (!begin(request, deadline, whenDone)) {
-      early.add(new EarlyRequests.Early(request, deadline, whenDone));
+      pending.refuse(refusal.get());
+    } else if (queuedBytes + forwarded.bytes() > answerBytes) {
+      pending.refuse(new Refusal.Busy("the queue for nodes that have not answered"));
+    } else {
+      route(pending);
     }
   }
 
-  /** Returns false if nobody can do it now. */
-  private boolean begin(Request request, long deadline, Consumer<Outcome> whenDone) {
-    Optional<String> better = better(request);
-    if (better.isPresent()) {
-      long number =
-          forwarded.add(new ForwardedRequests.Forwarded(better.get(), request, deadline, whenDone));
-      nodes.send(better.get(), new PartitionMessage.Forwarded(self, number, request));
-      return true;
+  private PendingRequest classify(Request request, Consumer<Outcome> whenDone) {
+    return new PendingRequest(request, RequestKind.of(request), deadline(request), whenDone);
+  }
+
+  private long deadline(Request request) {
+    return clock.nanos() + request.timeout().toNanos();
+  }
+
+  /** Forwards a request, executes it, or queues it until a replica can execute it. */
+  private void route(PendingRequest pending) {
+    Optional<String> node = betterNode(pending.kind());
+    if (node.isPresent()) {
+      long number = forwarded.add(node.get(), pending);
+      nodes.send(
+          node.get(), new PartitionMessage.Forwarded(replica.name(), number, pending.request()));
+    } else if (canExecute(pending.request())) {
+      execute(pending);
+    } else {
+      queued.add(pending);
+      queuedBytes += pending.bytes();
     }
-    boolean can = checks.canExecute(request);
-    if (can) {
-      execute(request, whenDone);
+  }
+
+  private Optional<String> betterNode(RequestKind kind) {
+    if (!others.isComplete()) {
+      return nodes.best(others.complete());
     }
-    return can;
+    if (!kind.isSequenced()) {
+      return Optional.empty();
+    }
+    // any node is safe, but if all choose the same one, they seldom collide at the sequencer
+    List<String> complete = new ArrayList<>(others.complete());
+    complete.add(replica.name());
+    complete.sort(Comparator.naturalOrder());
+    return Optional.of(complete.get(replica.plan().partition() % complete.size()))
+        .filter(node -> !node.equals(replica.name()));
+  }
+
+  /** An incomplete replica takes only blind writes. An unassigned one keeps them as hints. */
+  private boolean canExecute(Request request) {
+    return others.isComplete()
+        || (RequestKind.isBlind(request.operation())
+            && (others.isAssigned() || request.ack() == Ack.ONE));
   }
 
   /**
-   * Executes a request of another node's clients. If this node has lost its seat since, it passes
-   * the request on. The time is halved, so a request does not go round for ever.
+   * Executes a request that another node has forwarded. A node that is no longer assigned forwards
+   * it again, with half the timeout, so that it can't circle for ever.
    */
-  public void executeForwarded(Request request, Consumer<Outcome> whenDone) {
+  public void onForwarded(PartitionMessage.Forwarded message) {
+    if (!forwarded.accept(message.from(), message.number())) {
+      return;
+    }
+    Request request = message.request();
+    Consumer<Outcome> whenDone =
+        outcome ->
+            nodes.send(
+                message.from(),
+                new PartitionMessage.Answered(replica.name(), message.number(), outcome));
     if (others.isAssigned() || others.firstComplete().isEmpty()) {
-      execute(request, whenDone);
+      execute(classify(request, whenDone));
     } else {
       Duration left = request.timeout().dividedBy(2);
       submit(
@@ -144,176 +165,133 @@ public final class Coordinator {
     }
   }
 
-  /** Another node that should execute it. */
-  private Optional<String> better(Request request) {
-    if (!others.isComplete()) {
-      return nodes.best(others.complete());
-    }
-    if (!SequencedReads.needsSequencer(request)) {
-      return Optional.empty();
-    }
-    // any node can, but if all use the same one, they seldom have to begin again
-    List<String> complete = new ArrayList<>(others.complete());
-    complete.add(self);
-    complete.sort(Comparator.naturalOrder());
-    return Optional.of(complete.get(partition % complete.size()))
-        .filter(node -> !node.equals(self));
+  public void onAnswered(PartitionMessage.Answered message) {
+    forwarded.answered(message.number(), message.outcome());
   }
 
-  /** Executes a request here, whoever asks. */
-  private void execute(Request request, Consumer<Outcome> whenDone) {
-    Optional<Refusal> refusal = checks.refuse(request);
+  private void execute(PendingRequest pending) {
+    Request request = pending.request();
+    Optional<Refusal> refusal = canExecute(request) ? refuse(pending) : Optional.of(INCOMPLETE);
     if (refusal.isPresent()) {
-      whenDone.accept(new Outcome.Refused(refusal.get()));
+      pending.refuse(refusal.get());
       return;
     }
-    long now = clock.nanos();
-    long deadline = now + request.timeout().toNanos();
-    List<Key> keys = OperationTraits.keysRead(request.operation());
-    if (OperationTraits.needsSequencer(request.operation())) {
-      conditional.add(request, deadline, whenDone);
-    } else if (SequencedReads.isOne(request)) {
-      conditional.add(
-          SequencedReads.confirmation(request),
-          deadline,
-          outcome -> {
-            if (outcome instanceof Outcome.Done) {
-              executeHere(request, whenDone);
-            } else {
-              whenDone.accept(outcome);
-            }
-          });
-    } else if (keys.isEmpty()) {
-      executeWithTargets(request, deadline, whenDone);
-    } else {
-      reads.begin(
-          request.consistency(),
-          keys,
-          now,
-          deadline,
-          failure ->
-              failure.ifPresentOrElse(
-                  why -> whenDone.accept(new Outcome.Refused(why)),
-                  () -> executeWithTargets(request, deadline, whenDone)));
+    long deadline = deadline(request);
+    switch (pending.kind()) {
+      case CONDITIONAL, MIXED_STEPS -> conditional.add(request, deadline, pending.whenDone());
+      case LINEARIZABLE_READ ->
+          conditional.add(
+              RequestKeys.confirmation(request),
+              deadline,
+              outcome -> {
+                if (outcome instanceof Outcome.Done) {
+                  executeHere(pending);
+                } else {
+                  pending.whenDone().accept(outcome);
+                }
+              });
+      case KEY_READ ->
+          reads.begin(
+              request.consistency(),
+              RequestKeys.read(request.operation()),
+              deadline,
+              failure ->
+                  failure.ifPresentOrElse(pending::refuse, () -> readTargets(pending, deadline)));
+      case PLAIN -> readTargets(pending, deadline);
+      case LINEARIZABLE_SCAN -> throw new IllegalStateException("refused before");
     }
   }
 
-  private void executeWithTargets(Request request, long deadline, Consumer<Outcome> whenDone) {
+  /** Refuses a request before anything is sent, if it can't succeed. */
+  private Optional<Refusal> refuse(PendingRequest pending) {
+    Request request = pending.request();
+    if (pending.kind() == RequestKind.LINEARIZABLE_SCAN) {
+      return Optional.of(Refusal.Invalid.needsLeader("a linearizable list or count"));
+    }
+    boolean isHint = request.ack() == Ack.ONE && !others.isAssigned();
+    int needed = pending.isRead() ? 1 : isHint ? 0 : writes.needed(request.ack());
+    String advice = pending.isRead() ? ": read=one needs one" : ": ack=one needs one";
+    if (pending.kind().isSequenced()) {
+      needed = Math.max(needed, others.quorum());
+      advice = ", since it depends on what its keys hold";
+    } else if (pending.kind() == RequestKind.KEY_READ) {
+      needed = Math.max(needed, reads.needed(request.consistency()));
+    }
+    int reachable = nodes.countReachable();
+    if (reachable >= needed) {
+      return operations.refuse(request.operation());
+    }
+    String absent =
+        nodes.countsAbsent() ? "; nodes that are away count until they are removed" : "";
+    return Optional.of(
+        new Refusal.Unavailable(
+            "%d of %d nodes can be reached, and the request needs %d%s%s"
+                .formatted(reachable, others.replicaCount(), needed, advice, absent)));
+  }
+
+  private void readTargets(PendingRequest pending, long deadline) {
     reads.getTargets(
-        request,
+        RequestKeys.targets(pending.request()),
         deadline,
-        failure ->
-            failure.ifPresentOrElse(
-                why -> whenDone.accept(new Outcome.Refused(why)),
-                () -> executeHere(request, whenDone)));
+        failure -> failure.ifPresentOrElse(pending::refuse, () -> executeHere(pending)));
   }
 
-  /** Conditional writes take effect, which this node or another one has made. */
-  private void decided(Put put, boolean isMine) {
-    merge.accept(put);
-    others.wrote();
-    if (isMine) {
-      for (String node : nodes.others()) {
-        nodes.send(node, new PartitionMessage.Replicate(self, others.ownStatus(), put));
-      }
-    }
-  }
-
-  private void executeHere(Request request, Consumer<Outcome> whenDone) {
+  private void executeHere(PendingRequest pending) {
+    Request request = pending.request();
     KeyOperations.Executed executed = operations.execute(request.operation());
-    if (executed.result() instanceof Result.Failed(Refusal refusal)) {
-      whenDone.accept(new Outcome.Refused(refusal));
-      return;
-    }
-    if (request.operation() instanceof Operation.Read) {
-      whenDone.accept(outcome(request, executed.result()));
-      return;
-    }
-    long deadline = clock.nanos() + request.timeout().toNanos();
-    answer(executed.result(), executed.writes(), request.ack(), deadline, whenDone);
-  }
-
-  /** Answers a write that is done here, when enough replicas have it. */
-  private void answer(
-      Result result, DotSet written, Ack ack, long deadline, Consumer<Outcome> whenDone) {
-    int held = holders(written, ack);
-    int needed = checks.needed(ack);
-    if (written.isEmpty() || held >= needed) {
-      whenDone.accept(WaitingWrites.done(result, ack, held, others.replicaCount()));
+    Result result = executed.result();
+    if (result instanceof Result.Failed(Refusal refusal)) {
+      pending.refuse(refusal);
+    } else if (pending.isRead()) {
+      long size = SizeEstimate.of(result);
+      pending
+          .whenDone()
+          .accept(
+              size <= answerBytes
+                  ? new Outcome.Done(result, assurance(pending))
+                  : new Outcome.Refused(new Refusal.TooLarge("the answer", size, answerBytes)));
     } else {
-      writes.add(written, ack, needed, result, deadline, whenDone);
+      writes.add(result, executed.writes(), request.ack(), deadline(request), pending.whenDone());
     }
   }
 
-  /** How many other replicas have to have the latest writes before clients are answered. */
-  public int takeAwaited() {
-    return Math.max(writes.takeAwaited() - 1, 0);
+  private Assurance assurance(PendingRequest read) {
+    int asked = reads.needed(read.request().consistency());
+    return switch (read.kind()) {
+      case LINEARIZABLE_READ -> new Assurance.Linearizable();
+      case KEY_READ ->
+          asked > 1
+              ? new Assurance.Replicas(asked, others.replicaCount())
+              : Assurance.Stale.WITHOUT_LEADER;
+      default -> Assurance.Stale.WITHOUT_LEADER;
+    };
   }
 
-  /** Whether clients wait until their writes are on disk. */
-  public boolean waitsForDisk() {
-    return writes.waitForDisk();
-  }
-
-  /** With {@code ack=one}, a node without a seat is enough: it keeps the write for the others. */
-  private int holders(DotSet writes, Ack ack) {
-    boolean isHeldHere =
-        ack == Ack.ONE
-            && !others.isAssigned()
-            && others.ownStatus().versionVector().containsAll(writes);
-    return isHeldHere ? 1 : others.holders(writes, ack == Ack.DISK);
-  }
-
-  private Outcome outcome(Request request, Result read) {
-    long size = SizeEstimate.of(read);
-    return size <= answerBytes
-        ? new Outcome.Done(read, assurance(request))
-        : new Outcome.Refused(new Refusal.TooLarge("the answer", size, answerBytes));
-  }
-
-  private Assurance assurance(Request read) {
-    int asked = reads.needed(read.consistency());
-    if (read.consistency() == Consistency.LINEARIZABLE) {
-      return new Assurance.Linearizable();
-    }
-    return asked > 1 && !OperationTraits.keysRead(read.operation()).isEmpty()
-        ? new Assurance.Replicas(asked, others.replicaCount())
-        : Assurance.Stale.WITHOUT_LEADER;
-  }
-
-  public QuorumReads quorumReads() {
-    return reads;
-  }
-
-  public void answered(PartitionMessage.Answered answered) {
-    forwarded.answered(answered.number(), answered.outcome());
-  }
-
-  /** Answers what can be answered now, and what has waited for too long. */
+  /** Answers the requests that can be answered now, and those that have timed out. */
   public void review() {
     review(clock.nanos());
   }
 
-  /** The keyspace was dropped: nobody has to wait any longer. */
+  /** Fails all requests, since the keyspace was dropped. */
   public void end() {
     ended = true;
     review(clock.nanos() + Long.MAX_VALUE / 2); // later than any deadline
   }
 
   private void review(long now) {
-    writes.review(now, this::holders, checks::needed, others.replicaCount());
+    writes.review(now);
     reads.review(now);
     conditional.review(now);
     forwarded.expire(now);
-    List<EarlyRequests.Early> again = early.take();
-    for (ForwardedRequests.Forwarded lost : forwarded.lost(nodes.reachable())) {
-      again.add(new EarlyRequests.Early(lost.request(), lost.deadline(), lost.whenDone()));
-    }
-    for (EarlyRequests.Early each : again) {
-      if (now - each.deadline() >= 0) {
-        each.whenDone().accept(new Outcome.Refused(RequestChecks.incomplete()));
-      } else if (!begin(each.request(), each.deadline(), each.whenDone())) {
-        early.add(each);
+    List<PendingRequest> again = new ArrayList<>(queued);
+    queued.clear();
+    queuedBytes = 0;
+    again.addAll(forwarded.lost(nodes.reachable()));
+    for (PendingRequest pending : again) {
+      if (now - pending.deadline() >= 0) {
+        pending.refuse(INCOMPLETE);
+      } else {
+        route(pending);
       }
     }
   }

@@ -1,58 +1,56 @@
 package dev.memdi.leaderless.request;
 
-import dev.memdi.api.Operation;
-import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Requests that another node executes. */
+/** Tracks the requests that this node forwards to others, and those that it gets from them. */
 final class ForwardedRequests {
-  /** A request that another node was asked to execute. */
-  record Forwarded(String to, Request request, long deadline, Consumer<Outcome> whenDone) {
-    private boolean isRead() {
-      return request.operation() instanceof Operation.Read;
-    }
+  /** A duplicate message arrives soon, if at all. */
+  private static final int REMEMBERED = 1_000;
 
-    private long bytes() {
-      return OperationSize.of(request.operation());
-    }
+  private record Sent(String to, PendingRequest request) {}
 
-    private void fail(String why) {
-      whenDone.accept(
-          isRead() ? new Outcome.Refused(new Refusal.Unavailable(why)) : new Outcome.Unknown(why));
-    }
-  }
+  private record Received(String from, long number) {}
 
   private final LeaderlessRules rules;
-  private final Map<Long, Forwarded> waiting = new TreeMap<>();
+  private final Map<Long, Sent> waiting = new TreeMap<>();
+  private final Set<Received> received = new LinkedHashSet<>();
   private long last;
   private long bytes;
 
   /**
-   * @param first unlike that of the node's earlier lives, whose answers may still come
+   * @param first differs between incarnations, since answers to an earlier one may still arrive
    */
   ForwardedRequests(long first, LeaderlessRules rules) {
     this.last = first;
     this.rules = rules;
   }
 
-  /** Returns the number of the request. */
-  long add(Forwarded request) {
-    waiting.put(++last, request);
+  /** Whether to execute a request of another node. A duplicate must not repeat an increment. */
+  boolean accept(String from, long number) {
+    boolean isNew = received.add(new Received(from, number));
+    if (received.size() > REMEMBERED) {
+      received.remove(received.iterator().next());
+    }
+    return rules.executes(isNew);
+  }
+
+  /** Notes a request that is sent to a node, and returns its number. */
+  long add(String to, PendingRequest request) {
+    waiting.put(++last, new Sent(to, request));
     bytes += request.bytes();
     return last;
   }
 
-  /** The approximate size of all. */
+  /** The approximate size of the unanswered requests. */
   long bytes() {
     return bytes;
   }
@@ -62,44 +60,44 @@ final class ForwardedRequests {
   }
 
   void answered(long number, Outcome outcome) {
-    Forwarded asked = waiting.remove(number);
-    if (asked != null) {
-      bytes -= asked.bytes();
-      asked.whenDone().accept(outcome);
+    Sent sent = waiting.remove(number);
+    if (sent != null) {
+      bytes -= sent.request().bytes();
+      sent.request().whenDone().accept(outcome);
     }
   }
 
-  /** Fails those that have waited for too long. */
+  /** Fails the requests that have timed out. */
   void expire(long now) {
-    take(asked -> now - asked.deadline() >= 0)
-        .forEach(asked -> asked.fail("the node that was asked has not answered"));
+    take(sent -> now - sent.request().deadline() >= 0)
+        .forEach(late -> fail(late, "the node that was asked has not answered"));
   }
 
-  /** Returns the reads that were sent to nodes that can't be reached any more; fails the writes. */
-  List<Forwarded> lost(Set<String> reachable) {
-    List<Forwarded> again = new ArrayList<>();
-    for (Forwarded asked : take(asked -> !reachable.contains(asked.to()))) {
-      if (rules.mayAskAnother(asked.isRead())) {
-        again.add(asked);
+  /** Returns the reads that were sent to nodes that are unreachable now, and fails the writes. */
+  List<PendingRequest> lost(Set<String> reachable) {
+    List<PendingRequest> again = new ArrayList<>();
+    for (PendingRequest lost : take(sent -> !reachable.contains(sent.to()))) {
+      if (rules.mayAskAnother(lost.isRead())) {
+        again.add(lost);
       } else {
-        asked.fail("the node that was asked can't be reached any more");
+        fail(lost, "the node that was asked can't be reached any more");
       }
     }
     return again;
   }
 
-  private List<Forwarded> take(Predicate<Forwarded> which) {
-    List<Forwarded> taken = new ArrayList<>();
-    waiting
-        .values()
-        .removeIf(asked -> {
-          boolean matches = which.test(asked);
-          if (matches) {
-            taken.add(asked);
-            bytes -= asked.bytes();
-          }
-          return matches;
-        });
+  private static void fail(PendingRequest request, String why) {
+    if (request.isRead()) {
+      request.refuse(new Refusal.Unavailable(why));
+    } else {
+      request.whenDone().accept(new Outcome.Unknown(why));
+    }
+  }
+
+  private List<PendingRequest> take(Predicate<Sent> which) {
+    List<PendingRequest> taken = new ArrayList<>();
+    waiting.values().removeIf(sent -> which.test(sent) && taken.add(sent.request()));
+    taken.forEach(request -> bytes -= request.bytes());
     return taken;
   }
 }

@@ -9,7 +9,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.leaderless.conditional.OperationTraits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,13 +43,6 @@ final class MixedSteps {
     this.steps = ((Operation.Steps) request.operation()).steps();
   }
 
-  static boolean areIn(Request request) {
-    return request.operation() instanceof Operation.Steps all
-        && !all.isTransaction()
-        && all.steps().size() > 1
-        && all.steps().stream().anyMatch(OperationTraits::needsSequencer);
-  }
-
   /** Executes the next part, or answers if there is none. */
   void next() {
     int from = results.size();
@@ -59,9 +51,9 @@ final class MixedSteps {
       return;
     }
     int to = from + 1;
-    while (!OperationTraits.needsSequencer(steps.get(from))
+    while (!RequestKind.needsSequencer(steps.get(from))
         && to < steps.size()
-        && !OperationTraits.needsSequencer(steps.get(to))) {
+        && !RequestKind.needsSequencer(steps.get(to))) {
       to++;
     }
     int count = to - from;

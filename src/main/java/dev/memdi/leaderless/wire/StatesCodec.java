@@ -57,12 +57,12 @@ public final class StatesCodec {
   }
 
   private static void writeItems(List<Put.Item> items, ByteWriter out) {
-    VersionsWriter all = new VersionsWriter(out);
+    VersionsCodec all = new VersionsCodec();
     out.putVarint(items.size());
     for (Put.Item item : items) {
       out.putBytes(item.key().bytes());
       List<Version> versions = item.state().versions();
-      all.write(versions);
+      all.write(versions, out);
       DotSetCodec.write(item.state().open(), out);
       boolean isPlain = item.brings().equals(written(versions));
       out.putBoolean(isPlain);
@@ -78,12 +78,12 @@ public final class StatesCodec {
   }
 
   private static List<Put.Item> readItems(ByteReader in) {
-    VersionsReader all = new VersionsReader(in);
+    VersionsCodec all = new VersionsCodec();
     int count = in.takeCount("keys");
     List<Put.Item> items = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       Key key = new Key(in.takeBytes());
-      List<Version> versions = all.read();
+      List<Version> versions = all.read(in);
       KeyVersions state = new KeyVersions(versions, DotSetCodec.read(in));
       DotSet brings = in.takeBoolean() ? written(versions) : DotSetCodec.read(in);
       items.add(new Put.Item(key, state, brings));
@@ -93,10 +93,10 @@ public final class StatesCodec {
 
   /** All versions of a key. */
   public static void write(List<Version> versions, ByteWriter out) {
-    new VersionsWriter(out).write(versions);
+    new VersionsCodec().write(versions, out);
   }
 
   public static List<Version> readVersions(ByteReader in) {
-    return new VersionsReader(in).read();
+    return new VersionsCodec().read(in);
   }
 }

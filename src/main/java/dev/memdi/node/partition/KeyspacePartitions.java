@@ -23,6 +23,8 @@ import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PartitionListener;
 import dev.memdi.leaderless.data.PublishedKeys;
+import dev.memdi.leaderless.data.VersionTable;
+import dev.memdi.leaderless.data.WatchedTable;
 import dev.memdi.leaderless.log.PartitionStorage;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionMessage;
@@ -94,50 +96,60 @@ public final class KeyspacePartitions {
               keyspace.copies(),
               keyspace.siblings(),
               isInitial);
-      decisions.add(plan.decisions());
-      // A keyspace that is created again has another number, so earlier tokens get a gap.
-      long incarnation = parts.self().id().incarnation() + keyspace.number();
-      PartitionHistory history =
-          new PartitionHistory(incarnation, share::historyBytes, parts.clock());
-      PublishedKeys published = new PublishedKeys();
-      reads.add(new LocalReads(published, parts.clock(), keyspace.siblings().shown()));
-      PartitionsReport.Part part = report.part(i);
-      PartitionParts of =
-          PartitionParts.of(
-              parts.self().id(),
-              plan,
-              parts.clock(),
-              (keys, bytes, heap) -> {
-                sizes.changed(keys, bytes);
-                part.heapChanged(heap);
-              },
-              part::isFull,
-              parts.settings().limits().sessionPendingBytes(),
-              share::recentBytes,
-              transport(plan, locator, sender),
-              (now, next) -> move(plan.partition(), now, next),
-              sequencer,
-              listener(plan, history, published),
-              history,
-              published);
-      if (keyspace.isOnDisk()) {
-        logs.add(storage(plan));
-      }
-      ActorRef<PartitionCommand> partition =
-          context.spawn(
-              keyspace.isOnDisk()
-                  ? PartitionRecovery.create(of, logs.getLast())
-                  : Partition.create(of),
-              plan.actorName(),
-              DispatcherSelector.sameAsParent());
-      partitions.add(partition);
-      sessions.add(
-          context.spawn(
-              PartitionSession.create(partition, history),
-              "session-" + plan.actorName(),
-              DispatcherSelector.sameAsParent()));
+      startPartition(context, plan, transport(plan, locator, sender), sequencer);
     }
     this.digestReads = digestReads(context, locator, sender);
+  }
+
+  private void startPartition(
+      ActorContext<?> context,
+      PartitionPlan plan,
+      PartitionTransport transport,
+      Sequencer sequencer) {
+    decisions.add(plan.decisions());
+    // A keyspace that is created again has another number, so earlier tokens get a gap.
+    long incarnation = parts.self().id().incarnation() + keyspace.number();
+    PartitionHistory history =
+        new PartitionHistory(incarnation, share::historyBytes, parts.clock());
+    PublishedKeys published = new PublishedKeys();
+    reads.add(new LocalReads(published, parts.clock(), keyspace.siblings().shown()));
+    PartitionsReport.Part part = report.part(plan.partition());
+    VersionTable.Listener sizeListener =
+        (keys, bytes, heap) -> {
+          sizes.changed(keys, bytes);
+          part.heapChanged(heap);
+        };
+    PartitionParts of =
+        new PartitionParts(
+            parts.self().id(),
+            plan,
+            parts.clock(),
+            new WatchedTable(
+                sizeListener, published, history, parts.clock(), plan.siblings().shown()),
+            LeaderlessRules.SOUND,
+            part::isFull,
+            parts.settings().limits().sessionPendingBytes(),
+            share::recentBytes,
+            transport,
+            (now, next) -> move(plan.partition(), now, next),
+            sequencer,
+            listener(plan, history, published));
+    if (keyspace.isOnDisk()) {
+      logs.add(storage(plan));
+    }
+    ActorRef<PartitionCommand> partition =
+        context.spawn(
+            keyspace.isOnDisk()
+                ? PartitionRecovery.create(of, logs.getLast())
+                : Partition.create(of),
+            plan.actorName(),
+            DispatcherSelector.sameAsParent());
+    partitions.add(partition);
+    sessions.add(
+        context.spawn(
+            PartitionSession.create(partition, history),
+            "session-" + plan.actorName(),
+            DispatcherSelector.sameAsParent()));
   }
 
   private ActorRef<DigestReads.Command> digestReads(
@@ -146,16 +158,17 @@ public final class KeyspacePartitions {
     PeerSender<DigestMessage> transport = new PeerSender<>(name, locator, sender);
     return context.spawn(
         DigestReads.create(
-            parts.self().id(),
-            parts.clock(),
-            reads,
-            LeaderlessRules.SOUND,
-            parts.settings().limits().sessionPendingBytes(),
-            (address, message) -> transport.send(address, message, message.sizeEstimate()),
-            read ->
-                sessions
-                    .get(read.partition())
-                    .tell(new ShardSession.Submit(read.request(), read.whenDone()))),
+            new DigestReads.Parts(
+                parts.self().id(),
+                parts.clock(),
+                reads,
+                LeaderlessRules.SOUND,
+                parts.settings().limits().sessionPendingBytes(),
+                (address, message) -> transport.send(address, message, message.sizeEstimate()),
+                read ->
+                    sessions
+                        .get(read.partition())
+                        .tell(new ShardSession.Submit(read.request(), read.whenDone())))),
         name,
         DispatcherSelector.sameAsParent());
   }

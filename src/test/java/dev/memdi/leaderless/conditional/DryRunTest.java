@@ -21,11 +21,13 @@ import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ProposedWrites;
 import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.ElementCells;
+import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.leaderless.data.VersionTable;
 import dev.memdi.store.DetachedKeys;
 import java.math.BigDecimal;
@@ -45,13 +47,14 @@ class DryRunTest {
   private static final WriteBounds BOUNDS =
       new WriteBounds(32 << 20, 32 << 20, WriteBounds.Room.FREE);
 
-  private final VersionTable table = new VersionTable((_, _, _) -> {});
-  private final PartitionState state = new PartitionState(1, 70_000, table, LeaderlessRules.SOUND);
+  private final VersionTable table = new VersionTable((_, _, _) -> {}, new PublishedKeys());
+  private final PartitionState state =
+      new PartitionState(1, () -> 70_000, table, LeaderlessRules.SOUND);
   private final ProposedWrites proposals = new ProposedWrites(1);
   private long lastStamp;
 
   private DryRun dryRun() {
-    return new DryRun(state, table, lastStamp, NOW, Siblings.HIDDEN, WriteBounds.Room.FREE);
+    return new DryRun(state, lastStamp, NOW, Siblings.HIDDEN, WriteBounds.Room.FREE);
   }
 
   private void accept(DryRun dryRun) {
@@ -221,9 +224,14 @@ class DryRunTest {
     first.run(steps(put(key, "f")));
     accept(first);
     PartitionState other =
-        new PartitionState(2, 70_000, new VersionTable((_, _, _) -> {}), LeaderlessRules.SOUND);
+        new PartitionState(
+            2,
+            () -> 70_000,
+            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
+            LeaderlessRules.SOUND);
     Key row = TableKeys.of(key);
-    Dot dot = other.set(row, Version.stampAt(NOW + 1), Version.NO_DEADLINE, Bytes.utf8("a"));
+    Dot dot =
+        TestValues.set(other, row, Version.stampAt(NOW + 1), Version.NO_DEADLINE, Bytes.utf8("a"));
     other.statesOf(Map.of(row, DotSet.of(dot))).forEach(state::merge);
 
     DryRun next = dryRun();

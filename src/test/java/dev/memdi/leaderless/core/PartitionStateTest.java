@@ -40,14 +40,16 @@ class PartitionStateTest {
   /** Open context of many keys would take more memory than the keys. */
   @Test
   void whoTakesInManyWritesInTurnNeedsNoOpenContext() {
-    PartitionState writer = new PartitionState(1, 7_000, new TreeKeyTable(), LeaderlessRules.SOUND);
-    PartitionState other = new PartitionState(2, 7_000, new TreeKeyTable(), LeaderlessRules.SOUND);
+    PartitionState writer =
+        new PartitionState(1, () -> 7_000, new TreeKeyTable(), LeaderlessRules.SOUND);
+    PartitionState other =
+        new PartitionState(2, () -> 7_000, new TreeKeyTable(), LeaderlessRules.SOUND);
     int without = other.openHash();
     SplittableRandom random = new SplittableRandom(1);
     Map<Key, DotSet> writes = new TreeMap<>();
     for (int i = 0; i < 5_000; i++) {
       Key key = Key.utf8("key " + random.nextInt());
-      Dot dot = writer.set(key, i, Version.NO_DEADLINE, Bytes.wrap(new byte[100]));
+      Dot dot = TestValues.set(writer, key, i, Version.NO_DEADLINE, Bytes.wrap(new byte[100]));
       writes.put(key, DotSet.of(dot));
     }
     List<Put> puts = writer.statesOf(writes);
@@ -136,17 +138,19 @@ class PartitionStateTest {
   @Test
   void writerHearsOnceThatItsWriteIsHidden() {
     Key key = Key.utf8("k");
-    PartitionState early = new PartitionState(1, 700, new TreeKeyTable(), LeaderlessRules.SOUND);
-    PartitionState late = new PartitionState(2, 700, new TreeKeyTable(), LeaderlessRules.SOUND);
-    early.set(key, 1, Version.NO_DEADLINE, key.bytes());
-    late.set(key, 2, Version.NO_DEADLINE, Bytes.utf8("another value"));
+    PartitionState early =
+        new PartitionState(1, () -> 700, new TreeKeyTable(), LeaderlessRules.SOUND);
+    PartitionState late =
+        new PartitionState(2, () -> 700, new TreeKeyTable(), LeaderlessRules.SOUND);
+    TestValues.set(early, key, 1, Version.NO_DEADLINE, key.bytes());
+    TestValues.set(late, key, 2, Version.NO_DEADLINE, Bytes.utf8("another value"));
     Put ofEarly = early.statesOf(List.of(key));
     Put ofLate = late.statesOf(List.of(key));
     assertThat(late.merge(ofEarly)).isEmpty();
     assertThat(early.merge(ofLate)).containsOnlyKeys(key);
     assertThat(early.merge(ofLate)).isEmpty();
 
-    early.set(key, 3, Version.NO_DEADLINE, key.bytes());
+    TestValues.set(early, key, 3, Version.NO_DEADLINE, key.bytes());
     assertThat(late.merge(early.statesOf(List.of(key)))).as("was seen").isEmpty();
   }
 
@@ -156,7 +160,7 @@ class PartitionStateTest {
     PartitionState state =
         new PartitionState(1, () -> room[0], new TreeKeyTable(), LeaderlessRules.SOUND);
     for (int i = 0; i < 1_000; i++) {
-      state.set(Key.utf8("k" + i), i, Version.NO_DEADLINE, Bytes.EMPTY);
+      TestValues.set(state, Key.utf8("k" + i), i, Version.NO_DEADLINE, Bytes.EMPTY);
     }
     assertThat(state.recentWrites()).isEqualTo(1_000);
     room[0] = 10_000;
@@ -166,21 +170,22 @@ class PartitionStateTest {
 
   @Test
   void stateOfAKeyIsEmptyAfterItsDeletion() {
-    PartitionState state = new PartitionState(1, 700, new TreeKeyTable(), LeaderlessRules.SOUND);
+    PartitionState state =
+        new PartitionState(1, () -> 700, new TreeKeyTable(), LeaderlessRules.SOUND);
     Key key = Key.utf8("k");
-    state.set(key, 1, Version.NO_DEADLINE, key.bytes());
+    TestValues.set(state, key, 1, Version.NO_DEADLINE, key.bytes());
     assertThatCode(() -> state.delete(key, Replaced.of(state.seen(key))))
         .doesNotThrowAnyException();
-    assertThat(state.get(key).isAbsent()).isTrue();
+    assertThat(state.get(key).equals(TestValues.ABSENT)).isTrue();
   }
 
   /** A quorum read has told one replica of a write that was lost with its node. */
   private static boolean converges(LeaderlessRules rules) {
     Key key = Key.utf8("k");
-    PartitionState a = new PartitionState(1, 700, new TreeKeyTable(), rules);
-    PartitionState b = new PartitionState(2, 700, new TreeKeyTable(), rules);
-    PartitionState lost = new PartitionState(3, 700, new TreeKeyTable(), rules);
-    lost.set(Key.utf8("lost"), 1, Version.NO_DEADLINE, key.bytes());
+    PartitionState a = new PartitionState(1, () -> 700, new TreeKeyTable(), rules);
+    PartitionState b = new PartitionState(2, () -> 700, new TreeKeyTable(), rules);
+    PartitionState lost = new PartitionState(3, () -> 700, new TreeKeyTable(), rules);
+    TestValues.set(lost, Key.utf8("lost"), 1, Version.NO_DEADLINE, key.bytes());
     a.merge(lost.statesOf(List.of(key)));
     for (int i = 0; i < 100 && a.openHash() != b.openHash(); i++) {
       a.lackedBy(b.versionVector(), b.openHash(), 10).ifPresent(b::merge);

@@ -35,7 +35,8 @@ class PekkoTypesTest {
   private static List<PartitionState> replicas() {
     List<PartitionState> replicas = new ArrayList<>();
     for (int i = 0; i < COUNT; i++) {
-      replicas.add(new PartitionState(i + 1, 70_000, new TreeKeyTable(), LeaderlessRules.SOUND));
+      replicas.add(
+          new PartitionState(i + 1, () -> 70_000, new TreeKeyTable(), LeaderlessRules.SOUND));
     }
     return replicas;
   }
@@ -61,7 +62,7 @@ class PekkoTypesTest {
         Key key = Key.utf8(member);
         switch (random.nextInt(4)) {
           case 0, 1 -> {
-            ours.get(at).set(key, 0, Version.NO_DEADLINE, Bytes.EMPTY);
+            TestValues.set(ours.get(at), key, 0, Version.NO_DEADLINE, Bytes.EMPTY);
             theirs.set(at, theirs.get(at).add(address(at), member));
           }
           case 2 -> {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Key;
 import dev.memdi.leaderless.core.version.DotSet;
-import dev.memdi.leaderless.core.version.KeyVersions;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -14,7 +13,7 @@ class PutTest {
   void itemsAreDividedAtTheSizeOfAMessage() {
     List<Put.Item> items =
         IntStream.range(10, 30)
-            .mapToObj(i -> new Put.Item(Key.utf8("" + i), KeyVersions.ABSENT, DotSet.NONE))
+            .mapToObj(i -> new Put.Item(Key.utf8("" + i), TestValues.ABSENT, DotSet.NONE))
             .toList();
     long each = items.getFirst().bytes();
     List<Put> puts = Put.divided(DotSet.NONE, items, 8 * each);

@@ -69,7 +69,7 @@ final class Replicas {
     network.removeIf(message -> message.from() == replica);
     writers++;
     long writer = keepsWriters ? replica + 1 : writers;
-    replicas[replica] = new PartitionState(writer, 350, new TreeKeyTable(), rules);
+    replicas[replica] = new PartitionState(writer, () -> 350, new TreeKeyTable(), rules);
   }
 
   void run() {

@@ -47,24 +47,23 @@ class CollectionEventsTest {
   private final class Node implements Clock {
     private final PartitionHistory history = new PartitionHistory(1, () -> 1 << 20, this);
     private final WatchedTable table =
-        new WatchedTable(new VersionTable((_, _, _) -> {}), history, this, false);
+        new WatchedTable((_, _, _) -> {}, new PublishedKeys(), history, this, false);
     private final PartitionState state;
     private final KeyOperations operations;
     private long position;
 
     private Node(int writer) {
-      state = new PartitionState(writer, 1 << 20, table, LeaderlessRules.SOUND);
-      ClientContexts contexts =
-          new ClientContexts("carts", state, new RetiredWriters(LeaderlessRules.SOUND));
+      state = new PartitionState(writer, () -> 1 << 20, table, LeaderlessRules.SOUND);
       operations =
           new KeyOperations(
+              "carts",
+              Siblings.HIDDEN,
               state,
-              table,
-              new KeyReader(table, this, 1_000, 10_000, false, contexts::of),
+              new RetiredWriters(state.rules()),
               this,
               () -> false,
-              Siblings.HIDDEN,
-              contexts,
+              1_000,
+              10_000,
               new PartitionListener() {},
               state::versionVector);
       events();

@@ -41,13 +41,14 @@ class DigestReadsOfNodesTest {
   private final BehaviorTestKit<DigestReads.Command> reads =
       BehaviorTestKit.create(
           DigestReads.create(
-              new NodeId("a", 1),
-              new MachineClock(),
-              List.of(new LocalReads(published, new MachineClock(), false)),
-              LeaderlessRules.SOUND,
-              1_000,
-              sent::put,
-              passedOn::add));
+              new DigestReads.Parts(
+                  new NodeId("a", 1),
+                  new MachineClock(),
+                  List.of(new LocalReads(published, new MachineClock(), false)),
+                  LeaderlessRules.SOUND,
+                  1_000,
+                  sent::put,
+                  passedOn::add)));
 
   private static ClusterView view(String... names) {
     return new ClusterView(

@@ -20,6 +20,7 @@ import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.RetiredWriters;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.Timing;
@@ -34,8 +35,9 @@ import org.junit.jupiter.api.Test;
 class KeyOperationsTest {
   private long now = 1_000_000;
   private boolean full;
-  private final VersionTable table = new VersionTable((_, _, _) -> {});
-  private final PartitionState state = new PartitionState(1, 7_000, table, LeaderlessRules.SOUND);
+  private final VersionTable table = new VersionTable((_, _, _) -> {}, new PublishedKeys());
+  private final PartitionState state =
+      new PartitionState(1, () -> 7_000, table, LeaderlessRules.SOUND);
   private KeyOperations operations = operations(Siblings.HIDDEN);
 
   private KeyOperations operations(Siblings siblings) {
@@ -51,16 +53,15 @@ class KeyOperationsTest {
             return now;
           }
         };
-    ClientContexts contexts =
-        new ClientContexts("carts", state, new RetiredWriters(LeaderlessRules.SOUND));
     return new KeyOperations(
+        "carts",
+        siblings,
         state,
-        table,
-        new KeyReader(table, clock, 1_000, 10_000, siblings.shown(), contexts::of),
+        new RetiredWriters(state.rules()),
         clock,
         () -> full,
-        siblings,
-        contexts,
+        1_000,
+        10_000,
         new PartitionListener() {},
         state::versionVector);
   }
@@ -162,7 +163,11 @@ class KeyOperationsTest {
   void incrementsExpireWithTheirCounter() {
     Key key = Key.utf8("n");
     PartitionState other =
-        new PartitionState(2, 7_000, new VersionTable((_, _, _) -> {}), LeaderlessRules.SOUND);
+        new PartitionState(
+            2,
+            () -> 7_000,
+            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
+            LeaderlessRules.SOUND);
     other.add(key, Version.stampAt(now), Timing.NONE, 5);
     execute(
         new Operation.Set(
@@ -240,9 +245,13 @@ class KeyOperationsTest {
   @Test
   void whatAnExpiredVersionHasHiddenIsDeletedEverywhere() {
     PartitionState other =
-        new PartitionState(2, 7_000, new VersionTable((_, _, _) -> {}), LeaderlessRules.SOUND);
+        new PartitionState(
+            2,
+            () -> 7_000,
+            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
+            LeaderlessRules.SOUND);
     Key key = Key.utf8("a");
-    Dot old = other.set(key, 1, Version.NO_DEADLINE, Bytes.utf8("old"));
+    Dot old = TestValues.set(other, key, 1, Version.NO_DEADLINE, Bytes.utf8("old"));
     Expiry soon = new Expiry.After(Duration.ofMillis(50));
     execute(new Operation.Set(key, Bytes.utf8("new"), soon, Condition.ALWAYS));
     state.merge(other.statesOf(Map.of(key, DotSet.of(old))).getFirst());
@@ -260,7 +269,11 @@ class KeyOperationsTest {
   @Test
   void replicasAgreeOnACounterThatHasExpiredAtSomeOfThem() {
     PartitionState other =
-        new PartitionState(2, 7_000, new VersionTable((_, _, _) -> {}), LeaderlessRules.SOUND);
+        new PartitionState(
+            2,
+            () -> 7_000,
+            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
+            LeaderlessRules.SOUND);
     Key key = Key.utf8("n");
     long begin = Version.stampAt(now);
     state.add(key, begin, new Timing(now + 50, begin), 5);
@@ -279,7 +292,11 @@ class KeyOperationsTest {
   @Test
   void whatWasDeletedDoesNotComeBackWhenItsCounterHasExpired() {
     PartitionState other =
-        new PartitionState(2, 7_000, new VersionTable((_, _, _) -> {}), LeaderlessRules.SOUND);
+        new PartitionState(
+            2,
+            () -> 7_000,
+            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
+            LeaderlessRules.SOUND);
     Key key = Key.utf8("n");
     long begin = Version.stampAt(now);
     other.add(key, begin, Timing.NONE, 3);
@@ -298,7 +315,11 @@ class KeyOperationsTest {
   @Test
   void whatWasAddedToAnExpiredCounterIsDeletedEverywhere() {
     PartitionState other =
-        new PartitionState(2, 7_000, new VersionTable((_, _, _) -> {}), LeaderlessRules.SOUND);
+        new PartitionState(
+            2,
+            () -> 7_000,
+            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
+            LeaderlessRules.SOUND);
     Key key = Key.utf8("n");
     other.add(key, Version.stampAt(now), Timing.NONE, 5);
     Timing soon = new Timing(now + 50, Version.stampAt(now));
@@ -315,7 +336,11 @@ class KeyOperationsTest {
   @Test
   void oneNodeDeletesAnExpiredCounterUnlessItIsGone() {
     PartitionState other =
-        new PartitionState(2, 7_000, new VersionTable((_, _, _) -> {}), LeaderlessRules.SOUND);
+        new PartitionState(
+            2,
+            () -> 7_000,
+            new VersionTable((_, _, _) -> {}, new PublishedKeys()),
+            LeaderlessRules.SOUND);
     Key key = Key.utf8("n");
     other.add(key, Version.stampAt(now), new Timing(now + 50, Version.stampAt(now)), 5);
     state.merge(other.statesOf(Map.of(key, other.versionVector())).getFirst());

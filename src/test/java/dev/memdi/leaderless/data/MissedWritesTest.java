@@ -8,9 +8,9 @@ import dev.memdi.api.Key;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.replication.Repair;
-import dev.memdi.leaderless.core.replication.ReplicaStatus;
 import dev.memdi.leaderless.core.replication.StoredWrites;
 import dev.memdi.leaderless.core.version.Timing;
 import dev.memdi.leaderless.core.version.Version;
@@ -35,18 +35,21 @@ class MissedWritesTest {
 
   private static PartitionState state(long writer) {
     return new PartitionState(
-        writer, 16 << 20, new VersionTable((_, _, _) -> {}), LeaderlessRules.SOUND);
+        writer,
+        () -> 16 << 20,
+        new VersionTable((_, _, _) -> {}, new PublishedKeys()),
+        LeaderlessRules.SOUND);
   }
 
   private static OtherReplicas replicas(PartitionState state, String other) {
-    OtherReplicas others = new OtherReplicas(state, true, new StoredWrites(Durability.MEMORY));
-    others.changed(List.of(other), Set.of(other), 2);
+    OtherReplicas others = new OtherReplicas(state, true, 0, new StoredWrites(Durability.MEMORY));
+    others.changed(List.of(other), Set.of(other), 2, true);
     return others;
   }
 
   private void write(int keys) {
     for (int i = 0; i < keys; i++) {
-      here.set(Key.utf8("key " + i), i, Version.NO_DEADLINE, VALUE);
+      TestValues.set(here, Key.utf8("key " + i), i, Version.NO_DEADLINE, VALUE);
     }
   }
 
@@ -94,15 +97,15 @@ class MissedWritesTest {
   /** As in a rolling restart: it leaves the cluster, and comes back with what it had. */
   @Test
   void nodeThatHasLeftAndReturnsGetsOnlyTheKeysThatHaveChanged() {
-    others.changed(List.of("away", "third"), Set.of("away", "third"), 3);
+    others.changed(List.of("away", "third"), Set.of("away", "third"), 3, true);
     write(2_000);
     repair();
     hearOfThird();
     assertThat(here.recentWrites()).isZero();
-    others.changed(List.of("third"), Set.of("third"), 2);
+    others.changed(List.of("third"), Set.of("third"), 2, true);
     write(1_000);
     hearOfThird();
-    others.changed(List.of("away", "third"), Set.of("away", "third"), 3);
+    others.changed(List.of("away", "third"), Set.of("away", "third"), 3, true);
     bytes = 0;
     repair();
     assertThat(away.versionVector()).isEqualTo(here.versionVector());
@@ -114,10 +117,10 @@ class MissedWritesTest {
   /** Else they would take memory for ever if the node does not come back. */
   @Test
   void deletedCountersAreForgottenAlsoIfANodeHasLeft() {
-    others.changed(List.of("away", "third"), Set.of("away", "third"), 3);
+    others.changed(List.of("away", "third"), Set.of("away", "third"), 3, true);
     others.onStatus("away", ofAway.ownStatus());
     hearOfThird();
-    others.changed(List.of("third"), Set.of("third"), 2);
+    others.changed(List.of("third"), Set.of("third"), 2, true);
     Key counter = Key.utf8("counter");
     here.add(counter, 1, new Timing(Version.NO_DEADLINE, 0), 5);
     here.delete(counter, here.context(counter));
@@ -127,6 +130,6 @@ class MissedWritesTest {
   }
 
   private void hearOfThird() {
-    others.onStatus("third", new ReplicaStatus(3, here.versionVector(), 0, true, 3));
+    others.onStatus("third", TestValues.status(3, here.versionVector(), 0, true, 3));
   }
 }

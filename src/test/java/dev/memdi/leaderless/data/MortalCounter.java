@@ -47,7 +47,7 @@ public final class MortalCounter {
 
   /** A replica, without the actor. */
   private final class Node implements Clock {
-    private final VersionTable table = new VersionTable((_, _, _) -> {});
+    private final VersionTable table = new VersionTable((_, _, _) -> {}, new PublishedKeys());
     private long fast = random.nextInt(FASTEST + 1);
     private final PartitionState state;
     private final KeyOperations operations;
@@ -55,19 +55,18 @@ public final class MortalCounter {
 
     private Node(int writer) {
       LeaderlessRules rules = LeaderlessRules.SOUND;
-      state = new PartitionState(writer, 700_000, table, rules);
+      state = new PartitionState(writer, () -> 700_000, table, rules);
       proposed = new ProposedWrites(writer);
-      ClientContexts contexts = new ClientContexts("carts", state, new RetiredWriters(rules));
-      KeyReader reader = new KeyReader(table, this, 1_000, 10_000, false, contexts::of);
       operations =
           new KeyOperations(
+              "carts",
+              Siblings.HIDDEN,
               state,
-              table,
-              reader,
+              new RetiredWriters(state.rules()),
               this,
               () -> false,
-              Siblings.HIDDEN,
-              contexts,
+              1_000,
+              10_000,
               new PartitionListener() {},
               state::versionVector);
     }

@@ -18,6 +18,7 @@ import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.RetiredWriters;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.replication.ReplicaStatus;
 import dev.memdi.leaderless.core.replication.StoredWrites;
@@ -39,12 +40,12 @@ class PromisesTest {
 
   /** A replica, without the actor. */
   private static final class Node {
-    private final VersionTable table = new VersionTable((_, _, _) -> {});
+    private final VersionTable table = new VersionTable((_, _, _) -> {}, new PublishedKeys());
     private final PartitionState state;
     private final KeyOperations operations;
 
     private Node(long writer, Siblings siblings) {
-      state = new PartitionState(writer, 700_000, table, LeaderlessRules.SOUND);
+      state = new PartitionState(writer, () -> 700_000, table, LeaderlessRules.SOUND);
       Clock clock =
           new Clock() {
             @Override
@@ -57,18 +58,16 @@ class PromisesTest {
               return now;
             }
           };
-      ClientContexts contexts =
-          new ClientContexts("carts", state, new RetiredWriters(LeaderlessRules.SOUND));
-      KeyReader reader = new KeyReader(table, clock, 1_000, 10_000, siblings.shown(), contexts::of);
       operations =
           new KeyOperations(
+              "carts",
+              siblings,
               state,
-              table,
-              reader,
+              new RetiredWriters(state.rules()),
               clock,
               () -> false,
-              siblings,
-              contexts,
+              1_000,
+              10_000,
               new PartitionListener() {},
               state::versionVector);
     }
@@ -237,13 +236,14 @@ class PromisesTest {
   @Test
   void deadNodeDoesNotCountThoseThatWereRemoved() {
     Node a = new Node(1, Siblings.HIDDEN);
-    OtherReplicas others = new OtherReplicas(a.state, false, new StoredWrites(Durability.MEMORY));
-    others.changed(List.of("n2", "n3", "n4"), Set.of("n2", "n3", "n4"), 4);
+    OtherReplicas others =
+        new OtherReplicas(a.state, false, 0, new StoredWrites(Durability.MEMORY));
+    others.changed(List.of("n2", "n3", "n4"), Set.of("n2", "n3", "n4"), 4, true);
     for (int i = 2; i <= 4; i++) {
-      others.onStatus("n" + i, new ReplicaStatus(i, DotSet.NONE, 0, true, 4));
+      others.onStatus("n" + i, TestValues.status(i, DotSet.NONE, 0, true, 4));
     }
-    others.changed(List.of("n2", "n3"), Set.of("n2"), 3);
-    others.onStatus("n2", new ReplicaStatus(2, DotSet.NONE, 0, true, 3));
+    others.changed(List.of("n2", "n3"), Set.of("n2"), 3, true);
+    others.onStatus("n2", TestValues.status(2, DotSet.NONE, 0, true, 3));
     assertThat(others.quorum()).isEqualTo(2);
   }
 
@@ -251,15 +251,15 @@ class PromisesTest {
   @Test
   void restartedNodeIsNotCompleteByAStatusFromBeforeItsStart() {
     Node b = new Node(2, Siblings.HIDDEN);
-    OtherReplicas ofB = new OtherReplicas(b.state, true, new StoredWrites(Durability.MEMORY));
-    ofB.changed(List.of("a"), Set.of("a"), 2);
-    ofB.onStatus("a", new ReplicaStatus(9, DotSet.NONE, 0, true, 2)); // its life before
+    OtherReplicas ofB = new OtherReplicas(b.state, true, 0, new StoredWrites(Durability.MEMORY));
+    ofB.changed(List.of("a"), Set.of("a"), 2, true);
+    ofB.onStatus("a", TestValues.status(9, DotSet.NONE, 0, true, 2)); // its life before
     ReplicaStatus late = ofB.ownStatus();
     b.execute(Operation.Set.of(KEY, Bytes.utf8("v")));
 
     Node a = new Node(1, Siblings.HIDDEN);
-    OtherReplicas ofA = new OtherReplicas(a.state, false, new StoredWrites(Durability.MEMORY));
-    ofA.changed(List.of("b"), Set.of("b"), 2);
+    OtherReplicas ofA = new OtherReplicas(a.state, false, 0, new StoredWrites(Durability.MEMORY));
+    ofA.changed(List.of("b"), Set.of("b"), 2, true);
     ofA.onStatus("b", late);
     assertThat(ofA.isComplete()).isFalse();
 
@@ -375,18 +375,18 @@ class PromisesTest {
   void newcomersAreNoQuorumOfTheirOwn() {
     Node n1 = new Node(1, Siblings.HIDDEN);
     Node n3 = new Node(3, Siblings.HIDDEN);
-    OtherReplicas of1 = new OtherReplicas(n1.state, false, new StoredWrites(Durability.MEMORY));
-    OtherReplicas of3 = new OtherReplicas(n3.state, false, new StoredWrites(Durability.MEMORY));
-    of1.changed(List.of("n2", "n3"), Set.of("n2"), 3);
-    of1.onStatus("n2", new ReplicaStatus(2, DotSet.NONE, 0, true, 3));
-    of1.onStatus("n3", new ReplicaStatus(3, DotSet.NONE, 0, true, 3));
-    of3.changed(List.of("n1", "n2"), Set.of("n1", "n2"), 3);
-    of3.onStatus("n1", new ReplicaStatus(1, DotSet.NONE, 0, true, 3));
-    of3.onStatus("n2", new ReplicaStatus(2, DotSet.NONE, 0, true, 3));
-    of3.changed(List.of("n1", "n2", "n4", "n5"), Set.of("n4", "n5"), 5);
+    OtherReplicas of1 = new OtherReplicas(n1.state, false, 0, new StoredWrites(Durability.MEMORY));
+    OtherReplicas of3 = new OtherReplicas(n3.state, false, 0, new StoredWrites(Durability.MEMORY));
+    of1.changed(List.of("n2", "n3"), Set.of("n2"), 3, true);
+    of1.onStatus("n2", TestValues.status(2, DotSet.NONE, 0, true, 3));
+    of1.onStatus("n3", TestValues.status(3, DotSet.NONE, 0, true, 3));
+    of3.changed(List.of("n1", "n2"), Set.of("n1", "n2"), 3, true);
+    of3.onStatus("n1", TestValues.status(1, DotSet.NONE, 0, true, 3));
+    of3.onStatus("n2", TestValues.status(2, DotSet.NONE, 0, true, 3));
+    of3.changed(List.of("n1", "n2", "n4", "n5"), Set.of("n4", "n5"), 5, true);
     n3.set(KEY, "x");
-    of3.onStatus("n4", new ReplicaStatus(4, n3.state.versionVector(), 0, false, 5));
-    of3.onStatus("n5", new ReplicaStatus(5, n3.state.versionVector(), 0, false, 5));
+    of3.onStatus("n4", TestValues.status(4, n3.state.versionVector(), 0, false, 5));
+    of3.onStatus("n5", TestValues.status(5, n3.state.versionVector(), 0, false, 5));
     boolean acknowledged = of3.holders(n3.state.versionVector(), false) >= of3.quorum();
     boolean readMissesIt = of1.complete().size() + 1 >= of1.quorum(); // n1 and n2 answer it
     assertThat(acknowledged && readMissesIt).isFalse();
@@ -401,10 +401,10 @@ class PromisesTest {
     c.execute(new Operation.Increment(KEY, 10));
     b.merge(c.written());
     b.execute(Operation.Delete.of(KEY));
-    OtherReplicas ofA = new OtherReplicas(a.state, false, new StoredWrites(Durability.MEMORY));
-    ofA.changed(List.of(), Set.of(), 3);
+    OtherReplicas ofA = new OtherReplicas(a.state, false, 0, new StoredWrites(Durability.MEMORY));
+    ofA.changed(List.of(), Set.of(), 3, true);
     a.state.merge(b.state.fullSync().next(500));
-    ofA.onStatus("b", new ReplicaStatus(2, b.state.versionVector(), 0, true, 3));
+    ofA.onStatus("b", TestValues.status(2, b.state.versionVector(), 0, true, 3));
     c.execute(new Operation.Increment(KEY, 1)); // does not know of the deletion
     List<Put> more = c.written();
     a.merge(more);

@@ -64,23 +64,22 @@ class ReplicatedCollectionsTest {
 
   /** A replica, without the actor. */
   private final class Node implements Clock, PartitionListener {
-    private final VersionTable table = new VersionTable((_, _, _) -> {});
+    private final VersionTable table = new VersionTable((_, _, _) -> {}, new PublishedKeys());
     private final PartitionState state;
     private final KeyOperations operations;
 
     private Node(int writer) {
-      state = new PartitionState(writer, 70_000, table, rules);
-      ClientContexts contexts = new ClientContexts("carts", state, new RetiredWriters(rules));
-      KeyReader reader = new KeyReader(table, this, 1_000, 10_000, false, contexts::of);
+      state = new PartitionState(writer, () -> 70_000, table, rules);
       operations =
           new KeyOperations(
+              "carts",
+              Siblings.HIDDEN,
               state,
-              table,
-              reader,
+              new RetiredWriters(state.rules()),
               this,
               () -> false,
-              Siblings.HIDDEN,
-              contexts,
+              1_000,
+              10_000,
               this,
               state::versionVector);
     }

@@ -97,11 +97,13 @@ class VersionTableTest {
   void tableBehavesLikeAPlainOne() {
     long[] sizes = new long[3];
     KeyTable table =
-        new VersionTable((keys, bytes, heap) -> {
-          sizes[0] += keys;
-          sizes[1] += bytes;
-          sizes[2] += heap;
-        });
+        new VersionTable(
+            (keys, bytes, heap) -> {
+              sizes[0] += keys;
+              sizes[1] += bytes;
+              sizes[2] += heap;
+            },
+            new PublishedKeys());
     KeyTable plain = new TreeKeyTable();
     for (int i = 0; i < 5_000; i++) {
       Key key = key();

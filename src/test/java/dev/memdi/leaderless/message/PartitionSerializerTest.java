@@ -18,6 +18,7 @@ import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.leaderless.core.Page;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.Range;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.replication.PageDigest;
 import dev.memdi.leaderless.core.replication.ReplicaStatus;
 import dev.memdi.leaderless.core.version.CounterEntry;
@@ -38,7 +39,7 @@ class PartitionSerializerTest {
   private static final Key KEY = Key.utf8("k");
   private static final DotSet VECTOR =
       DotSet.ofRun(-5, 1, 800).union(DotSet.ofRun(7, 3, 3)).union(DotSet.ofRun(7, 9, 12));
-  private static final ReplicaStatus STATUS = new ReplicaStatus(7, VECTOR, -3, true, 3);
+  private static final ReplicaStatus STATUS = TestValues.status(7, VECTOR, -3, true, 3);
 
   private final PartitionSerializer serializer = new PartitionSerializer();
 

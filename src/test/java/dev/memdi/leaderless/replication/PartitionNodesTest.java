@@ -8,7 +8,6 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Siblings;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionPlan;
-import dev.memdi.leaderless.core.RetiredWriters;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -25,15 +24,15 @@ class PartitionNodesTest {
   @Test
   void nodeThatHasJustDiedIsAskedLast() {
     PartitionPlan plan =
-        new PartitionPlan("carts", 0, 1, 3, LeaderlessKeyspace.EVERYWHERE, Siblings.HIDDEN);
+        new PartitionPlan("carts", 0, 1, 3, LeaderlessKeyspace.EVERYWHERE, Siblings.HIDDEN, false);
     PartitionNodes nodes =
         new PartitionNodes(
-            "n1",
+            new NodeId("n1", 0),
             plan,
             (address, message) -> {},
-            new MessageSlices("n1", 0, Long.MAX_VALUE),
-            new RetiredWriters(LeaderlessRules.SOUND),
-            new AbsentNodes(false, LeaderlessRules.SOUND));
+            LeaderlessRules.SOUND,
+            1 << 20,
+            false);
     nodes.changed(view(true));
     nodes.onMessageFrom("n2", 0);
     assertThat(nodes.best(List.of("n2", "n3"))).contains("n2");

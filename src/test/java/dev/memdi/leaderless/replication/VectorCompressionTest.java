@@ -7,10 +7,10 @@ import dev.memdi.leaderless.core.Incarnations;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.Replaced;
 import dev.memdi.leaderless.core.RetiredWriters;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.replication.ReplicaStatus;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
-import dev.memdi.leaderless.core.version.KeyVersions;
 import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.leaderless.message.PartitionSerializer;
 import dev.memdi.testing.PlantedBug;
@@ -55,7 +55,7 @@ class VectorCompressionTest {
     }
 
     private PartitionMessage report(int to) {
-      ReplicaStatus status = new ReplicaStatus(process, vector, 0, true, NODES);
+      ReplicaStatus status = TestValues.status(process, vector, 0, true, NODES);
       return messages.compress("n" + to, new PartitionMessage.ReplicaAck(name, status, false));
     }
   }
@@ -139,7 +139,7 @@ class VectorCompressionTest {
     private void read(Node node) {
       node.retired.update(node.vector);
       CompressedContext context =
-          CompressedContext.of(Replaced.of(node.vector), KeyVersions.ABSENT, node.retired);
+          CompressedContext.of(Replaced.of(node.vector), TestValues.ABSENT, node.retired);
       reads.add(new Read(context, node.vector));
     }
 

@@ -37,13 +37,6 @@ public final class OtherReplicas {
   private Optional<ReadQuorum> readQuorum = Optional.empty(); // until something changes
 
   /**
-   * @param complete whether this replica has come back with all that others count on
-   */
-  public OtherReplicas(PartitionState state, boolean complete, StoredWrites stored) {
-    this(state, complete, 0, stored);
-  }
-
-  /**
    * @param before how many replicas it counted before it restarted; 0 if that is unknown
    */
   public OtherReplicas(PartitionState state, boolean complete, int before, StoredWrites stored) {
@@ -59,11 +52,6 @@ public final class OtherReplicas {
   public void assignmentChanged(AssignedReplicas now) {
     assigned = now;
     complete = now.isComplete();
-  }
-
-  /** The nodes have changed, and none is away with data. */
-  public void changed(List<String> nodes, Set<String> reachable, int replicaCount) {
-    changed(nodes, reachable, replicaCount, true);
   }
 
   /**

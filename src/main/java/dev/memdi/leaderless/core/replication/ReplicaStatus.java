@@ -34,22 +34,6 @@ public record ReplicaStatus(
     others = List.copyOf(others);
   }
 
-  /** That of a replica of which each node has one. */
-  public ReplicaStatus(
-      long writer, DotSet versionVector, int openHash, boolean complete, int replicaCount) {
-    this(
-        writer,
-        versionVector,
-        openHash,
-        complete,
-        replicaCount,
-        0,
-        false,
-        DotSet.NONE,
-        false,
-        List.of());
-  }
-
   /** With other clocks. */
   public ReplicaStatus with(UnaryOperator<DotSet> change) {
     return new ReplicaStatus(

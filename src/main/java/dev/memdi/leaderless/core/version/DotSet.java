@@ -204,17 +204,6 @@ public final class DotSet {
     return writers.length;
   }
 
-  /** The number of writes. */
-  public long size() {
-    long size = 0;
-    for (long[] of : runs) {
-      for (int i = 0; i < of.length; i += 2) {
-        size += of[i + 1] - of[i] + 1;
-      }
-    }
-    return size;
-  }
-
   /** The approximate size in a message. */
   public long bytes() {
     long sum = 0;

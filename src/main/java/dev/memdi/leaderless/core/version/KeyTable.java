@@ -32,6 +32,14 @@ public interface KeyTable {
     default void scan(Optional<Key> after, Visitor visitor) {
       scan(after.map(Key::bytes).orElse(Bytes.EMPTY), after.isEmpty(), visitor);
     }
+
+    /** Visits the keys with this prefix, until the visitor returns false. */
+    default void scanPrefix(Bytes prefix, Visitor visitor) {
+      scan(
+          prefix,
+          true,
+          (key, versions) -> key.bytes().startsWith(prefix) && visitor.visit(key, versions));
+    }
   }
 
   /** Receives one key after the other; returns whether to continue. */

@@ -10,15 +10,9 @@ import java.util.List;
  *     although the replica's clock does not have them yet
  */
 public record KeyVersions(List<Version> versions, DotSet open) {
-  /** The state of a key that does not exist. */
-  public static final KeyVersions ABSENT = new KeyVersions(List.of(), DotSet.NONE);
 
   public KeyVersions {
     versions = List.copyOf(versions);
-  }
-
-  public boolean isAbsent() {
-    return versions.isEmpty() && open.isEmpty();
   }
 
   /** Whether these are the values that {@code other} has, in any order. */

@@ -36,6 +36,11 @@ public final class VisibleVersions {
         : List.of();
   }
 
+  /** The visible version of an element. Elements have neither TTLs nor siblings. */
+  public static Optional<Version> element(List<Version> versions) {
+    return of(versions, 0, false).stream().findFirst();
+  }
+
   /** Whether a version has a later stamp than all of these. */
   public static boolean isAfter(Version version, List<Version> others) {
     for (Version other : others) {

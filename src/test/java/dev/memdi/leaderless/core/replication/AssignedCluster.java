@@ -11,6 +11,7 @@ import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.ReplicaLog;
 import dev.memdi.leaderless.core.StoredChange;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.Version;
@@ -63,11 +64,11 @@ final class AssignedCluster {
     private Node(String name, long writer, ReplicaLog log, boolean forgets) {
       this.name = name;
       this.log = log;
-      state = new PartitionState(writer, 350, new TreeKeyTable(), rules);
+      state = new PartitionState(writer, () -> 350, new TreeKeyTable(), rules);
       toLog = forgets ? log.reset(state) : log.read(state);
       stored = new StoredWrites(durability);
       stored.set(state.versionVector());
-      others = new OtherReplicas(state, false, stored);
+      others = new OtherReplicas(state, false, 0, stored);
       learn(assignment, target);
     }
 
@@ -97,11 +98,11 @@ final class AssignedCluster {
       all.remove(name);
       replicas = List.copyOf(all);
       others.assignmentChanged(new AssignedReplicas(name, assignment, target, rules, completeAt));
-      others.changed(replicas, nodes.keySet(), Math.max(1, assignment.nodes().size()));
+      others.changed(replicas, nodes.keySet(), Math.max(1, assignment.nodes().size()), true);
     }
 
     private void write() {
-      Dot dot = state.set(KEY, ++stamps, Version.NO_DEADLINE, Bytes.EMPTY);
+      Dot dot = TestValues.set(state, KEY, ++stamps, Version.NO_DEADLINE, Bytes.EMPTY);
       assertThat(dots.add(dot)).as("DotsAreUnique: %s is new", dot).isTrue();
       toLog.wrote(KEY, dot);
       accepted = durability == Durability.MEMORY ? accepted.union(dot) : accepted;

@@ -8,6 +8,7 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.testing.PlantedBug;
 import dev.memdi.testing.TestProfile;
@@ -54,7 +55,7 @@ class AssignmentMovesTest {
     cluster.cutOff("n4", "n5");
     cluster.write("n4");
     cluster.exchange(2);
-    assertThat(cluster.acknowledged().size()).isEqualTo(1);
+    assertThat(TestValues.count(cluster.acknowledged())).isEqualTo(1);
     cluster.read("n1");
     cluster.exchange(2);
   }
@@ -79,7 +80,7 @@ class AssignmentMovesTest {
     cluster.cutOff("n1", "n2");
     cluster.write("n1");
     cluster.exchange(2);
-    assertThat(cluster.acknowledged().size()).isEqualTo(1);
+    assertThat(TestValues.count(cluster.acknowledged())).isEqualTo(1);
     cluster.assignment("n3", "n4", "n5").exchange(20);
     cluster.read("n3");
     cluster.exchange(2);
@@ -136,13 +137,14 @@ class AssignmentMovesTest {
 
   @Test
   void nodeThatDoesNotKnowTheAssignmentIsNotAlone() {
-    PartitionState state = new PartitionState(1, 350, new TreeKeyTable(), LeaderlessRules.SOUND);
-    OtherReplicas others = new OtherReplicas(state, false, new StoredWrites(Durability.MEMORY));
+    PartitionState state =
+        new PartitionState(1, () -> 350, new TreeKeyTable(), LeaderlessRules.SOUND);
+    OtherReplicas others = new OtherReplicas(state, false, 0, new StoredWrites(Durability.MEMORY));
     TargetAssignment none = new TargetAssignment(List.of(), Set.of());
     others.assignmentChanged(
         new AssignedReplicas("n1", PartitionAssignment.UNKNOWN, none, LeaderlessRules.SOUND, 0));
-    others.changed(List.of(), Set.of(), 1);
-    state.set(Key.utf8("k"), 1, Version.NO_DEADLINE, Bytes.EMPTY);
+    others.changed(List.of(), Set.of(), 1, true);
+    TestValues.set(state, Key.utf8("k"), 1, Version.NO_DEADLINE, Bytes.EMPTY);
     others.wrote();
     assertThat(state.recentWrites()).as("writes that others may lack").isOne();
   }
@@ -154,7 +156,7 @@ class AssignmentMovesTest {
     cluster.cutOff("n1", "n2");
     cluster.write("n1");
     cluster.exchange(3);
-    assertThat(cluster.acknowledged().size()).isEqualTo(1);
+    assertThat(TestValues.count(cluster.acknowledged())).isEqualTo(1);
     cluster.disksAreFull("n3", "n4", "n5");
     cluster.cutOff();
     cluster.assignment("n3", "n4", "n5").exchange(20);
@@ -190,7 +192,7 @@ class AssignmentMovesTest {
     cluster.cutOff("n3", "n4");
     cluster.write("n3");
     cluster.exchange(3);
-    assertThat(cluster.acknowledged().size()).isEqualTo(1);
+    assertThat(TestValues.count(cluster.acknowledged())).isEqualTo(1);
     cluster.assignment("n1", "n3", "n4").exchange(3);
     cluster.losePower(List.of("n1"));
     cluster.isLate("");

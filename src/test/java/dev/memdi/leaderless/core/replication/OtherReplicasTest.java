@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.leaderless.core.Incarnations;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.Version;
 import java.util.List;
@@ -18,23 +19,23 @@ class OtherReplicasTest {
   private static final Key KEY = Key.utf8("k");
 
   private final PartitionState state =
-      new PartitionState(1, 7_000, new TreeKeyTable(), LeaderlessRules.SOUND);
+      new PartitionState(1, () -> 7_000, new TreeKeyTable(), LeaderlessRules.SOUND);
   private final OtherReplicas others =
-      new OtherReplicas(state, true, new StoredWrites(Durability.MEMORY));
+      new OtherReplicas(state, true, 0, new StoredWrites(Durability.MEMORY));
 
   private void isThere(long process) {
     others.changed(new Incarnations(Map.of("n2", List.of(process))));
-    others.changed(List.of("n2"), Set.of("n2"), 2);
+    others.changed(List.of("n2"), Set.of("n2"), 2, true);
   }
 
   private static ReplicaStatus status(long writer, DotSet vector) {
-    return new ReplicaStatus(writer, vector, 0, true, 2);
+    return TestValues.status(writer, vector, 0, true, 2);
   }
 
   /** Else it would delete its quarantined log, which is the only copy. */
   @Test
   void singleReplicaCannotCountOnOthers() {
-    others.changed(List.of(), Set.of(), 1);
+    others.changed(List.of(), Set.of(), 1, true);
 
     assertThat(others.isComplete()).isTrue();
     assertThat(others.othersKeptAll()).isFalse();
@@ -43,7 +44,7 @@ class OtherReplicasTest {
   /** Else a write would count as held by a node that has lost it. */
   @Test
   void lateMessageOfAnEarlierProcessChangesNothing() {
-    DotSet write = DotSet.of(state.set(KEY, 1, Version.NO_DEADLINE, KEY.bytes()));
+    DotSet write = DotSet.of(TestValues.set(state, KEY, 1, Version.NO_DEADLINE, KEY.bytes()));
     isThere(70);
     others.onStatus("n2", status(70, write));
     assertThat(others.holders(write, false)).isEqualTo(2);
@@ -56,7 +57,7 @@ class OtherReplicasTest {
 
   @Test
   void lateMessageFromBeforeAResetChangesNothing() {
-    DotSet write = DotSet.of(state.set(KEY, 1, Version.NO_DEADLINE, KEY.bytes()));
+    DotSet write = DotSet.of(TestValues.set(state, KEY, 1, Version.NO_DEADLINE, KEY.bytes()));
     isThere(70);
     long second = LeaderlessRules.SOUND.nextWriter(70);
     long third = LeaderlessRules.SOUND.nextWriter(second);
@@ -71,9 +72,9 @@ class OtherReplicasTest {
   @Test
   void leavesItToAnotherReplicaToSendWhatIsMissing() {
     for (int i = 0; i < 10; i++) {
-      state.set(Key.utf8("k" + i), 1, Version.NO_DEADLINE, KEY.bytes());
+      TestValues.set(state, Key.utf8("k" + i), 1, Version.NO_DEADLINE, KEY.bytes());
     }
-    others.changed(List.of("first", "away"), Set.of("first", "away"), 3);
+    others.changed(List.of("first", "away"), Set.of("first", "away"), 3, true);
     others.onStatus("first", status(0, state.versionVector()));
     for (int got = 1; got < 10; got++) {
       others.onStatus("away", status(7, DotSet.ofRun(1, 1, got)));
@@ -83,8 +84,8 @@ class OtherReplicasTest {
 
   @Test
   void sendsWhatIsMissingIfNobodyElseDoes() {
-    state.set(KEY, 1, Version.NO_DEADLINE, KEY.bytes());
-    others.changed(List.of("first", "away"), Set.of("first", "away"), 3);
+    TestValues.set(state, KEY, 1, Version.NO_DEADLINE, KEY.bytes());
+    others.changed(List.of("first", "away"), Set.of("first", "away"), 3, true);
     others.onStatus("first", status(0, state.versionVector()));
     others.onStatus("away", status(7, DotSet.NONE));
     int checks = 1;
@@ -96,7 +97,7 @@ class OtherReplicasTest {
   /** Else a busy node would get more of what it already has, and be busier for it. */
   @Test
   void sendsAgainToASilentNodeLessAndLessOften() {
-    state.set(KEY, 1, Version.NO_DEADLINE, KEY.bytes());
+    TestValues.set(state, KEY, 1, Version.NO_DEADLINE, KEY.bytes());
     isThere(70);
     others.onStatus("n2", status(70, DotSet.NONE));
     int sent = 0;

@@ -10,6 +10,7 @@ import dev.memdi.leaderless.core.Page;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.Replaced;
+import dev.memdi.leaderless.core.TestValues;
 import dev.memdi.leaderless.core.version.CounterEntry;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
@@ -30,11 +31,11 @@ class PageDigestTest {
   private int sent;
 
   private static PartitionState state(long writer, KeyTable table) {
-    return new PartitionState(writer, 1, table, LeaderlessRules.SOUND); // remembers nothing
+    return new PartitionState(writer, () -> 1, table, LeaderlessRules.SOUND); // remembers nothing
   }
 
   private static void set(PartitionState state, int key, String value) {
-    state.set(Key.utf8("key " + key), 1, Version.NO_DEADLINE, Bytes.utf8(value));
+    TestValues.set(state, Key.utf8("key " + key), 1, Version.NO_DEADLINE, Bytes.utf8(value));
   }
 
   private void compare() {

@@ -3,6 +3,7 @@ package dev.memdi.leaderless.core.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.leaderless.core.TestValues;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -88,7 +89,7 @@ class DotSetTest {
   }
 
   private static void assertSame(DotSet dots, Set<Dot> plain) {
-    assertThat(dots.size()).isEqualTo(plain.size());
+    assertThat(TestValues.count(dots)).isEqualTo(plain.size());
     assertThat(dots.isEmpty()).isEqualTo(plain.isEmpty());
     for (long writer = -1; writer <= 1; writer++) {
       for (long count = 1; count <= MOST + 4; count++) {
