@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Leaderless keyspaces on disk with three copies of each key on four nodes. Clients write all the
- * while.
+ * Leaderless keyspaces on disk with three replicas of each key on four nodes, under constant
+ * writes.
  */
 @Tag("long")
 class AssignedDisksIT {
@@ -26,7 +26,7 @@ class AssignedDisksIT {
               "[{name=default},{name=sync,mode=leaderless,durability=sync,copies=3},"
                   + "{name=async,mode=leaderless,durability=async,copies=3}]");
 
-  /** All nodes are killed while copies move: first to a new node, then away from an old one. */
+  /** All nodes are killed while replicas move: first to a new node, then away from an old one. */
   @Test
   void nothingIsLostWhenAllNodesAreKilledWhileCopiesMove() throws Exception {
     DiskWriters first = DiskWriters.start(CLUSTER.nodes(), KEYSPACES, "first-");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The keys of a leaderless keyspace, of which there is one copy, move from node to node. */
+/** The keys of a leaderless keyspace with one replica move from node to node. */
 @Tag("long")
 class AssignmentMovesIT {
   private static final int KEYS = 200; // some in each partition

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leaderless keyspace whose durability changes between the lives of a node. */
+/** A leaderless keyspace whose durability changes between the restarts of a node. */
 @Tag("cluster")
 @Tag("long")
 class LeaderlessDurabilityTest {
@@ -100,7 +100,7 @@ class LeaderlessDurabilityTest {
     }
   }
 
-  /** Until now, each node had all keys. Then there is one copy of each. */
+  /** Until now, each node had all keys. Then each key has one replica. */
   @Test
   void dataAreThereWhenTheKeyspaceGetsCopies() throws Exception {
     try (MemdiTestKit cluster = start("durability = sync")) {

@@ -43,9 +43,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * A node's replica of a partition of a leaderless keyspace. It executes requests, tells the other
- * replicas of its writes, and sends them what they lack. Until it has all that they have, it passes
- * requests on to them.
+ * The actor of one replica of a leaderless partition. It owns the replica's state, and dispatches
+ * each message to the class that handles it. The package documentation shows the flow.
  */
 public final class Partition extends AbstractBehavior<PartitionCommand> {
   /** A message from this node. */
@@ -55,8 +54,8 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   public record Submit(Request request, Consumer<Outcome> whenDone) implements Local {}
 
   /**
-   * Asks for a copy of all keys. There is none while this replica gets what it has missed. {@code
-   * whenDone} runs on this actor's thread.
+   * Asks for a snapshot of all keys. There is none while the replica catches up. {@code whenDone}
+   * runs on this actor's thread.
    */
   public record OpenSnapshot(Consumer<Optional<PartitionSnapshot>> whenDone) implements Local {}
 

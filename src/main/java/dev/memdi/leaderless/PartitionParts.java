@@ -22,12 +22,12 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * What a partition is made of.
+ * The dependencies of a partition's actor.
  *
  * @param isFull whether the node has no memory for more data
  * @param answerBytes the largest answer to one request
  * @param recentBytes see {@link PartitionState}
- * @param sequencer decides between conditional writes
+ * @param sequencer orders conditional writes
  */
 public record PartitionParts(
     NodeId self,

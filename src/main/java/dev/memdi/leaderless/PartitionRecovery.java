@@ -35,7 +35,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * again.
  */
 public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> {
-  /** What is read before other partitions get their turn. */
+  /** The number of chunks or events to read before other partitions get their turn. */
   private static final int AT_A_TIME = 16;
 
   private static final Duration TIMEOUT_CHECK = Duration.ofSeconds(1);

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Stands for the cluster's catalog: takes orders for seats, and tells the nodes sooner or later.
+ * Stands in for the catalog: changes the replica assignment, and notifies the nodes with a delay.
  */
 final class AssignmentRegister {
   private static final int COPIES = 3;
@@ -75,7 +75,7 @@ final class AssignmentRegister {
     partitions.get().forEach(this::tell);
   }
 
-  /** A node that starts hears of the seats as they are then, or later. */
+  /** A node that starts gets the assignment as it is then, or a later one. */
   void tell(ActorRef<PartitionCommand> partition) {
     Partition.AssignmentChanged changed = new Partition.AssignmentChanged(assignment, target);
     world.schedule(Duration.ofMillis(random.nextInt(1_000)), () -> partition.tell(changed));

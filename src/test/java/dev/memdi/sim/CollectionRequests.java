@@ -20,7 +20,7 @@ final class CollectionRequests {
   private static final Bytes COUNTER = Bytes.utf8("counter");
   private static final List<Bytes> FIELDS = List.of(Bytes.utf8("x"), Bytes.utf8("y"), COUNTER);
 
-  /** The places of what is changed. */
+  /** The rows that are changed. */
   static final List<Key> ROWS =
       Stream.concat(
               Stream.of(HASH),

@@ -93,7 +93,7 @@ final class LeaderlessChecks {
    * @param published for other threads of the node
    */
   PartitionListener listener(String node, PublishedKeys published) {
-    catchingUp.remove(node); // in an earlier life
+    catchingUp.remove(node); // in an earlier incarnation
     return new PartitionListener() {
       @Override
       public void quorumChanged(ReadQuorum quorum) {
@@ -280,7 +280,7 @@ final class LeaderlessChecks {
   void replicasAgree(Set<String> nodes, long now, boolean siblings) {
     List<PartitionState> replicas = nodes.stream().map(states::get).toList();
     assertThat(replicas.stream().map(PartitionState::versionVector).distinct())
-        .as("ReplicasAgree: clocks")
+        .as("ReplicasAgree: version vectors")
         .hasSize(1);
     assertThat(replicas.stream().map(PartitionState::openHash).distinct())
         .as("ReplicasAgree: open context")

@@ -35,7 +35,7 @@ record LeaderlessRun(
         }
       };
 
-  /** Clocks leave out the writes of the first process that ends. */
+  /** Version vectors are compressed as soon as one process has ended. */
   static class CompressedVectors implements LeaderlessRules {
     @Override
     public int compressesFrom(int writers) {

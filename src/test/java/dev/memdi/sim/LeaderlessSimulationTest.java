@@ -67,7 +67,7 @@ class LeaderlessSimulationTest {
             return true;
           }
         };
-    new PlantedBug("takes a clock with another past for its own", "TableIsItsHistory", 1)
+    new PlantedBug("expands a vector with other retired entries", "TableIsItsHistory", 1)
         .assertCaught(20, seed -> run(seed, broken));
   }
 
@@ -161,7 +161,7 @@ class LeaderlessSimulationTest {
 
   @Test
   void brokenRuleIsNoticed() {
-    new PlantedBug("takes over the sender's whole clock", "TableIsItsHistory", 0)
+    new PlantedBug("takes over the sender's whole version vector", "TableIsItsHistory", 0)
         .assertCaught(20, seed -> run(seed, ADOPTS_WHOLE_VECTORS));
   }
 

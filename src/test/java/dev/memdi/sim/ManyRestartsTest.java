@@ -15,7 +15,7 @@ import dev.memdi.sim.engine.World;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Each restart adds a writer to the clocks of all replicas, for good. */
+/** Each restart adds a writer to the version vectors of all replicas, for good. */
 class ManyRestartsTest {
   private static final Key KEY = Key.utf8("k");
   private static final int RESTARTS = 60;

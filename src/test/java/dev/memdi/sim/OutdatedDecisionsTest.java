@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The decisions in a referee last as long as the data of their partition, and no longer. */
+/** The decisions in the sequencer last as long as the data of their partition, and no longer. */
 class OutdatedDecisionsTest {
   private static final Key LOCK = Key.utf8("the lock");
   private static final Duration AT_REST = Duration.ofSeconds(3);
@@ -140,7 +140,7 @@ class OutdatedDecisionsTest {
     return outcome;
   }
 
-  /** Only the referee has the lock when its node is upgraded, as the last one. */
+  /** Only the sequencer has the lock when its node is upgraded, as the last one. */
   private static boolean isFreeAfterUpgrade(LeaderlessRules rules, boolean hasOtherKeys) {
     try (SequencedCluster cluster = new SequencedCluster(1, rules, Setup.EARLIER_RELEASE)) {
       cluster.world().nodes().subList(1, 3).forEach(cluster::upgrade);

@@ -48,7 +48,7 @@ final class SequencedCluster implements AutoCloseable {
   private static final PartitionPlan PLAN =
       new PartitionPlan("locks", 0, 1, 3, LeaderlessKeyspace.EVERYWHERE, Siblings.HIDDEN, false);
 
-  /** One life of a node. */
+  /** One incarnation of a node. */
   private record Life(NodeId id, int level, ActorRef<PartitionCommand> partition) {}
 
   /**

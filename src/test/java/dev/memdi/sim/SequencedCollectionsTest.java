@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Changes of hashes and sets that a referee decides on, at all nodes at once, while nodes fail. */
+/** Conditional changes of hashes and sets, at all nodes at once, while nodes fail. */
 class SequencedCollectionsTest {
   private static final Key SET = Key.utf8("set");
   private static final Key HASH = Key.utf8("hash");

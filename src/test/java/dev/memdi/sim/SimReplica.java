@@ -19,7 +19,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** One life of a simulated node with a replica. */
+/** One incarnation of a simulated node with a replica. */
 record SimReplica(
     NodeId id, ActorRef<PartitionCommand> partition, ActorRef<DigestReads.Command> reads) {
   /** The transport drops what is larger. */

@@ -35,7 +35,7 @@ final class ConditionalRequest {
     return deadline;
   }
 
-  /** What comes of it if the referee accepts the writes. */
+  /** The result of the dry run, which takes effect if the sequencer accepts the writes. */
   DryRun.Effect effect() {
     return effect;
   }
@@ -49,7 +49,7 @@ final class ConditionalRequest {
     return over;
   }
 
-  /** To be called before the answer. Returns false if there was one. */
+  /** Marks the request as answered. Returns false if it already was. */
   boolean end() {
     boolean isFirst = !over;
     over = true;
@@ -74,7 +74,7 @@ final class ConditionalRequest {
   }
 
   /**
-   * @param isInDoubt whether the referee may have accepted the writes
+   * @param isInDoubt whether the sequencer may have accepted the writes
    */
   void fail(String why, boolean isInDoubt) {
     answer(

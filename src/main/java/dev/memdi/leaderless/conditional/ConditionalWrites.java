@@ -31,19 +31,19 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Executes writes that depend on what their keys hold. Any replica may do that at the same time, so
- * a {@link Sequencer} decides whose writes come next. Those that wait are decided together:
+ * Executes writes that depend on what their keys hold. Several replicas may do that at the same
+ * time, so a compare-and-set in the {@link Sequencer} orders them. All waiting writes form a round:
  *
  * <pre>
- *   read what the referee has, take it in ──► read a quorum of replicas ──► {@link DryRun}
- *        ▲                                                                      │
- *        └── another replica was faster ── replace what the referee has ◄───────┘
+ *   read the sequencer, merge its writes ──► read a quorum ──► {@link DryRun}
+ *        ▲                                                        │
+ *        └── another replica was faster ── compare-and-set ◄──────┘
  *                                               │
- *                                               └──► take it in, send it to all
+ *                                               └──► merge the new writes, send them to all
  * </pre>
  *
- * <p>Whoever comes next takes in what a replica had decided before it died, unless the data of the
- * partition are gone since: see {@link DecisionSecrets}.
+ * <p>If a replica dies after its compare-and-set, the next round finishes its writes, unless the
+ * data of the partition are gone since: see {@link DecisionSecrets}.
  */
 public final class ConditionalWrites {
   private static final int MOST_AT_ONCE = 100;
@@ -68,7 +68,7 @@ public final class ConditionalWrites {
   private final List<ConditionalRequest> round = new ArrayList<>();
   private Optional<DecisionLog.Known> known = Optional.empty();
   private boolean awaitsSecret; // the round goes on when a quorum has it
-  private boolean deciding; // the referee may have accepted the writes of the round
+  private boolean deciding; // the sequencer may have accepted the writes of the round
 
   /**
    * @param thread runs code on the thread of the partition
@@ -177,7 +177,7 @@ public final class ConditionalWrites {
     return Duration.ofNanos(Math.max(1_000_000, deadline() - clock.nanos()));
   }
 
-  /** That of the request that waits longest. */
+  /** The latest deadline of the round. */
   private long deadline() {
     long latest = round.getFirst().deadline();
     for (ConditionalRequest request : round) {
@@ -210,7 +210,7 @@ public final class ConditionalWrites {
     return round.stream().allMatch(ConditionalRequest::isOver);
   }
 
-  /** Those of all keys in the table. */
+  /** The rows that the round depends on. */
   private List<Key> rows() {
     return round.stream()
         .flatMap(request -> ElementNeeds.rows(request.write()))
@@ -332,7 +332,8 @@ public final class ConditionalWrites {
         case Outcome.Refused(Refusal.Invalid _) -> request.answer(outcome);
         case Outcome.Refused(Refusal why) -> request.fail(why.message(), isInDoubt);
         case Outcome.Unknown(String why) -> request.fail(why, isInDoubt);
-        case Outcome.Done _ -> request.fail("the referee does not understand", isInDoubt);
+        case Outcome.Done _ ->
+            request.fail("the sequencer has sent an unexpected answer", isInDoubt);
       }
     }
     next();

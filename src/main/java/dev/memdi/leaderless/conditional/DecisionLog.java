@@ -20,14 +20,14 @@ import java.util.function.Consumer;
 
 /** The latest conditional writes of a partition, as its {@link Sequencer} has them. */
 final class DecisionLog {
-  /** What the referee had at one time. It never deletes it, so no revision comes back. */
+  /** The sequencer's value at one revision. The key is never deleted, so no revision repeats. */
   record Known(Revision revision, Decisions decisions) {
     static final Known NOTHING = new Known(Revision.NONE, Decisions.NONE);
   }
 
-  /** The referee's value, before it is decrypted. */
+  /** The sequencer's value before decryption. */
   record Stored(Revision revision, Bytes value) {
-    /** The same without any writes. Later stamps are still higher than all earlier ones. */
+    /** Drops the writes, but keeps the last stamp, so that later stamps stay higher. */
     Known outdated() {
       return new Known(revision, new Decisions(DecisionsCodec.lastStamp(value), List.of()));
     }
@@ -64,7 +64,7 @@ final class DecisionLog {
         });
   }
 
-  /** Finds out whether the referee has still the same. */
+  /** Checks whether the sequencer's value is unchanged. */
   void confirm(
       Known known, Duration timeout, Consumer<Boolean> whenRead, Consumer<Outcome> whenFailed) {
     ask(
@@ -82,10 +82,10 @@ final class DecisionLog {
   }
 
   /**
-   * Replaces what the referee has.
+   * Replaces the sequencer's value by compare-and-set.
    *
    * @param value the encoded form of {@code after}
-   * @param whenDone called without anything if somebody else was faster
+   * @param whenDone gets nothing if another replica was faster
    */
   void replace(
       Known known,

@@ -24,7 +24,7 @@ import java.util.Optional;
 /**
  * Ties the decisions in a {@link Sequencer} to the data of their partition. They are encrypted with
  * a secret that the partition stores like a key. If the data are gone, so is the secret, and the
- * decisions can neither come back nor be read from the referee's disk.
+ * decisions can neither come back nor be read from the sequencer's disk.
  *
  * <p>A quorum has a secret before it is used. So a replica that finds it in no quorum knows that
  * the data are gone.
@@ -59,8 +59,7 @@ final class DecisionSecrets {
   }
 
   /**
-   * Returns the decisions in a value of the referee. Empty if nothing shows that they belong to the
-   * present data.
+   * Decodes the sequencer's value. Empty if nothing shows that it belongs to the present data.
    *
    * @param ofQuorum the writes that other replicas have
    */
@@ -108,7 +107,7 @@ final class DecisionSecrets {
     return inUse.isPresent();
   }
 
-  /** Returns the value for the referee. {@link #prepare} must have succeeded in the same step. */
+  /** Encodes the value for the sequencer. {@link #prepare} must have succeeded in the same step. */
   Bytes encode(Decisions decisions) {
     return encrypts()
         ? DecisionsCodec.write(

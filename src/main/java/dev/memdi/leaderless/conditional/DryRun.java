@@ -35,8 +35,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out what comes of some writes, one after the other, if nobody else writes. The replica does
- * not change.
+ * Executes conditional writes in order on copies of their keys, with the executor of ordinary
+ * shards. The replica does not change.
  */
 final class DryRun {
   /** All values of a key have to fit into one message. */
@@ -68,7 +68,7 @@ final class DryRun {
     this.elements = new DryRunElements(state, keys, MOST_BYTES);
   }
 
-  /** What has come of a write. */
+  /** The outcome of a write, and whether it changes anything. */
   record Effect(Outcome outcome, boolean changes) {}
 
   Effect run(Operation.Write write) {

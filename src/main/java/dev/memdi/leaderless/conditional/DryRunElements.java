@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * others are copied only if a write looks at all.
  */
 final class DryRunElements {
-  /** More would be too much for a referee. */
+  /** The most elements of one collection that fit into the sequencer's value. */
   static final int MOST = 10_000;
 
   private final PartitionState state;
@@ -44,7 +44,7 @@ final class DryRunElements {
   private final Map<ElementId, Optional<Bytes>> before = new LinkedHashMap<>();
   private final Map<ElementId, Optional<Bytes>> now = new HashMap<>();
   private final Set<Key> whole = new TreeSet<>(); // all of their elements are here
-  private final Map<Key, List<Key>> hidden = new TreeMap<>(); // places of elements that don't show
+  private final Map<Key, List<Key>> hidden = new TreeMap<>(); // rows of hidden elements
 
   /**
    * @param keys where the writes are executed
@@ -57,8 +57,8 @@ final class DryRunElements {
   }
 
   /**
-   * Notes what shows of a key. If it holds no collection, all that it gets will be here. Something
-   * else may have been written at the same time: it is hidden, and goes when the key changes.
+   * Notes the visible type of a key. If it is no collection, the dry run sees all its future
+   * elements. Elements of another type are hidden, and go when the key changes.
    */
   void shows(Key key, Optional<CollectionType> shown) {
     if (shown.isEmpty()) {

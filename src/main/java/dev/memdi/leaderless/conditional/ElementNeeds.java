@@ -51,7 +51,7 @@ final class ElementNeeds {
     };
   }
 
-  /** Those that it names. */
+  /** The elements that a write names. */
   static Stream<ElementId> named(Operation.Write write) {
     return steps(write)
         .flatMap(step ->
@@ -81,14 +81,14 @@ final class ElementNeeds {
     };
   }
 
-  /** The places in the table that it depends on, if they can be named. */
+  /** The rows that a write depends on, as far as it names them. */
   static Stream<Key> rows(Operation.Write write) {
     return Stream.concat(
         write.keys().stream().map(TableKeys::of), named(write).map(ElementId::inTable));
   }
 
   /**
-   * Whether it may tell of any element, or copy or delete it, so that its replica has to know all.
+   * Whether a write may read, copy or delete any element, so that its replica needs them all.
    *
    * @param table knows which keys hold collections
    */
@@ -148,7 +148,9 @@ final class ElementNeeds {
                 });
   }
 
-  /** Whether it depends on the revision of a key. That of a collection takes in its elements. */
+  /**
+   * Whether a write depends on the revision of a key. A collection's revision covers its elements.
+   */
   static boolean watches(Operation.Write write, Key key) {
     return checks(write)
         .anyMatch(

@@ -6,10 +6,7 @@ import dev.memdi.api.Outcome;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/**
- * A small keyspace with leaders, which decides in which order conditional writes take effect. It
- * has one key for each partition.
- */
+/** Orders conditional writes. It is a small Raft keyspace with one key for each partition. */
 public interface Sequencer {
 
   /**

@@ -28,8 +28,8 @@ final class CollectionDeletions {
   private long bytes;
 
   /**
-   * @param mostBytes beyond it the oldest are forgotten, and replicas that lack them have to
-   *     compare all keys
+   * @param mostBytes beyond it the oldest deletions are forgotten, and replicas that lack them need
+   *     a full sync
    */
   CollectionDeletions(PartitionState state, KeyContexts contexts, LongSupplier mostBytes) {
     this.state = state;
@@ -53,7 +53,10 @@ final class CollectionDeletions {
     return true;
   }
 
-  /** Takes in one of another replica. Removes most elements at once, and returns what to merge. */
+  /**
+   * Applies another replica's deletion. Removes most elements at once, and returns the rest to
+   * merge.
+   */
   Page take(Put deletion, LeaderlessRules rules) {
     add(deletion);
     Page page = Page.of(deletion);
@@ -94,7 +97,7 @@ final class CollectionDeletions {
   }
 
   /**
-   * What to send of a deletion.
+   * The message that replicates a deletion.
    *
    * @param row see {@link TableKeys#deletion}
    */

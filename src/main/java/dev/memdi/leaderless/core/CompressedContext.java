@@ -6,11 +6,11 @@ import dev.memdi.leaderless.core.version.Version;
 import java.util.Optional;
 
 /**
- * What a client has seen of a key, without what all replicas have seen.
+ * A client's causal context, with a hash instead of the {@link RetiredEntries}.
  *
- * @param seen has the name of the past instead of its writes, if there is one
- * @param retired the name
- * @param shown the writes in the past whose versions were there
+ * @param seen has the hash instead of the retired entries, if there are any
+ * @param retired the hash
+ * @param shown the dots of the key's versions that are among the retired entries
  */
 public record CompressedContext(Replaced seen, Optional<Long> retired, DotSet shown) {
   public static CompressedContext of(Replaced seen, KeyVersions versions, RetiredWriters retired) {
@@ -29,10 +29,10 @@ public record CompressedContext(Replaced seen, Optional<Long> retired, DotSet sh
   }
 
   /**
-   * All that the client has seen. After many restarts, a replica may not be able to tell. Then it
-   * takes only what it has seen itself: a write that has not arrived may show beside the new one.
+   * Restores the whole context. After many restarts, a replica may not know the hash. Then it
+   * counts only writes that it has seen itself, so a late write may become a sibling.
    *
-   * @param mine all writes that the versions of this replica take into account
+   * @param mine this replica's causal context of the key
    */
   public Replaced expand(DotSet mine, RetiredWriters replica) {
     if (retired.isEmpty()) {

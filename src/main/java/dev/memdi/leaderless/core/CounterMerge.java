@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Joins what two replicas know of one writer's share of a counter. What the writer has added, and
- * what others have taken away, are joined each by itself. So a replica at which the share has
- * expired still learns how much was taken away from it, which matters when the writer goes on.
+ * One side of the merge of a {@link CounterEntry}. Increments and cancellations are merged
+ * separately. So a replica at which the entry has expired still learns how much was cancelled,
+ * which matters if the writer increments again.
  *
- * @param counter none if the replica has none
- * @param seen all writes that the replica takes into account
- * @param versions all that it has of the key
+ * @param counter the replica's entry of one writer, if any
+ * @param seen the replica's causal context of the key
+ * @param versions all its versions of the key
  */
 record CounterMerge(Optional<Version> counter, DotSet seen, List<Version> versions) {
   private static final Comparator<Version> BY_CANCELLED =
@@ -42,7 +42,7 @@ record CounterMerge(Optional<Version> counter, DotSet seen, List<Version> versio
         : one.or(() -> other);
   }
 
-  /** The share, unless the other replica has seen it and has it no more. */
+  /** The entry, unless the other replica has seen and removed it. */
   private Optional<Version> added(CounterMerge other, LeaderlessRules rules) {
     return counter
         .filter(version -> !version.isCancelled())
@@ -61,7 +61,7 @@ record CounterMerge(Optional<Version> counter, DotSet seen, List<Version> versio
     return counter.flatMap(Version::cancelledPart);
   }
 
-  /** Who knows what was taken, and does not remember it, knows that everybody does. */
+  /** A replica that has seen a cancellation and dropped it knows that all replicas have it. */
   private Optional<Version> cancelledUnlessForgotten(CounterMerge other) {
     return cancelledPart()
         .filter(cancelled ->

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The latest conditional writes of a partition, as its referee keeps them. It has those that no
- * quorum of replicas has yet: who reads a quorum sees the others.
+ * The latest conditional writes of a partition, as the sequencer stores them. A write leaves this
+ * list when a quorum has it, since the next round reads a quorum.
  *
  * @param lastStamp that of the latest conditional write, or 0
  * @param writes in the order in which they were decided

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Sends all keys of a replica to another one, page by page, as of one point in time. */
+/** Cuts a snapshot of all keys into pages, for anti-entropy and for snapshots on disk. */
 public final class FullSync {
   private final DotSet vector;
   private final KeyTable.View view;
@@ -38,8 +38,8 @@ public final class FullSync {
   }
 
   /**
-   * The collection to which a place belongs, if it has open context. Then it is not divided: who
-   * gets that context has to know which elements there are.
+   * The collection of a row, if it has open context. Such a collection is never split over pages:
+   * the receiver of that context must know all its elements.
    */
   private Optional<Key> undivided(Key row) {
     return collections.isEmpty() || !TableKeys.isElement(row)

@@ -5,20 +5,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells the lives of a replica apart. A process that starts counts its writes under its
- * incarnation. Each time its replica forgets everything, it takes the next name after that.
+ * Maps writers to the processes of the cluster. A new process uses its incarnation as its writer.
+ * Each time that its replica is reset, it derives the next writer from the previous one.
  *
  * @param processes the incarnations of each node that is in the cluster
  */
 public record Incarnations(Map<String, List<Long>> processes) {
-  /** Without a cluster, nobody can tell which process is the later one. */
+  /** For a replica that has no view of the cluster yet. */
   public static final Incarnations UNKNOWN = new Incarnations(Map.of());
 
   private static final long STEP = 0x9E3779B97F4A7C15L;
   private static final long BACK = inverse(STEP);
   private static final long MOST_STEPS = 1L << 32;
 
-  /** The writer of the next life in the same process. */
+  /** The writer that follows a reset in the same process. */
   static long next(long writer) {
     return writer + STEP;
   }
@@ -32,7 +32,7 @@ public record Incarnations(Map<String, List<Long>> processes) {
     return inverse;
   }
 
-  /** Whether a life is the same as an earlier one, or follows it in the same process. */
+  /** Whether a writer equals an earlier one, or follows it in the same process. */
   private static boolean follows(long writer, long earlier) {
     long steps = (writer - earlier) * BACK;
     return steps >= 0 && steps < MOST_STEPS;
@@ -51,9 +51,9 @@ public record Incarnations(Map<String, List<Long>> processes) {
   }
 
   /**
-   * Whether a replica has ended, so that its messages are late.
+   * Whether a writer has been replaced, so that its messages are stale.
    *
-   * @param known the writer of the node's replica, as far as anybody has told
+   * @param known the last writer that the node has reported
    */
   public boolean isSuperseded(String node, long writer, Optional<Long> known) {
     List<Long> now = processes.getOrDefault(node, List.of());

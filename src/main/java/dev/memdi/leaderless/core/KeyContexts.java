@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What keys take into account although the replica's clock does not have it yet. Single keys have
- * such open context, and all elements of a collection that was deleted, and all keys up to one
- * while all are compared.
+ * The open context of a replica: writes that keys reflect, but that the version vector lacks. It
+ * can belong to a single key, to all elements of a deleted collection, or to a range of keys during
+ * a full sync.
  */
 final class KeyContexts {
   private final LeaderlessRules rules;
   private final OpenContext open = new OpenContext(); // of keys, and of whole collections
-  private final List<Range> ranges = new ArrayList<>(); // while comparisons go on
+  private final List<Range> ranges = new ArrayList<>(); // during full syncs
 
   KeyContexts(LeaderlessRules rules) {
     this.rules = rules;
@@ -27,7 +27,7 @@ final class KeyContexts {
     return open.of(key).union(shared(key));
   }
 
-  /** What a key takes into account together with others. */
+  /** The open context that a key gets from its range or its collection. */
   private DotSet shared(Key key) {
     DotSet seen = Range.seen(ranges, key);
     if (open.isEmpty() || !TableKeys.isElement(key)) {
@@ -37,12 +37,12 @@ final class KeyContexts {
     return collection.equals(key) ? seen : seen.union(open.of(collection));
   }
 
-  /** A key takes all of {@code seen} into account. */
+  /** Stores the part of a key's causal context that nothing else covers. */
   void keep(Key key, DotSet seen, DotSet vector) {
     open.put(key, rules.stillOpen(seen, vector.union(shared(key))));
   }
 
-  /** All keys of a range take these writes into account. */
+  /** Adds open context for all keys of a range. */
   void add(Range range, DotSet vector) {
     if (!covers(range, vector)) {
       ranges.removeIf(known -> known.isIn(range));
@@ -54,7 +54,7 @@ final class KeyContexts {
     return vector.containsAll(range.seen()) || ranges.stream().anyMatch(range::isIn);
   }
 
-  /** Whether all keys before a page take into account what it says of them. */
+  /** Whether all pages before this one have been merged. */
   boolean precede(Page page, DotSet vector) {
     if (page.after().isEmpty()) {
       return true;
@@ -64,13 +64,13 @@ final class KeyContexts {
         && page.open().stream().allMatch(range -> covers(range.upTo(end), vector));
   }
 
-  /** Forgets what the clock has caught up with. */
+  /** Drops the open context that the version vector now covers. */
   void close(DotSet vector) {
     ranges.removeIf(range -> vector.containsAll(range.seen()));
     open.close(vector);
   }
 
-  /** Forgets what the keys of a page take into account together. */
+  /** Drops the open context of a page's keys that their range or collection covers. */
   void close(Page page) {
     open.close(page::holds, this::shared);
   }
@@ -93,7 +93,7 @@ final class KeyContexts {
     return ranges.isEmpty() && byKey().keySet().stream().noneMatch(TableKeys::isCollection);
   }
 
-  /** Whether some elements of a collection take more into account than others, up to a key. */
+  /** Whether a range ends inside a collection, so that its elements have different open context. */
   boolean divide(Key collection, Key end) {
     return ranges.stream().anyMatch(range -> range.holds(collection) && !range.holds(end));
   }

@@ -13,21 +13,21 @@ public interface LeaderlessRules {
   LeaderlessRules SOUND = new LeaderlessRules() {};
 
   /**
-   * Of another replica's clock, a message adds only the writes whose keys it has. The states of the
-   * other keys are not there yet.
+   * A message adds only the dots of its own keys to the version vector, not the sender's whole
+   * vector. The other keys have not arrived yet.
    */
   default DotSet learned(DotSet brings, DotSet theirVector) {
     return brings;
   }
 
-  /** What a key's versions take into account is kept until the replica's clock has it too. */
+  /** A key keeps its open context until the version vector covers it. */
   default DotSet stillOpen(DotSet seen, DotSet vector) {
     return seen.without(vector);
   }
 
   /**
-   * What a deletion of all elements of a collection has seen counts for elements that arrive later,
-   * until the replica's clock has it too. Else a late message would bring them back.
+   * The causal context of a collection's deletion also applies to elements that arrive later.
+   * Otherwise a late message would bring them back.
    */
   default DotSet countsForElements(DotSet seen) {
     return seen;
@@ -53,16 +53,16 @@ public interface LeaderlessRules {
     return whole;
   }
 
-  /** A write that nobody can name the key of makes the replicas compare all keys. */
+  /** If the key of a missing write is forgotten, the replicas do a full sync. */
   default boolean syncsAllIfForgotten() {
     return true;
   }
 
   /**
-   * What was taken from a counter is forgotten when nobody can bring it back.
+   * The cancelled part of a counter is forgotten only when no replica can bring it back.
    *
-   * @param known whether every replica knows that it was taken
-   * @param complete whether all increments that were made before that have arrived
+   * @param known whether every replica knows of the cancellation
+   * @param complete whether all earlier increments have arrived
    */
   default boolean mayForgetCancelled(boolean known, boolean complete) {
     return known && complete;
@@ -78,7 +78,7 @@ public interface LeaderlessRules {
     return complete;
   }
 
-  /** When nodes leave, quorums keep their size until {@code ReplicaCount} finds a smaller safe. */
+  /** When nodes leave, quorums keep their size until {@code ReplicaCount} can lower it safely. */
   default int countedReplicas(int before, int now) {
     return Math.max(before, now);
   }
@@ -99,56 +99,56 @@ public interface LeaderlessRules {
   }
 
   /**
-   * Who knows of later seats does not count for earlier ones: a quorum of these may be out of date.
+   * A replica that knows a later assignment does not count for an earlier one, whose quorums may be
+   * stale.
    */
   default boolean countsForEpoch(long theirEpoch, long epoch) {
     return theirEpoch <= epoch;
   }
 
-  /** The next seat moves when enough replicas have what earlier seats had acknowledged. */
+  /** The assignment changes again only when a majority has all writes of earlier assignments. */
   default boolean mayAssignmentChange(boolean settled) {
     return settled;
   }
 
   /**
-   * Seats move when what earlier seats had acknowledged is on the disks of a majority, if the
-   * keyspace is on disk. Else a loss of power could take it from all that have a seat.
+   * In a keyspace on disk, a replica is settled only when these writes are on its disk. Otherwise a
+   * power loss could take them from all assigned nodes.
    */
   default boolean countsAsSettled(boolean onDisk) {
     return onDisk;
   }
 
   /**
-   * Who has lost its seat and got one again has to hear from the others what it has missed, also if
-   * it has never heard of that.
+   * A node that was unassigned and assigned again must catch up, even if it noticed neither change.
    */
   default boolean staysComplete(boolean stayedAssigned) {
     return stayedAssigned;
   }
 
-  /** A node that holds a write for those that have a seat does not count in a quorum. */
+  /** Hints do not count in a quorum: there are no sloppy quorums. */
   default boolean countsInQuorum(boolean isAssigned) {
     return isAssigned;
   }
 
-  /** A node without a seat forgets what it has when every node with a seat has it. */
+  /** An unassigned node drops its data only when every assigned node has them. */
   default boolean mayForget(boolean assignedHaveAll) {
     return assignedHaveAll;
   }
 
-  /** A replica that begins anew counts its writes under another name. */
+  /** A replica that is reset uses a new writer, so no dot is used twice. */
   default long nextWriter(long writer) {
     return Incarnations.next(writer);
   }
 
-  /** Replicas tell each other of writes that only open context has, since their writer is gone. */
+  /** Replicas exchange writes that exist only as open context, since their writer is gone. */
   default boolean sharesOpenContext() {
     return true;
   }
 
   /**
-   * A referee remembers a conditional write until a quorum of replicas has it. Who comes next may
-   * have to finish it.
+   * The sequencer keeps a conditional write until a quorum has it. The next replica may have to
+   * finish it.
    */
   default boolean mayForgetDecision(boolean heldByQuorum) {
     return heldByQuorum;
@@ -172,20 +172,22 @@ public interface LeaderlessRules {
     return ofPresentData;
   }
 
-  /** If the data outlive the referee, a conditional write is answered only when a quorum has it. */
+  /**
+   * If the data outlive the sequencer, a conditional write is answered only when a quorum has it.
+   */
   default boolean waitsForQuorum(boolean outlivesSequencer) {
     return outlivesSequencer;
   }
 
   /**
-   * Who hands out the members of a set has to have all writes that a quorum had: one of these may
-   * have handed out the same member. So has who finds a deleted key with elements that are left.
+   * A replica that pops members needs all writes of a quorum, since one of them may have popped the
+   * same member. So does a replica that finds a deleted key with remaining elements.
    */
   default DotSet awaited(DotSet ofQuorum) {
     return ofQuorum;
   }
 
-  /** Writes that every replica has need no keys any more: nobody will be sent them. */
+  /** The keys of writes that every replica has are forgotten: they will never be sent again. */
   default DotSet forgotten(DotSet heldByAll) {
     return heldByAll;
   }
@@ -195,7 +197,7 @@ public interface LeaderlessRules {
     return bytes;
   }
 
-  /** Up to so many elements of a collection are deleted by a write each. */
+  /** Up to this many elements of a collection are deleted by one write each. */
   default int deletedOneByOne(int most) {
     return most;
   }
@@ -205,12 +207,12 @@ public interface LeaderlessRules {
     return bytes;
   }
 
-  /** Clocks leave out the writes of ended processes if there are so many of these. */
+  /** Version vectors are compressed once they have this many retired writers. */
   default int compressesFrom(int writers) {
     return writers;
   }
 
-  /** Writes that were left out of a clock are put back only by who has exactly these. */
+  /** Only a replica with exactly the same retired entries may expand a compressed vector. */
   default boolean areSameRetired(boolean sameName) {
     return sameName;
   }

@@ -11,24 +11,22 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins what two replicas know of a key, whatever has brought it: a write, a repair or a replica
- * that comes back.
+ * The merge function of a key, for replication, read repair, anti-entropy and recovery alike.
  *
- * <p><b>The rule.</b> A version that both have stays. One that only one side has stays if the other
- * side has not seen its write. If it has, the version was replaced or deleted there.
+ * <p><b>The rule.</b> A version that both sides have stays. One that only one side has stays if the
+ * other side has not seen its dot. If it has, the version was replaced or deleted there.
  *
- * <p>{@link CounterMerge} joins the shares of a counter.
- *
- * <p>It needs whole states: who knows a write knows all that the write has replaced.
+ * <p>The rule needs whole states: a replica that knows a write also knows what it has replaced.
+ * {@link CounterMerge} merges the entries of a counter.
  */
 public final class Merge {
   private Merge() {}
 
   /**
-   * The versions that stay.
+   * Returns the versions that stay.
    *
-   * @param mineSeen all writes that {@code mine} takes into account
-   * @param theirsSeen the same for {@code theirs}
+   * @param mineSeen the causal context of {@code mine}
+   * @param theirsSeen the causal context of {@code theirs}
    */
   public static List<Version> versions(
       List<Version> mine,
@@ -89,7 +87,7 @@ public final class Merge {
     return last;
   }
 
-  /** The share of the same writer, if {@code version} is a share. */
+  /** The counter entry of the same writer, if {@code version} is a counter entry. */
   private static Optional<Version> counter(List<Version> versions, Version version) {
     return version.isCounter()
         ? versions.stream().filter(each -> each.isCounterOf(version.dot().writer())).findFirst()

@@ -15,7 +15,8 @@ import java.util.Map;
 public final class MissedKeys {
   private final PartitionState state;
   private final Iterator<Map.Entry<Key, DotSet>> deletions; // of collections, a message for each
-  private final Iterator<Map.Entry<Key, DotSet>> keys; // these may take the deletions into account
+  private final Iterator<Map.Entry<Key, DotSet>>
+      keys; // their causal contexts may include the deletions
   private final long mostBytes;
   private DotSet later;
 

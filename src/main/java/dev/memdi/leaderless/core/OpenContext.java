@@ -14,9 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open context of keys: writes that their versions take into account, although the replica's
- * clock does not have them yet. Most of the time there is none. All keys of a message lack the same
- * writes, so they are kept together.
+ * The open context of single keys: writes that their versions reflect, but that the version vector
+ * lacks. Usually there is none. All keys of a message lack the same writes, so they form a group.
  */
 final class OpenContext {
   /** Keys with the same open context. */
@@ -79,7 +78,7 @@ final class OpenContext {
     }
   }
 
-  /** Forgets what the clock has caught up with. */
+  /** Drops the open context that the version vector now covers. */
   void close(DotSet vector) {
     for (Group group : new ArrayList<>(groups.values())) {
       DotSet rest = group.seen.without(vector);
@@ -102,7 +101,7 @@ final class OpenContext {
     }
   }
 
-  /** Forgets what some keys take into account anyway. */
+  /** Drops the open context of some keys that {@code known} covers. */
   void close(Predicate<Key> which, Function<Key, DotSet> known) {
     List<Key> closed = byKey.keySet().stream().filter(which).toList();
     closed.forEach(key -> put(key, of(key).without(known.apply(key))));

@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * All keys of a range, from a replica that compares everything with another one.
+ * All keys of a range, as one step of a full sync.
  *
- * @param versionVector that of the sender when the comparison began; all pages are as of then
- * @param open what keys take into account beyond that clock, also those that don't exist
+ * @param versionVector that of the sender when the sync began; all pages are as of then
+ * @param open the open context of ranges, which also applies to keys that don't exist
  * @param after the end of the page before; empty for the first one
  * @param last the last key of the range; empty if nothing follows
  * @param items the keys of the range that exist, or have open context. That of a {@linkplain
@@ -50,8 +50,8 @@ public record Page(
   }
 
   /**
-   * All keys of the range that are here or in {@code table}. What a collection takes into account
-   * comes last: it does not count for the elements that the sender has.
+   * All keys of the range that are in this page or in {@code table}. A collection's open context
+   * comes last, since it does not apply to the elements that the sender has.
    */
   List<Put.Item> itemsWith(KeyTable table) {
     Map<Key, Put.Item> all = new TreeMap<>();
@@ -79,7 +79,7 @@ public record Page(
         List.of(), collection == null ? seen : seen.union(collection.state().open()));
   }
 
-  /** The same range with other items. */
+  /** Returns a page of the same range with other items. */
   public Page with(List<Put.Item> others) {
     return new Page(versionVector, open, after, last, others);
   }

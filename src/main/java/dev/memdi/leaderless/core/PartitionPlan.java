@@ -5,8 +5,8 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Siblings;
 
 /**
- * A partition of a leaderless keyspace. Nodes with other numbers of partitions don't talk to each
- * other: they would look for keys in different places.
+ * The fixed settings of a partition. Nodes with different numbers of partitions don't talk to each
+ * other: they would map keys differently.
  *
  * @param partitions how many the keyspace has
  * @param expect how many nodes the cluster has when it is whole
@@ -30,12 +30,12 @@ public record PartitionPlan(
     return replicaCount != LeaderlessKeyspace.EVERYWHERE;
   }
 
-  /** What a replica begins with if it finds no log. */
+  /** Whether a replica that finds no log starts complete. */
   public StoredChange.Complete initialCompleteness() {
     return isInitial ? StoredChange.Complete.FROM_THE_START : StoredChange.Complete.NOT;
   }
 
-  /** Where the {@code Sequencer} has its latest conditional writes. */
+  /** The key under which the sequencer stores this partition's latest conditional writes. */
   public Key decisions() {
     return Key.utf8("%s/%d-of-%d".formatted(keyspace, partition, partitions));
   }

@@ -22,12 +22,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * What one replica of a partition holds: its clock, and the versions of all keys. Not thread-safe.
+ * The replicated state of a partition: a version vector, and the versions of all keys. It is a
+ * state-based CRDT. Not thread-safe.
  *
- * <p><b>Why replicas agree.</b> A replica always shows, of each key, the newest of those writes
- * that its clock and the key's open context have. States travel whole, so that holds after each
- * merge, in whatever order messages arrive, and however often. When two clocks are equal, so are
- * the keys.
+ * <p><b>Why replicas converge.</b> Of each key, a replica always has the newest writes in its
+ * causal context: the version vector plus the key's open context. States travel whole, so this
+ * holds after each merge, even if messages are reordered or duplicated. Replicas with equal vectors
+ * and equal open context have equal keys.
  */
 public final class PartitionState {
   /** The size of the keys at which a message ends. */
@@ -52,9 +53,8 @@ public final class PartitionState {
   private long count;
 
   /**
-   * @param writer one life of a process; no other replica may ever have it
-   * @param recentBytes the memory for writes that can be sent again without a comparison of all
-   *     keys; it may change
+   * @param writer the ID in this replica's dots; no other replica may ever use it
+   * @param recentBytes the memory for writes that can be resent without a full sync; it may change
    */
   public PartitionState(
       long writer, LongSupplier recentBytes, KeyTable table, LeaderlessRules rules) {
@@ -79,22 +79,22 @@ public final class PartitionState {
     return table;
   }
 
-  /** All writes that this replica has taken in. */
+  /** The dots of all writes that this replica has merged. */
   public DotSet versionVector() {
     return versionVector;
   }
 
-  /** The versions of a key, with all that they take into account beyond the clock. */
+  /** The versions of a key, with their open context. */
   public KeyVersions get(Key key) {
     return new KeyVersions(table.contents().get(key), seen(key).without(versionVector));
   }
 
-  /** All writes that the versions of a key take into account. */
+  /** The causal context of a key: the dots of all writes that its versions reflect. */
   public DotSet seen(Key key) {
     return versionVector.union(contexts.of(key));
   }
 
-  /** What a client learns of a key, so that a later write can replace it. */
+  /** The causal context for a client, with which a later write replaces what was read. */
   public Replaced context(Key key) {
     Key row = TableKeys.of(key);
     return new Replaced(seen(row), table.get(row).stream().filter(Version::isCounter).toList());
@@ -135,7 +135,7 @@ public final class PartitionState {
     contexts.keep(key, seen, versionVector);
   }
 
-  /** Whether so many elements of a collection are better deleted by one write. */
+  /** Whether this many elements of a collection should be deleted by one write. */
   public boolean deletesAtOnce(int elements) {
     return elements > rules.deletedOneByOne(ONE_BY_ONE);
   }
@@ -175,8 +175,8 @@ public final class PartitionState {
   }
 
   /**
-   * Drops what has expired of a key, but may leave a tombstone of its last value. What is dropped
-   * counts as seen, so nobody brings it back.
+   * Drops the expired versions of a key, but may leave a tombstone of its last value. Their dots
+   * stay in the version vector, so no replica brings them back.
    *
    * @param mayHide whether an older value may still arrive, which that write would have hidden
    */
@@ -201,7 +201,9 @@ public final class PartitionState {
     return tombstones.take(stable);
   }
 
-  /** Takes in the states of some keys. Returns own writes that {@link Merge#replaced} finds. */
+  /**
+   * Merges the states of some keys. Returns this writer's values that {@link Merge#replaced} finds.
+   */
   public Map<Key, Version> merge(Put put) {
     Map<Key, Version> replaced = new TreeMap<>();
     DotSet after = versionVector;
@@ -231,7 +233,7 @@ public final class PartitionState {
         : deletions.take(put, rules).itemsWith(table);
   }
 
-  /** {@code after} is the clock when all that came with the item is merged. */
+  /** Merges one key. {@code after} is the version vector after the whole message. */
   private Optional<Version> merge(Put.Item item, DotSet theirVector, DotSet after) {
     Key key = item.key();
     DotSet mine = seen(key);
@@ -248,7 +250,7 @@ public final class PartitionState {
     return Merge.replaced(before, joined, writer);
   }
 
-  /** What to send after these writes, in messages of some size. */
+  /** The messages that replicate these writes, each of bounded size. */
   public List<Put> statesOf(Map<Key, DotSet> writes) {
     List<Put> puts = new ArrayList<>();
     List<Put.Item> items = new ArrayList<>(writes.size());
@@ -259,13 +261,13 @@ public final class PartitionState {
         items.add(item(key, dots));
       }
     });
-    if (puts.isEmpty() || !items.isEmpty()) { // these may take the deletions into account
+    if (puts.isEmpty() || !items.isEmpty()) { // their causal contexts may include the deletions
       puts.addAll(Put.divided(versionVector, items, rules.sentAtOnce(MOST_BYTES)));
     }
     return puts;
   }
 
-  /** What this replica has of these keys. Without any keys if that is too much for a message. */
+  /** The present states of these keys. Has no items if they are too large for a message. */
   public Put statesOf(List<Key> keys) {
     List<Put.Item> items = keys.stream().map(key -> item(key, DotSet.NONE)).toList();
     return new Put(versionVector, Put.bytes(items) > LARGEST_MESSAGE ? List.of() : items);
@@ -277,16 +279,16 @@ public final class PartitionState {
   }
 
   /**
-   * A number for all open context. Where the clocks of two replicas are equal and this is not, one
-   * of them knows of writes that were lost with their writer. Nobody else can send these.
+   * A hash of all open context. If two replicas have equal version vectors and different hashes,
+   * one of them knows of writes that were lost with their writer. Only that replica can send them.
    */
   public int openHash() {
     return contexts.hash();
   }
 
   /**
-   * The states that another replica lacks, of at most {@code limit} keys. Empty if all keys have to
-   * be {@linkplain #fullSync compared}.
+   * The states that another replica lacks, of at most {@code limit} keys. Empty if it needs a
+   * {@linkplain #fullSync full sync}.
    *
    * @param theirOpenHash its {@link #openHash}
    */
@@ -312,10 +314,10 @@ public final class PartitionState {
   }
 
   /**
-   * Every replica has these writes.
+   * Drops the metadata of writes that every replica has.
    *
-   * @param known all writes that any other replica has told of
-   * @param needless those that nodes have as well which have left and may come back
+   * @param known all writes that any other replica has reported
+   * @param needless the part of {@code dots} that departed nodes have too, which may come back
    */
   public void heldByAll(DotSet dots, DotSet known, DotSet needless) {
     recent.forget(rules.forgotten(needless));
@@ -343,8 +345,8 @@ public final class PartitionState {
   }
 
   /**
-   * Takes in all keys of a range, also those that the sender does not have any more. Returns false
-   * if the page before it is missing: then nothing is done.
+   * Merges a page of a full sync, which also deletes keys that the sender has deleted. Returns
+   * false, and does nothing, if the page before it is missing.
    */
   public boolean merge(Page page) {
     if (!contexts.precede(page, versionVector)) {

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Gives writes their dots before it is decided whether they take effect. They have a writer of
- * their own: if a proposal is rejected, the next one gets the same dots, so that no clock has gaps.
+ * Gives conditional writes their dots before the sequencer accepts them. They have a writer of
+ * their own. If a proposal is rejected, the next one reuses its dots, so version vectors get no
+ * gaps.
  */
 public final class ProposedWrites {
   private final long writer;
@@ -28,7 +29,7 @@ public final class ProposedWrites {
     this.writer = writer(incarnation);
   }
 
-  /** That of a replica's proposals, and the other way round. */
+  /** Maps a replica's writer to the writer of its proposals, and back. */
   static long writer(long incarnation) {
     return ~incarnation;
   }
@@ -42,7 +43,7 @@ public final class ProposedWrites {
    * Adds a write to the proposal.
    *
    * @param before all versions of the key, which the write replaces
-   * @param seen all writes that these take into account
+   * @param seen their causal context
    * @param value empty to delete the key
    */
   public void add(
@@ -55,7 +56,7 @@ public final class ProposedWrites {
     add(key, before, seen, dot -> value.map(set -> new Version(dot, stamp, deadline, set)));
   }
 
-  /** The same for a key that holds a collection. */
+  /** Adds a write of a collection's header to the proposal. */
   public void add(
       Key key, List<Version> before, DotSet seen, long stamp, long deadline, Header header) {
     add(key, before, seen, dot -> Optional.of(new Version(dot, stamp, deadline, header)));
@@ -74,7 +75,7 @@ public final class ProposedWrites {
     items.add(new Put.Item(key, new KeyVersions(after, seen), DotSet.of(dot)));
   }
 
-  /** Ends the proposal. What all keys take into account is in it once. */
+  /** Ends the proposal. The causal context that all its keys have in common is stored once. */
   public Put take() {
     DotSet seen = items.isEmpty() ? DotSet.NONE : items.getFirst().state().open();
     for (Put.Item item : items) {

@@ -9,15 +9,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Whole states of some keys, from one replica of a partition to another.
+ * The whole states of some keys, from one replica to another: a delta of the partition's CRDT.
  *
- * @param versionVector all writes that the sender has taken in. The states are as of then.
+ * @param versionVector that of the sender. The states are as of then.
  */
 public record Put(DotSet versionVector, List<Item> items) {
   /**
    * The state of a key.
    *
-   * @param brings writes of this key that the receiver may add to its clock
+   * @param brings dots of this key that the receiver may add to its version vector
    */
   public record Item(Key key, KeyVersions state, DotSet brings) {
     long bytes() {
@@ -35,9 +35,9 @@ public record Put(DotSet versionVector, List<Item> items) {
   }
 
   /**
-   * At least one message; each ends when it has {@code most} bytes. The oldest writes come first,
-   * and a message does not speak of those that come later. So whoever takes in one after the other
-   * has a clock without gaps, and no open context.
+   * Splits items into messages of about {@code most} bytes, at least one. The oldest writes come
+   * first, and a message's vector omits the later ones. So a replica that merges them in order gets
+   * no gaps and no open context.
    */
   static List<Put> divided(DotSet versionVector, List<Item> items, long most) {
     List<Item> inOrder = new ArrayList<>(items);
@@ -79,7 +79,7 @@ public record Put(DotSet versionVector, List<Item> items) {
     return !items.isEmpty() && TableKeys.isDeletion(items.getFirst().key());
   }
 
-  /** Those of these states that a replica does not have. The others would change nothing. */
+  /** Returns only the states that would change this replica. */
   public Put newsFor(PartitionState state) {
     if (isDeletion() || !state.versionVector().containsAll(versionVector)) {
       return this;
@@ -92,7 +92,7 @@ public record Put(DotSet versionVector, List<Item> items) {
     return news.size() == items.size() ? this : new Put(versionVector, news);
   }
 
-  /** All writes that the receiver may add to its clock. */
+  /** All dots that the receiver may add to its version vector. */
   public DotSet brings() {
     DotSet dots = DotSet.NONE;
     for (Item item : items) {

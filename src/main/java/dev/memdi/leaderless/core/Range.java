@@ -5,16 +5,13 @@ import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.TableKeys;
 import java.util.List;
 
-/**
- * What all keys up to {@code last} take into account, whether they exist or not. It is open
- * context, like that of a single key.
- */
+/** Open context for all keys up to {@code last}, whether they exist or not. */
 public record Range(Key last, DotSet seen) {
   boolean holds(Key key) {
     return key.compareTo(last) <= 0;
   }
 
-  /** Whether this one says nothing that {@code other} does not. */
+  /** Whether {@code other} covers both the keys and the dots of this range. */
   boolean isIn(Range other) {
     return other.holds(last) && other.seen.containsAll(seen);
   }
@@ -24,8 +21,8 @@ public record Range(Key last, DotSet seen) {
   }
 
   /**
-   * What a key takes into account by these ranges. For a collection, that is what all its elements
-   * do.
+   * The open context that a key gets from these ranges. A collection gets what all its elements
+   * get.
    */
   static DotSet seen(List<Range> ranges, Key key) {
     if (ranges.isEmpty()) {

@@ -17,11 +17,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of writes that some replica may still lack. There is a limit. Beyond it the oldest are
- * forgotten, and replicas that lack them have to compare all keys.
+ * Maps dots to keys, for the writes that some replica may still lack. Anti-entropy resends these
+ * keys. Beyond a limit, the oldest are forgotten, and replicas that lack them need a full sync.
  */
 final class RecentWrites {
-  /** What a write takes in memory, besides the bytes of its key. */
+  /** The memory of a write, besides the bytes of its key. */
   static final int BYTES_EACH = 64;
 
   private static final int BLOCK_BITS = 6;

@@ -17,8 +17,8 @@ public final class RendezvousHashing {
   private RendezvousHashing() {}
 
   /**
-   * Returns the names of the nodes of each partition. No node has more than its share, but for one
-   * that the last partitions may need.
+   * Returns the nodes of each partition. No node gets more than an even part of the replicas,
+   * except for one more that the last partitions may need.
    */
   public static List<List<String>> of(
       String keyspace, int partitions, int replicaCount, Collection<String> nodes) {

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a write replaces.
+ * The causal context of a write: the versions that it replaces.
  *
  * @param writes all that its client, or its replica, has seen of the key
- * @param entries those of a counter that its client has seen. They may not have reached this
- *     replica yet, and only they tell how much there was to take away.
+ * @param entries the counter entries that its client has seen. They may not have reached this
+ *     replica yet, and only they show how much to cancel.
  */
 public record Replaced(DotSet writes, List<Version> entries) {
   public Replaced {
@@ -29,7 +29,7 @@ public record Replaced(DotSet writes, List<Version> entries) {
   /**
    * The versions that are left after the write {@code by}.
    *
-   * @param mine those of this replica, which take {@code seen} into account
+   * @param mine those of this replica, whose causal context is {@code seen}
    */
   List<Version> rest(List<Version> mine, DotSet seen, Dot by, LeaderlessRules rules) {
     DotSet gone = rules.replaced(writes);

@@ -6,10 +6,10 @@ import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
 
 /**
- * The writes of processes that have ended, as one replica has them, under one name. In a clock, the
- * name stands for all of them.
+ * The entries of a version vector that belong to ended processes. A compressed vector has their
+ * hash instead.
  *
- * @param name a hash of the writes; nobody draws such a writer
+ * @param name the hash. It takes the position of a writer, and no real writer has it.
  */
 public record RetiredEntries(long name, DotSet writes) {
   static RetiredEntries of(DotSet writes) {
@@ -23,12 +23,12 @@ public record RetiredEntries(long name, DotSet writes) {
     return DotSet.of(new Dot(name, 1));
   }
 
-  /** The clock with the name instead of these writes, or as it is if it does not have them all. */
+  /** Replaces these entries by their hash. A vector that lacks some of them stays as it is. */
   public DotSet compress(DotSet vector) {
     return vector.containsAll(writes) ? vector.without(writes).union(asOne()) : vector;
   }
 
-  /** The clock as it was. */
+  /** Restores a compressed vector. */
   public DotSet expand(DotSet vector) {
     return vector.containsAll(asOne()) ? vector.without(asOne()).union(writes) : vector;
   }

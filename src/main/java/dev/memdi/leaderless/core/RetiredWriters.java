@@ -7,18 +7,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Keeps clocks small in messages and in the contexts of clients. A clock has an entry for each
- * process that has ever written, for good. But the entries of ended processes hardly change, and
- * soon all replicas have the same. These are the <i>past</i>. Who has told the name of its past
- * gets that name instead of the writes.
+ * Keeps version vectors small in messages and in the contexts of clients. A vector has an entry for
+ * each process that has ever written. The entries of ended processes hardly change, and soon all
+ * replicas have the same {@link RetiredEntries}. A replica that has reported their hash gets only
+ * that hash.
  *
- * <p>Nothing is forgotten, and nobody has to agree. A clock is understood as it was, or not at all.
+ * <p>Nothing is pruned, and no agreement is needed. A vector is restored exactly, or not at all.
  */
 public final class RetiredWriters {
-  /** With fewer ended processes, clocks are small anyway. */
+  /** With fewer ended processes, vectors are small anyway. */
   private static final int ENOUGH_WRITERS = 16;
 
-  /** A replica that is behind by more changes than that gets whole clocks. */
+  /** A replica that is behind by more changes than this gets whole vectors. */
   private static final int KEPT = 16;
 
   private final LeaderlessRules rules;
@@ -34,7 +34,7 @@ public final class RetiredWriters {
     this.rules = rules;
   }
 
-  /** These processes are in the cluster now. */
+  /** Updates the processes that are in the cluster. */
   public void changed(Incarnations now) {
     if (!now.equals(incarnations)) {
       DotSet taken = vector;
@@ -45,7 +45,7 @@ public final class RetiredWriters {
     }
   }
 
-  /** This replica has taken in these writes. */
+  /** Finds the retired entries in this replica's present version vector. */
   public void update(DotSet now) {
     if (now.equals(vector)) {
       return;
@@ -68,23 +68,24 @@ public final class RetiredWriters {
     }
   }
 
-  /** What this replica tells others. Empty while there is too little to leave out. */
+  /** This replica's retired entries. Empty while there are too few to compress. */
   public Optional<RetiredEntries> latest() {
     return Optional.ofNullable(kept.get(latest.name()));
   }
 
-  /** A node has told the name of its past, or that it has none. */
+  /** Notes the hash of a node's retired entries, or that it has none. */
   public void reported(String node, Optional<Long> name) {
     name.ifPresentOrElse(known -> reported.put(node, known), () -> reported.remove(node));
   }
 
-  /** What to leave out of messages to a node. */
+  /** The entries to omit from messages to a node. */
   public Optional<RetiredEntries> knownTo(String node) {
     return Optional.ofNullable(reported.get(node)).map(kept::get);
   }
 
   /**
-   * What to leave out of contexts. Clients may bring them to any node, also to one that is behind.
+   * The entries to omit from contexts. Clients may bring these to any node, even one that is
+   * behind.
    */
   public Optional<RetiredEntries> knownToAll() {
     reported.forEach((node, name) -> {
@@ -99,8 +100,8 @@ public final class RetiredWriters {
   }
 
   /**
-   * The past that was left out of a clock. A replica that has never had it can still find it: it is
-   * the present one without the processes that the clock has.
+   * Finds the entries that a compressed vector omits. A replica that never had that hash tries its
+   * present entries, without the writers that the vector still has.
    */
   public Optional<RetiredEntries> find(long name, DotSet rest) {
     RetiredEntries known = kept.get(name);

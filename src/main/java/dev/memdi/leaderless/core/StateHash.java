@@ -8,12 +8,12 @@ import dev.memdi.leaderless.core.version.Header;
 import dev.memdi.leaderless.core.version.Version;
 import java.util.List;
 
-/** A number for what a replica has of a key, the same for equal versions on all nodes. */
+/** Hashes the versions of a key. Equal versions have the same hash on all nodes. */
 public final class StateHash {
   private StateHash() {}
 
   /**
-   * @param key its place in the table
+   * @param key its row in the table
    */
   public static long of(Key key, List<Version> versions) {
     long hash = key.bytes().hashCode();
@@ -36,7 +36,9 @@ public final class StateHash {
     return mix(hash) ^ version.header().map(Header::timedAt).orElse(0L);
   }
 
-  /** What was taken from a share. The rest depends on its last increment alone. */
+  /**
+   * Hashes the cancelled part of a counter entry. The dot of its last increment covers the rest.
+   */
   private static long of(CounterEntry counter) {
     return counter
         .cancelledBy()

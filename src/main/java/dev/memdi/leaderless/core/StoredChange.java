@@ -8,27 +8,27 @@ public sealed interface StoredChange {
   /** Some keys have changed: these are their whole states. */
   record Keys(Put put) implements StoredChange {}
 
-  /** All keys of a range were compared with those of another replica. */
+  /** A page of a full sync was merged. */
   record Synced(Page page) implements StoredChange {}
 
   /**
-   * Whether the log has all that other replicas count on, from here on.
+   * Whether the log has everything that other replicas count on, from here on.
    *
    * @param complete see {@code OtherReplicas.isComplete}
-   * @param epoch that of the seats that the replica knew; 0 if every node has a replica
+   * @param epoch that of the assignment that the replica knew; 0 if every node has a replica
    * @param replicaCount how many replicas it counted; 0 if these were no more than expected
    */
   record Complete(boolean complete, long epoch, int replicaCount) implements StoredChange {
     public static final Complete NOT = new Complete(false, 0);
 
-    /** That of a replica that was there when nobody had any keys. */
+    /** For a replica that has existed since the keyspace was created. */
     public static final Complete FROM_THE_START = new Complete(true, 1);
 
     public Complete(boolean complete, long epoch) {
       this(complete, epoch, 0);
     }
 
-    /** The same for a log that may lack something. */
+    /** Marks the log as incomplete, and keeps the replica count. */
     public Complete not() {
       return new Complete(false, 0, replicaCount);
     }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a replica has learned since its log was last written. Of a key that has changed several
- * times, the log gets the last state.
+ * The changes of a replica since its log was last written. Of a key that has changed several times,
+ * the log gets the last state.
  */
 public final class UnsavedChanges {
   private final PartitionState state;
@@ -20,12 +20,12 @@ public final class UnsavedChanges {
     this.state = state;
   }
 
-  /** These keys have new writes. */
+  /** Adds local writes. */
   public void add(Map<Key, DotSet> writes) {
     writes.forEach((key, dots) -> keys.merge(key, dots, DotSet::union));
   }
 
-  /** To be called before states are merged. Those that say nothing new are left out. */
+  /** Adds states that are about to be merged, except those that bring nothing new. */
   public void addNext(Put put) {
     for (Put.Item item : put.items()) {
       boolean isKnown =
@@ -37,7 +37,7 @@ public final class UnsavedChanges {
     }
   }
 
-  /** To be called before a page is merged, which relies on all that came before. */
+  /** Adds a page that is about to be merged. It depends on all earlier changes. */
   public void addNext(Page page) {
     closeKeys();
     changes.add(new StoredChange.Synced(page));

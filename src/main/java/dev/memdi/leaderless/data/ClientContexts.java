@@ -15,8 +15,8 @@ import dev.memdi.leaderless.wire.ContextCodec;
 import java.util.Optional;
 
 /**
- * What clients have seen of keys. They get that with a read, and pass it on with a write, at any
- * node and any time later.
+ * Issues and checks the causal contexts of clients. A client gets one with a read, and passes it
+ * back with a write, at any node and any time later.
  */
 final class ClientContexts {
   private final ContextCodec codec;
@@ -31,7 +31,7 @@ final class ClientContexts {
     this.retired = retired;
   }
 
-  /** What this replica has seen of a key. */
+  /** This replica's causal context of a key. */
   Context of(Key key) {
     retired.update(state.versionVector());
     return codec.write(

@@ -47,7 +47,7 @@ final class CollectionEvents {
     commands.put(command.key(), command.edit());
   }
 
-  /** To be called before the header of a key changes, or many of its elements go. */
+  /** Notes that the header of a key is about to change, or many of its elements to go. */
   Set<Cause> changes(Key key) {
     return changed
         .computeIfAbsent(
@@ -59,7 +59,7 @@ final class CollectionEvents {
         .causes();
   }
 
-  /** To be called before an element gets these versions. */
+  /** Notes that an element is about to get these versions. */
   void changes(Key row, List<Version> versions) {
     Key key = TableKeys.owner(row);
     boolean isMember = row.bytes().startsWith(TableKeys.elements(key, CollectionType.SET.code()));

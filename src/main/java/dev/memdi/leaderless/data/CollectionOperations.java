@@ -28,8 +28,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Changes collections on one replica of a partition. Each element is written by itself, so changes
- * of different elements at several nodes add up. Adding wins over removing at the same time.
+ * Changes hashes and sets on one replica. They are add-wins CRDTs (observed-remove sets): each
+ * element has its own row, so concurrent changes of different elements add up.
  */
 final class CollectionOperations {
   private final PartitionState state;
@@ -67,7 +67,7 @@ final class CollectionOperations {
         yield new Result.Counted(exists ? 1 : 0);
       }
       case ElementEdit.Take _, ElementEdit.IncreaseDecimal _ ->
-          throw new IllegalArgumentException("a referee decides on " + alter.edit().getClass());
+          throw new IllegalArgumentException("needs the sequencer:  " + alter.edit().getClass());
     };
   }
 
@@ -122,9 +122,8 @@ final class CollectionOperations {
   }
 
   /**
-   * Deletes versions of elements of any type. Many elements are deleted by one write. Those that
-   * keep something get a write each, and so do counters, of which each write tells how much it has
-   * taken away.
+   * Deletes versions of elements of any type, many of them by one write. Elements that keep a
+   * version get a write each. So do counters, since each write records how much it cancels.
    */
   void deleteElements(Key key, Predicate<Version> which) {
     int[] whole = {0};

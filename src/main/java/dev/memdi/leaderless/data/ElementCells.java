@@ -47,7 +47,8 @@ public final class ElementCells implements OrderedCells {
   }
 
   /**
-   * Reads a collection of which no element is just a {@linkplain Version#isCancelled spent} share.
+   * Reads a collection in which no element has only {@linkplain Version#isCancelled cancelled}
+   * entries.
    */
   static ElementReader reader(KeyTable.View table, Key key, CollectionType type) {
     return new ElementReader(new ElementCells(table, key, type).copy(), NUMBER);
@@ -86,7 +87,7 @@ public final class ElementCells implements OrderedCells {
     return rows;
   }
 
-  /** Those that are there, so that ranks count no others. */
+  /** Copies the visible elements, so that ranks count no others. */
   private BPlusTree copy() {
     BPlusTree copy = new BPlusTree();
     scan(

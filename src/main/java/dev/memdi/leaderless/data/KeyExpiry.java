@@ -16,11 +16,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Frees the memory of versions that have expired. Nobody sees them, even before that. What they
- * have hidden is deleted. A tombstone hides older values that may still arrive.
+ * Frees the memory of expired versions, which readers already ignore. It also deletes the versions
+ * that they have hidden. A tombstone hides older values that may still arrive.
  */
 public final class KeyExpiry {
-  /** When the others delete what has expired, if its node has not. */
+  /** The delay after which other nodes delete an expired key, if its last writer has not. */
   private static final long OTHERS_AFTER_MILLIS = 10_000;
 
   private final PartitionState state;
@@ -84,7 +84,7 @@ public final class KeyExpiry {
         .isPresent();
   }
 
-  /** The shares of a counter that has expired. */
+  /** The entries of an expired counter. */
   private static List<Version> entries(List<Version> versions, long now) {
     return versions.stream()
         .filter(version -> version.isCounter() && !version.isCancelled())
@@ -155,7 +155,7 @@ public final class KeyExpiry {
         && !VisibleVersions.isAfter(version, headers);
   }
 
-  /** Those that are left, and belong to what has expired. */
+  /** The remaining versions that an expired one has hidden. */
   private DotSet hidden(List<Version> versions, List<Version> left, long now) {
     Optional<Version> expired =
         VisibleVersions.expiredValues(versions, now).stream().max(Version.BY_STAMP);

@@ -108,9 +108,9 @@ public final class KeyOperations {
   }
 
   /**
-   * What has come of an operation.
+   * The result of an operation.
    *
-   * @param writes who has these has all that the operation has done, or found done
+   * @param writes the dots that a replica needs in order to have the operation's effect
    */
   public record Executed(Result result, DotSet writes) {}
 
@@ -217,7 +217,7 @@ public final class KeyOperations {
     return new Result.Written(new Revision(writes.retime(TableKeys.of(key), deadline)), false);
   }
 
-  /** What a write replaces. Of a counter, it takes away all that its node has. */
+  /** The causal context of a write. Of a counter, it cancels all that this node has. */
   private Replaced replaced(Key key, Condition condition) {
     Key row = TableKeys.of(key);
     boolean isCounter = table.get(row).stream().anyMatch(Version::isCounter);

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reads one replica. Of versions that were written at once, the one with the greatest stamp shows,
- * or the keyspace wants to hear of all.
+ * Reads one replica. Of concurrent versions, it returns the one with the greatest stamp, or all if
+ * the keyspace has siblings.
  */
 public final class KeyReader {
   private final KeyTable table;
@@ -136,7 +136,7 @@ public final class KeyReader {
         .orElseGet(() -> new Result.Many(found));
   }
 
-  /** The versions that a read tells of, the last one first. */
+  /** The versions that a read returns, the latest first. */
   List<Version> visible(Key key) {
     KeyTable.View contents = table.contents();
     List<Version> versions = contents.get(TableKeys.of(key));
@@ -144,8 +144,8 @@ public final class KeyReader {
   }
 
   /**
-   * Without any element, a collection is gone. Elements may be there without a header: a node has
-   * deleted the header before it heard of them.
+   * Resolves a key with its elements. A collection without elements is gone. Elements without a
+   * header still show: a node has deleted the header before they arrived.
    */
   public static List<Version> visible(
       KeyTable.View table, Key key, List<Version> versions, long now, boolean showsSiblings) {
@@ -173,7 +173,7 @@ public final class KeyReader {
     return get(key, visible(key));
   }
 
-  /** What a read returns of these versions. */
+  /** The result of a read of these versions. */
   Result get(Key key, List<Version> visible) {
     return switch (visible.size()) {
       case 0 -> new Result.Missing();

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 
 /** Writes that this replica accepts. Each gets a stamp, and is remembered until it is sent. */
 public final class LocalWrites {
-  /** A node whose clock is further ahead does not pull others along. */
+  /** A stamp that is further ahead of the wall clock does not raise the stamps of other keys. */
   private static final long FAST_CLOCK_MILLIS = 60_000;
 
   private final PartitionState state;
@@ -53,7 +53,7 @@ public final class LocalWrites {
     ofOperation = DotSet.NONE;
   }
 
-  /** Who has these has all that the operation has done, or found done. */
+  /** The dots that a replica needs in order to have the operation's effect. */
   DotSet ofOperation() {
     return ofOperation;
   }
@@ -63,7 +63,7 @@ public final class LocalWrites {
     ofOperation = ofOperation.union(state.versionVector());
   }
 
-  /** All of these return the stamp of the write. */
+  /** Sets a value. Like the other writes, it returns its stamp. */
   public long set(Key key, Replaced replaced, long deadline, Bytes value) {
     long stamp = nextStamp(key);
     Dot dot = state.set(key, replaced, stamp, deadline, value);

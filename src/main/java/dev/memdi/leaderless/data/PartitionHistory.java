@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The latest changes of a partition as this node has seen them, up to a limit in bytes, for clients
- * that watch keys. It keeps them only while somebody asks. Thread-safe.
+ * The latest changes of a partition on this node, for watches, up to a limit in bytes. It records
+ * them only while a client watches. Thread-safe.
  *
- * <p>Each life of a node counts from a number of its own. So it notices a position that comes from
- * elsewhere, and answers that changes may be missing.
+ * <p>Each incarnation starts its positions at a different number. So it recognises a position from
+ * elsewhere, and reports a gap.
  */
 public final class PartitionHistory {
   /** Asks for the changes of keys with that prefix; {@code whenDone} runs on any thread. */
@@ -27,7 +27,7 @@ public final class PartitionHistory {
 
   private record Change(long position, Changes.Event event, long bytes) {}
 
-  /** Whoever watches asks again much earlier. */
+  /** A client that watches polls again much earlier. */
   private static final long KEPT_NANOS = Duration.ofMinutes(2).toNanos();
 
   private static final int COUNT_BITS = 34;
@@ -55,7 +55,7 @@ public final class PartitionHistory {
     this.first = next;
   }
 
-  /** Whether anybody may want to know of the next change. */
+  /** Whether a client may want the next change. */
   boolean isKept() {
     return isKept;
   }
@@ -66,7 +66,7 @@ public final class PartitionHistory {
     synchronized (this) {
       askedAt = clock.nanos();
       if (!isKept) {
-        first = next; // nobody has noted what has changed since
+        first = next; // changes since then were not recorded
         isKept = true;
       }
       answer = answer(question);
@@ -80,8 +80,8 @@ public final class PartitionHistory {
   }
 
   /**
-   * Whether other nodes have the keys. Then nothing changes here, and whoever watches is told now
-   * and then that changes may be missing.
+   * Sets whether the partition is on other nodes. Then nothing changes here, and watches get a gap
+   * from time to time.
    */
   public void isElsewhere(boolean now) {
     if (isElsewhere != now) {
@@ -90,7 +90,7 @@ public final class PartitionHistory {
     }
   }
 
-  /** Tells whoever still waits that nothing has changed. */
+  /** Answers a question that still waits: nothing has changed. */
   public void dismiss(Question question) {
     if (isElsewhere) {
       miss();
@@ -112,7 +112,7 @@ public final class PartitionHistory {
     }
     boolean isKnown = first <= question.from() && question.from() <= next;
     long from = isKnown ? question.from() : first;
-    for (Change change : changes) { // one at a time, since no revision tells the position
+    for (Change change : changes) { // one at a time, since revisions are not positions
       if (change.position() >= from && isAbout(change.event(), question)) {
         List<Changes.Event> event = List.of(change.event());
         return Optional.of(new Changes(0, from, change.position() + 1, !isKnown, event));
@@ -125,7 +125,7 @@ public final class PartitionHistory {
     return event.key().bytes().startsWith(question.prefix());
   }
 
-  /** Adds a change, and answers those who wait for it. */
+  /** Adds a change, and answers the questions that wait for it. */
   void add(Changes.Event event) {
     List<Question> answered = new ArrayList<>();
     long position;

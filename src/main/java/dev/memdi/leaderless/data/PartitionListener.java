@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What others learn of a partition. */
+/** Observes a partition, for health reports, the list of lost writes, and the checks of tests. */
 public interface PartitionListener {
   /** Whether the partition still gets what it has missed. Called when that changes. */
   default void catchesUp(boolean catchesUp) {}
@@ -20,13 +20,13 @@ public interface PartitionListener {
   /** The nodes whose replicas count. Not called if every node has one. */
   default void assigned(List<String> nodes) {}
 
-  /** What this replica knows of its quorums. Called after each step. */
+  /** Reports the replica's present read quorum. Called after each step. */
   default void quorumChanged(ReadQuorum quorum) {}
 
   /** A write of this node is hidden by one that was made at the same time. */
   default void replaced(Key key, Revision revision, long writer, long count) {}
 
-  /** The same for several keys. */
+  /** Reports several hidden writes. */
   default void replaced(Map<Key, Version> writes) {
     writes.forEach((key, version) -> {
       Dot dot = version.dot();
@@ -53,6 +53,6 @@ public interface PartitionListener {
    */
   default void deletedElements(Dot dot, Key owner, Set<Key> others, PartitionState state) {}
 
-  /** The same for an increment. */
+  /** The partition has accepted an increment. */
   default void added(Dot dot, Key key, long stamp, long delta, DotSet seen) {}
 }

@@ -55,7 +55,7 @@ public final class PartitionSnapshot {
     this.showsSiblings = showsSiblings;
   }
 
-  /** The next keys. Those that had expired when the copy was made are left out. */
+  /** The next keys, without those that had expired when the snapshot was taken. */
   public Page next() {
     entries = new ArrayList<>();
     bytes = 0;

@@ -6,13 +6,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of a partition's table that any thread can read. The table publishes one after a change,
- * if anybody has looked since the change before. A write is answered after that, so clients see
- * their own writes.
+ * An immutable view of a partition's table that any thread can read. The table publishes one after
+ * a change, if a reader has asked since the previous change. A write is answered after that, so
+ * clients see their own writes.
  */
 public final class PublishedKeys {
   /**
-   * What a complete replica has at one moment.
+   * The keys of a complete replica at one moment.
    *
    * @param quorum as of the same moment
    */
@@ -22,9 +22,9 @@ public final class PublishedKeys {
   private volatile boolean wanted;
   private volatile ReadQuorum quorum = ReadQuorum.NONE;
 
-  /** The partition knows this of its replicas. Nobody may read it until it is complete. */
+  /** Updates the read quorum. The table is published only while the replica is complete. */
   public void quorumChanged(ReadQuorum now) {
-    if (quorum.equals(now)) { // written only if it changes, since readers on all cores share it
+    if (quorum.equals(now)) { // written only if it changes, since readers on all cores cache it
       return;
     }
     quorum = now;
@@ -32,7 +32,7 @@ public final class PublishedKeys {
     replica = last == null || !now.complete() ? null : new Replica(last.table(), now);
   }
 
-  /** The table has changed, and nobody was told yet. */
+  /** Publishes or withdraws the view, before any client learns of the change. */
   void changed(Supplier<KeyTable.View> table) {
     if (wanted && quorum.complete()) {
       show(table);
@@ -53,7 +53,7 @@ public final class PublishedKeys {
     replica = new Replica(table.get(), quorum);
   }
 
-  /** What this replica has at the moment; null if the partition has to be asked. */
+  /** The present view; null if the read must go to the partition's actor. */
   public @Nullable Replica current() {
     if (!quorum.complete()) {
       return null;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class VersionCache {
   private static final int SLOTS = 64;
 
-  /** Larger values would take memory that nobody counts. */
+  /** Larger values would take memory that no limit counts. */
   private static final int LARGEST = 1 << 10;
 
   private record Entry(Key key, List<Version> versions) {}

@@ -33,7 +33,7 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     void changed(int keys, long bytes, long heap);
   }
 
-  /** What a version takes at most beside its value, mostly. */
+  /** The usual upper bound for the size of a version, without its value. */
   private static final int BYTES_BESIDE = 48;
 
   private final BPlusTree tree = new BPlusTree();
@@ -121,8 +121,8 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
   }
 
   /**
-   * With the earliest deadline of all versions. The place for a revision has the size of the key or
-   * the element, and of its values.
+   * Encodes a row, with the earliest deadline of its versions. The revision field holds the size of
+   * the key or element, and of its values.
    */
   private static StoredValue stored(Key key, List<Version> versions) {
     int values = 0;

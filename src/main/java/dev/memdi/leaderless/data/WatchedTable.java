@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
-/** A table that notes what readers see change, whichever node has written it. */
+/** A table that records the visible changes for watches, whichever node has made them. */
 public final class WatchedTable extends VersionTable {
   /** A time at which only tombstones have expired. */
   static final long ALWAYS = 0;

@@ -18,7 +18,10 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** What a partition begins with, and its part on disk. If it is in memory, there is none. */
+/**
+ * This node's replica of a partition: its state, what it knows of the other replicas, and its log
+ * if the keyspace is on disk. Every merge passes through here, so the log misses none.
+ */
 public final class LocalReplica {
   private final String name;
   private final PartitionPlan plan;
@@ -59,7 +62,7 @@ public final class LocalReplica {
     this.others = new OtherReplicas(state, found.complete(), found.replicaCount(), stored);
   }
 
-  /** The same replica without any data. See {@link PartitionLog#reset}. */
+  /** Returns this replica without any data. See {@link PartitionLog#reset}. */
   public LocalReplica reset(PartitionState empty) {
     Optional<PartitionLog> emptyLog = log.map(present -> present.reset(empty));
     return new LocalReplica(name, plan, listener, empty, emptyLog, StoredChange.Complete.NOT);
@@ -84,17 +87,17 @@ public final class LocalReplica {
     return new PartitionMessage.ReplicaAck(name, others.ownStatus(), asks);
   }
 
-  /** Whether the log can begin anew. */
+  /** Whether the log can be reset. */
   public boolean isIdle() {
     return log.isEmpty() || log.get().isIdle();
   }
 
-  /** The epoch in which the partition was complete, as the log says; 0 if there is none. */
+  /** The epoch in which the replica was complete according to its log; 0 if there is none. */
   public long completeAt() {
     return found.complete() ? found.epoch() : 0;
   }
 
-  /** The cluster has other seats for the partition. */
+  /** Notes the epoch of a new replica assignment, for the log. */
   public void assignmentChanged(long now) {
     epoch = now;
   }
@@ -107,7 +110,7 @@ public final class LocalReplica {
     return others;
   }
 
-  /** Whether only what is on disk counts as taken in. */
+  /** Whether the replica acknowledges only what is on disk. */
   public boolean isSync() {
     return durability == Durability.SYNC;
   }
@@ -144,7 +147,7 @@ public final class LocalReplica {
     return isMore;
   }
 
-  /** Whether somebody on this node waits until all replicas have on disk what it has. */
+  /** Sets whether this node waits until all replicas have its writes on disk. */
   public void awaitDisk(boolean wait) {
     awaited = wait && log.isPresent();
     stored.await(awaited);

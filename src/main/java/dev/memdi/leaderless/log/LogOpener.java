@@ -19,9 +19,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Opens the log of a partition, and opens it again after a failure: a full disk may have room by
- * then. A damaged log is put in quarantine, and an empty one takes its place. The other nodes send
- * the data. If they may have lacked some, the quarantined log stays until an operator deletes it.
+ * Opens the log of a partition, and reopens it after a failure: a full disk may have room by then.
+ * A damaged log is quarantined and replaced by an empty one, and the other nodes send the data. If
+ * they may have lacked some, the quarantined log stays until an operator deletes it.
  */
 public final class LogOpener extends AbstractBehavior<Object> {
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -40,7 +40,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
   private Optional<ActorRef<DurableLog.Command<PartitionEvent>>> log = Optional.empty();
   private Optional<DurableLog.Recovered<StoredPartition>> found = Optional.empty();
   private boolean removing;
-  private boolean removed; // the damaged log, in this life
+  private boolean removed; // the damaged log, by this actor
   private boolean mayDispose; // an earlier quarantined log was kept on purpose
 
   private LogOpener(

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Writes what a partition learns to its log, one batch at a time. What it learns meanwhile is the
- * next batch, so many writes share an fsync.
+ * Writes the changes of a partition to its log, one batch at a time. Changes that arrive meanwhile
+ * form the next batch, so many writes share an fsync.
  */
 public final class PartitionLog {
   /**
@@ -45,7 +45,7 @@ public final class PartitionLog {
   private DotSet onDisk;
   private long ticket;
   private long bytes; // since the last snapshot
-  private StoredChange.Complete complete = StoredChange.Complete.NOT; // as the log says
+  private StoredChange.Complete complete = StoredChange.Complete.NOT; // as recorded in the log
   private boolean mayLack; // the log has lost something: it needs a snapshot
   private boolean maySave = true;
   private boolean hasSnapshot;
@@ -79,10 +79,10 @@ public final class PartitionLog {
   }
 
   /**
-   * The same log for a partition that has forgotten everything. Its next event begins anew, whether
-   * those before it are deleted then or not. So a crash leaves all that there was, or nothing.
+   * Continues this log for a replica that was reset. Its next event voids all earlier ones, even
+   * before they are deleted. So a crash leaves all old data, or none.
    *
-   * @param empty what the partition has
+   * @param empty the state of the partition
    */
   PartitionLog reset(PartitionState empty) {
     PartitionLog next = new PartitionLog(storage, empty, retained, replyTo, opener);
@@ -140,7 +140,7 @@ public final class PartitionLog {
     saving = Optional.empty();
   }
 
-  /** What the next batch will have. */
+  /** The changes for the next batch. */
   UnsavedChanges unsaved() {
     return unsaved;
   }
@@ -156,10 +156,10 @@ public final class PartitionLog {
   }
 
   /**
-   * Writes what has gathered, unless the log is busy.
+   * Writes the unsaved changes, unless the log is busy.
    *
    * @param known whether the partition has all that others count on
-   * @param force whether somebody waits until it is on disk
+   * @param force whether a client or a replica waits for the fsync
    */
   void write(StoredChange.Complete known, boolean force) {
     if (log.isEmpty() || writing.isPresent()) {

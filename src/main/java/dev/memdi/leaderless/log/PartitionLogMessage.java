@@ -5,13 +5,13 @@ import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.message.PartitionCommand;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What a partition hears of its log. */
+/** A message about a partition's log, for its actor. */
 public sealed interface PartitionLogMessage extends PartitionCommand {
   /**
    * The log was read, and can be written. That happens again after each failure.
    *
-   * @param complete what the log says from here on
-   * @param replacesDamaged whether an empty log has taken the place of a damaged one
+   * @param complete what the log records from here on
+   * @param replacesDamaged whether this is an empty log that replaces a damaged one
    */
   record Opened(
       ActorRef<DurableLog.Command<PartitionEvent>> log,
@@ -24,8 +24,8 @@ public sealed interface PartitionLogMessage extends PartitionCommand {
   record Lost() implements PartitionLogMessage {}
 
   /**
-   * The node stops: the partition answers nobody any more, and writes what it has to disk. {@code
-   * whenDone} runs on the partition's thread.
+   * The node stops: the partition sends and saves its last writes. {@code whenDone} runs on the
+   * partition's thread.
    */
   record Shutdown(Runnable whenDone) implements PartitionLogMessage {}
 

@@ -5,10 +5,10 @@ import dev.memdi.durable.LogHealth;
 import java.util.function.LongSupplier;
 
 /**
- * Where a partition keeps its data on disk.
+ * The settings of a partition's log.
  *
  * @param name that of its log, unique among all logs of these plugins
- * @param isSync whether a replica counts a write as taken in only when it is on disk
+ * @param isSync whether a replica acknowledges a write only when it is on disk
  * @param logBytes the size of the log at which a snapshot replaces it
  */
 public record PartitionStorage(
@@ -17,13 +17,13 @@ public record PartitionStorage(
     boolean isSync,
     LongSupplier logBytes,
     LogHealth health) {
-  /** For a log whose health nobody reads. */
+  /** For a log whose health is not reported. */
   public PartitionStorage(
       String name, DurableLog.Plugins plugins, boolean isSync, LongSupplier logBytes) {
     this(name, plugins, isSync, logBytes, new LogHealth(() -> 0));
   }
 
-  /** That of a partition on a node. */
+  /** The name of a partition's log on a node. */
   public static String logName(String node, String keyspace, int partition) {
     return "memdi/%s/leaderless/%s/%d".formatted(node, keyspace, partition);
   }

@@ -77,7 +77,7 @@ public final class StoredPartition {
     return Optional.ofNullable(changes.poll()).map(PartitionEvent::change);
   }
 
-  /** What the log says of itself. */
+  /** Whether the log is complete, according to its last note. */
   public StoredChange.Complete complete() {
     return complete;
   }

@@ -1,4 +1,4 @@
-/** The log of a partition on disk. */
+/** The local replica of a partition, and its log on disk. */
 @NullMarked
 package dev.memdi.leaderless.log;
 

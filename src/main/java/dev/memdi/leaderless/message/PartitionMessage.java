@@ -15,7 +15,7 @@ import dev.memdi.leaderless.core.version.DotSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** What the replicas of a partition send each other. */
+/** A message between the replicas of a partition. It may be lost, duplicated or reordered. */
 public sealed interface PartitionMessage extends PartitionCommand {
   /** For all but keys and values. */
   int OTHER_BYTES = 512;
@@ -45,11 +45,11 @@ public sealed interface PartitionMessage extends PartitionCommand {
     return (int) Math.min(Integer.MAX_VALUE, OTHER_BYTES + size);
   }
 
-  /** A message that tells what its sender has taken in. */
+  /** A message that carries the status of its sender. */
   sealed interface Report extends PartitionMessage {
     ReplicaStatus status();
 
-    /** The same with other clocks. */
+    /** Returns this message with all its version vectors changed. */
     Report with(UnaryOperator<DotSet> change);
   }
 
@@ -58,17 +58,19 @@ public sealed interface PartitionMessage extends PartitionCommand {
   }
 
   /**
-   * A message whose clocks leave out what the receiver has as well: see {@link RetiredWriters}.
+   * A message whose version vectors omit retired entries: see {@link RetiredWriters}.
    *
-   * @param retired the name of what its sender can leave out, and put back
-   * @param leftOut the name of what is left out, or {@link #WHOLE}
+   * @param retired the hash of the sender's retired entries
+   * @param leftOut the hash of the omitted entries, or {@link #WHOLE}
    */
   record Compressed(String from, long retired, long leftOut, Report report)
       implements PartitionMessage {
     public static final long WHOLE = 0;
   }
 
-  /** Whole states of some keys, with all that the sender has taken in. */
+  /**
+   * The whole states of some keys, for replication, read repair, anti-entropy and hinted handoff.
+   */
   record Replicate(String from, ReplicaStatus status, Put put) implements Report {
     @Override
     public Replicate with(UnaryOperator<DotSet> change) {
@@ -77,9 +79,9 @@ public sealed interface PartitionMessage extends PartitionCommand {
   }
 
   /**
-   * What the sender has taken in; the answer to {@link Replicate} too.
+   * The sender's status, which also acknowledges {@link Replicate}.
    *
-   * @param asks whether the sender wants to know the same of the receiver
+   * @param asks whether the sender wants the receiver's status
    */
   record ReplicaAck(String from, ReplicaStatus status, boolean asks) implements Report {
     @Override
@@ -88,10 +90,10 @@ public sealed interface PartitionMessage extends PartitionCommand {
     }
   }
 
-  /** All keys of a range. The answer is {@link SyncAck}, or {@link SyncRequest}. */
+  /** The hashes of a page of a full sync. The answer is {@link SyncAck} or {@link SyncRequest}. */
   record SyncDigest(String from, PageDigest digest) implements PartitionMessage {}
 
-  /** Those that the receiver of an outline does not have. The answer is {@link SyncAll}. */
+  /** Requests the items of a {@link SyncDigest} that differ. The answer is {@link SyncPage}. */
   record SyncRequest(String from, List<Long> hashes) implements PartitionMessage {
     public SyncRequest {
       hashes = List.copyOf(hashes);
@@ -99,14 +101,16 @@ public sealed interface PartitionMessage extends PartitionCommand {
   }
 
   /**
-   * All keys of a range. The answer is {@link SyncAck}.
+   * A page of a full sync. The answer is {@link SyncAck}.
    *
-   * @param isRest whether these are only the keys that were wanted
+   * @param isRest whether it has only the requested items
    */
   record SyncPage(String from, Page page, boolean isRest) implements PartitionMessage {}
 
   /**
-   * @param follows whether the page followed the one before; else the sender begins anew
+   * Acknowledges a page of a full sync.
+   *
+   * @param follows whether the page followed the previous one; otherwise the sender starts again
    */
   record SyncAck(String from, ReplicaStatus status, boolean follows) implements Report {
     @Override
@@ -121,7 +125,7 @@ public sealed interface PartitionMessage extends PartitionCommand {
   /** The answer to {@link Forwarded}. */
   record Answered(String from, long number, Outcome outcome) implements PartitionMessage {}
 
-  /** Asks what the receiver has of some keys, for a read that one replica can't answer. */
+  /** Asks for the states of some keys, for a quorum read. */
   record ReadRequest(String from, long number, List<Key> keys) implements PartitionMessage {
     public ReadRequest {
       keys = List.copyOf(keys);

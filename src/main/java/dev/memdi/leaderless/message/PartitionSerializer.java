@@ -39,7 +39,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
   private static final String SLICE = "p1";
   private static final String SLICE_ACK = "q1";
 
-  /** Before the name of a message whose clocks are short. */
+  /** Precedes the manifest of a message whose version vectors are compressed. */
   private static final String COMPRESSED = "b";
 
   /** The position is the number on the wire, so append only. */

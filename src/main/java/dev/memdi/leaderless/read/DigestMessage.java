@@ -4,7 +4,7 @@ import dev.memdi.api.Key;
 import dev.memdi.leaderless.message.PartitionMessage;
 import java.util.List;
 
-/** What the nodes of a leaderless keyspace ask each other for {@link DigestReads}. */
+/** A message between the {@link DigestReads} of two nodes. */
 public sealed interface DigestMessage extends DigestReads.Command {
   /** The name of the node that sends it. */
   String from();
@@ -13,9 +13,9 @@ public sealed interface DigestMessage extends DigestReads.Command {
   int sizeEstimate();
 
   /**
-   * What a node has of some keys of a partition.
+   * The digest of some keys on one replica.
    *
-   * @param epoch that of the seats that it knows
+   * @param epoch that of the replica assignment that it knows
    * @param replicaCount how many replicas it knows of
    * @param digest of all their versions
    */

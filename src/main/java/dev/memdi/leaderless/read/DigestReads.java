@@ -28,9 +28,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers quorum reads of a leaderless keyspace from this node's replicas, if enough other nodes
- * have the same. They only compare digests, for all partitions at once. Where anything differs, or
- * an answer is late, the partition itself reads from the others, and repairs them.
+ * The fast path of quorum reads, like Cassandra's digest reads. It answers from this node's
+ * replicas if enough other nodes have the same digests. One message covers all partitions. If a
+ * digest differs or is late, the partition does a full quorum read with read repair.
  */
 public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
   public sealed interface Command permits DigestMessage, Read, ViewChanged, Flush, Review, Drop {}
@@ -83,7 +83,7 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
     }
   }
 
-  /** What goes to one node together. */
+  /** The reads for one message to one node. */
   private record Batch(List<Waiting> reads, List<DigestMessage.Digest> digests) {}
 
   private record Sent(String node, long at, List<Waiting> reads) {}

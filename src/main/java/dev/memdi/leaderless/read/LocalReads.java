@@ -23,13 +23,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads single keys of a partition on the reader's own thread, without a message to its actor.
+ * Reads single keys of a partition on the caller's thread, without a message to its actor.
  *
- * @param showsSiblings whether a read wants to hear of all values that were written at once
+ * @param showsSiblings whether reads return all concurrent values
  */
 public record LocalReads(PublishedKeys keys, Clock clock, boolean showsSiblings) {
   /**
-   * What a quorum read returns if enough other replicas have the same.
+   * The result of a quorum read, if enough other replicas have the same digest.
    *
    * @param quorum as this replica knew it when it read the keys
    * @param digest see {@link DigestMessage.Digest}

@@ -57,7 +57,7 @@ public final class AbsentNodes {
     return members;
   }
 
-  /** How many of them still have a replica. */
+  /** How many absent nodes still have a replica. */
   int withData() {
     return isOnDisk ? rules.absentReplicas(absent.size()) : 0;
   }

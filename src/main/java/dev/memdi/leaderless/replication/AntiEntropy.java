@@ -18,9 +18,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Sends other replicas what they lack. If nobody can name the keys of a missing write, all keys are
- * compared. Each replica has one page at a time, which is sent again until it is answered. It gets
- * the outline first, and asks for what it does not have. The other side is {@link ReceivedPages}.
+ * Sends other replicas the writes that they lack, as their version vectors show. Hinted handoff
+ * works the same way: an unassigned node sends its writes to the assigned ones.
+ *
+ * <p>If the key of a missing write is forgotten, a <i>full sync</i> sends all keys, one page at a
+ * time. The receiver gets a digest of the page first, and requests the keys that differ. A page is
+ * repeated until it is acknowledged.
  */
 public final class AntiEntropy {
   /**
@@ -57,13 +60,13 @@ public final class AntiEntropy {
     this.replica = replica;
   }
 
-  /** Ends those with other nodes. */
+  /** Ends the full syncs with all other nodes. */
   public void retain(Set<String> reachable) {
     sending.keySet().retainAll(reachable);
     receiving.keySet().retainAll(reachable);
   }
 
-  /** Sends what others have lacked for some time, and asks what they have. */
+  /** Runs one round: asks replicas that differ for their status, and resends what they lack. */
   public void repair() {
     Set<String> busy = nodes.resendSlices();
     for (String node : nodes.others()) {
@@ -76,7 +79,7 @@ public final class AntiEntropy {
     }
   }
 
-  /** A node has told what it has, and may get the next piece of what it lacks. */
+  /** Notes a node's status, and sends it the next piece of what it lacks. */
   public void onStatus(String node, ReplicaStatus status) {
     others.onStatus(node, status);
     others.next(node, KEYS_AT_ONCE).ifPresent(put -> nodes.send(node, replica.replicate(put)));
@@ -119,8 +122,8 @@ public final class AntiEntropy {
   }
 
   /**
-   * Sends the next page, if there is one. If the node has no page before this one, it has begun
-   * another life, and the comparison ends.
+   * Sends the next page, if there is one. A node that lacks the previous page has restarted, which
+   * ends the sync.
    */
   public void onAck(PartitionMessage.SyncAck ack) {
     Optional.ofNullable(sending.remove(ack.from()))

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Follows the seats of a partition on one node, and asks for the next move when it is time. Does
- * nothing if every node has a replica.
+ * Follows the replica assignment of a partition on one node, and requests the next move when it is
+ * safe. If every node has a replica, it only reports whether this one catches up.
  */
 public final class AssignmentFollower {
   private static final TargetAssignment NO_TARGET = new TargetAssignment(List.of(), Set.of());
@@ -32,7 +32,7 @@ public final class AssignmentFollower {
   private boolean catchesUp;
 
   /**
-   * @param wasRecovering whether the listener has been told that the partition catches up
+   * @param wasRecovering whether the listener already knows that the partition catches up
    */
   public AssignmentFollower(
       LocalReplica replica,
@@ -54,7 +54,7 @@ public final class AssignmentFollower {
     }
   }
 
-  /** Returns false if this is not news. */
+  /** Applies an assignment from the catalog. Returns false if it is not new. */
   public boolean changed(PartitionAssignment now, TargetAssignment nextTarget) {
     boolean isNews = now.epoch() > assignment.epoch() || !nextTarget.equals(target);
     if (now.epoch() < assignment.epoch() || !isNews) {
@@ -83,7 +83,10 @@ public final class AssignmentFollower {
     listener.assigned(assignment.nodes());
   }
 
-  /** Tells what clients can expect of this replica. To be called after each step. */
+  /**
+   * Reports to the listener whether the replica catches up, and its quorum. Call it after each
+   * step.
+   */
   public void report() {
     boolean isBehind = isBehind();
     if (isBehind != catchesUp) {
@@ -108,7 +111,7 @@ public final class AssignmentFollower {
             : others.firstComplete().isPresent());
   }
 
-  /** Whether this node has no reason to ask others. */
+  /** Whether anti-entropy and moves have nothing to do. */
   public boolean isAtRest() {
     if (!hasAssignment || assignment.nodes().contains(self)) {
       return others.isComplete()
@@ -118,7 +121,7 @@ public final class AssignmentFollower {
     return state.versionVector().isEmpty() && others.firstComplete().isPresent();
   }
 
-  /** Whether seats move, or this node forgets, as soon as others have something on disk. */
+  /** Whether a move or a handoff waits for the fsync of other replicas. */
   public boolean waitForDisk() {
     return assignment.isKnown()
         && (assignment.nodes().contains(self)
@@ -133,7 +136,7 @@ public final class AssignmentFollower {
     }
   }
 
-  /** Whether this node has no seat, and every node with a seat has all that this one has. */
+  /** Whether this node is unassigned, and every assigned node has all its writes. */
   public boolean isHandoffComplete() {
     return hasAssignment
         && assignment.isKnown()

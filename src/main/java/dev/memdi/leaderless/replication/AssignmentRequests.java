@@ -2,12 +2,11 @@ package dev.memdi.leaderless.replication;
 
 import dev.memdi.leaderless.core.replication.PartitionAssignment;
 
-/** Asks the cluster to agree on other seats for a partition. */
+/** Asks the catalog to change the replica assignment of a partition. */
 public interface AssignmentRequests {
 
   /**
-   * The order is done only if nobody has changed the seats since {@code now}. If it is lost, it
-   * comes again.
+   * Changes the assignment, if it is still {@code now}. The caller repeats a request that is lost.
    */
   void move(PartitionAssignment now, PartitionAssignment next);
 }

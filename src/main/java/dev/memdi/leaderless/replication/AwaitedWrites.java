@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * Waits until this replica has what a quorum had. Then it has every element of every collection
- * that a quorum knew, and not just those that somebody can name.
+ * Waits until this replica has all writes that a quorum had. Then it has every element that the
+ * quorum knew, and not just those that a request names.
  */
 public final class AwaitedWrites {
   private record Wait(DotSet writes, LongPredicate isOver, Runnable whenHere) {}

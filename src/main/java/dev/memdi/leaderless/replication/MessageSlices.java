@@ -53,7 +53,7 @@ final class MessageSlices {
   private long last;
 
   /**
-   * @param first unlike that of the node's earlier lives, whose slices may still come
+   * @param first differs between incarnations, since slices of an earlier one may still arrive
    * @param largest the size up to which a message is sent whole
    */
   MessageSlices(String self, long first, long largest) {
@@ -62,7 +62,7 @@ final class MessageSlices {
     this.largest = largest;
   }
 
-  /** What to send to a node instead of this message; empty if it can't be sent now. */
+  /** Returns the message or its first slice; empty if it can't be sent now. */
   Optional<PartitionMessage> toSend(String node, PartitionMessage message) {
     if (message.sizeEstimate() <= largest || message instanceof PartitionMessage.Slice) {
       return Optional.of(message);
@@ -87,7 +87,7 @@ final class MessageSlices {
     return new TreeSet<>(outgoing.keySet());
   }
 
-  /** To be called from time to time. The slice that a node has not answered for too long. */
+  /** Counts one tick, and returns the slice that a node has not acknowledged for too long. */
   Optional<PartitionMessage> again(String node) {
     return Optional.ofNullable(outgoing.get(node))
         .filter(of -> of.backoff.isDue())
@@ -109,7 +109,7 @@ final class MessageSlices {
     return Optional.of(slice(of));
   }
 
-  /** Takes in a slice. Returns the message if that was the last one. */
+  /** Adds a slice. Returns the message if that was the last one. */
   Optional<PartitionMessage> take(PartitionMessage.Slice slice) {
     Incoming of = incoming.get(slice.from());
     if (slice.begin() == 0 && (of == null || of.number != slice.number())) {

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The other nodes of the cluster, as a partition sees them, and the way to them. Each of them has a
- * replica, also one that does not answer, unless the cluster has agreed on some.
+ * Tracks which nodes have a replica and which are reachable, and sends messages to them. Without a
+ * replica assignment, every node counts as a replica, even an unreachable one.
  */
 public final class PartitionNodes {
   private static final long SILENT_NANOS = 3_000_000_000L;
@@ -39,7 +39,7 @@ public final class PartitionNodes {
   private final RetiredWriters retired;
   private final VectorCompression compression;
   private final Map<String, String> addresses = new TreeMap<>();
-  private final Set<String> wellKnown = new TreeSet<>(); // nobody finds them unreachable
+  private final Set<String> wellKnown = new TreeSet<>(); // no node reports them as unreachable
   private final AbsentNodes absent;
   private final Map<String, Long> lastMessageAt = new TreeMap<>();
   private Set<String> reachable = new TreeSet<>();
@@ -107,10 +107,10 @@ public final class PartitionNodes {
     others = List.copyOf(replicas);
   }
 
-  /** Tells which replicas there are. */
+  /** Passes the present nodes on to the replica tracker. */
   public void update(OtherReplicas replicas) {
     replicas.changed(incarnations);
-    boolean mayHoldWrites = plan.hasAssignment() && !reachable.containsAll(all()); // without a seat
+    boolean mayHoldWrites = plan.hasAssignment() && !reachable.containsAll(all()); // hints
     replicas.changed(others, reachable, replicaCount(), absent.haveNoData() && !mayHoldWrites);
   }
 
@@ -119,10 +119,7 @@ public final class PartitionNodes {
     return addresses.keySet();
   }
 
-  /**
-   * A message of that node has come, whatever others say of it. Returns whether it could not be
-   * reached before.
-   */
+  /** Notes that a node is reachable, whatever the cluster reports. Returns whether that is new. */
   public boolean onMessageFrom(String node, long now) {
     if (!addresses.containsKey(node)) {
       return false;
@@ -131,7 +128,7 @@ public final class PartitionNodes {
     return !reachable.contains(node) && review(now);
   }
 
-  /** Finds out again who can be reached. Returns whether that has changed. */
+  /** Recomputes the reachable nodes. Returns whether they have changed. */
   public boolean review(long now) {
     Set<String> before = reachable;
     reachable = new TreeSet<>(wellKnown);
@@ -149,7 +146,7 @@ public final class PartitionNodes {
     return others;
   }
 
-  /** How many replicas can be reached that count in quorums. */
+  /** The number of reachable replicas that count in quorums. */
   public int countReachable() {
     return plan.hasAssignment()
         ? (int)
@@ -168,8 +165,7 @@ public final class PartitionNodes {
   }
 
   /**
-   * Whether nobody finds a replica unreachable, and no large message is under way: then nothing has
-   * to be found out, or sent again.
+   * Whether all replicas are reachable and no large message is in flight, so no timer is needed.
    */
   public boolean areAtRest() {
     return wellKnown.containsAll(others) && slices.receivers().isEmpty();
@@ -226,15 +222,12 @@ public final class PartitionNodes {
     return compression.expand(message);
   }
 
-  /** What messages and contexts leave out. */
+  /** The entries that messages and contexts omit from version vectors. */
   public RetiredWriters retired() {
     return retired;
   }
 
-  /**
-   * Goes on with large messages, and returns the nodes that are being sent one. To be called from
-   * time to time, for slices that were lost.
-   */
+  /** Resends lost slices, and returns the nodes that are getting a large message. */
   Set<String> resendSlices() {
     Set<String> receivers = slices.receivers();
     receivers.forEach(node -> slices.again(node).ifPresent(slice -> send(node, slice)));

@@ -4,7 +4,7 @@ import dev.memdi.leaderless.log.LocalReplica;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The nodes that wait to hear what this replica has taken in, or has on disk. */
+/** The nodes that wait for this replica's acknowledgement, at once or after the next fsync. */
 public final class PendingAcks {
   private final LocalReplica replica;
   private final Set<String> now = new TreeSet<>();
@@ -26,7 +26,7 @@ public final class PendingAcks {
     }
   }
 
-  /** Whether somebody waits for the disk. */
+  /** Whether a node waits for an fsync. */
   public boolean waitForDisk() {
     return !onceStored.isEmpty();
   }
@@ -36,12 +36,12 @@ public final class PendingAcks {
     now.addAll(onceStored);
   }
 
-  /** These nodes have just heard it. */
+  /** Notes that these nodes have just got the status with another message. */
   public void sentTo(Iterable<String> nodes) {
     nodes.forEach(now::remove);
   }
 
-  /** Who should be told now. */
+  /** Removes and returns the nodes to acknowledge now. */
   public Set<String> take() {
     if (!replica.hasUnsaved()) {
       now.addAll(onceStored);

@@ -28,17 +28,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Gets what other replicas have of some keys, for requests that one replica can't answer. This one
- * takes it in. Who lacked something gets it from here: that is read repair.
+ * Reads keys from a quorum, and merges the responses into this replica. It then sends the merged
+ * state to the replicas that had an older one (read repair).
  */
 public final class QuorumReads {
-  /** When a read asks all other replicas. At first it asks only as many as it needs. */
+  /** The delay after which a read asks all replicas. At first it asks only as many as it needs. */
   public static final Duration LATE = Duration.ofMillis(20);
 
   /** A message may have been lost, or a replica was not complete yet. */
   private static final long ASKS_AGAIN_NANOS = 500_000_000;
 
-  /** How long a replica that was late is asked only if it has to be. */
+  /** How long a late replica is asked only as a last resort. */
   private static final long AVOIDED_NANOS = 1_000_000_000;
 
   /** How many keys a write reads at once, of those that it is to delete. */
@@ -205,7 +205,7 @@ public final class QuorumReads {
             replica.name(), others.ownStatus(), read.number(), states));
   }
 
-  /** Nobody sees a hash or a set without elements, so there is one of each in the answer. */
+  /** A hash or set without elements is invisible, so the response has one element of each. */
   private List<Key> withElements(List<Key> rows) {
     List<Key> all = new ArrayList<>(rows);
     for (Key row : rows) {
@@ -226,9 +226,9 @@ public final class QuorumReads {
   }
 
   /**
-   * A replica has answered, and this one has taken in what it said.
+   * Counts a response that has already been merged.
    *
-   * @param differs whether this one had something else
+   * @param differs whether the merge changed this replica
    */
   public void onResponse(PartitionMessage.ReadResponse response, boolean differs) {
     Reading reading = readings.get(response.number());
@@ -273,7 +273,7 @@ public final class QuorumReads {
     answered = Map.of();
   }
 
-  /** What the replicas had taken in that have answered the read which has just ended. */
+  /** The union of the version vectors in the responses to the read that has just ended. */
   public DotSet vectors() {
     return vectors(answered);
   }

@@ -7,9 +7,11 @@ import dev.memdi.leaderless.message.PartitionMessage;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Leaves out of messages what their receivers have told as well. See {@link RetiredWriters}. */
+/** Compresses and expands the version vectors in messages. See {@link RetiredWriters}. */
 final class VectorCompression {
-  /** All clocks of a message are alike, and often those of the next one. */
+  /**
+   * Caches the last result: the vectors of a message are often equal, also to those of the next.
+   */
   private static final class Last {
     private RetiredEntries retired = new RetiredEntries(0, DotSet.NONE);
     private DotSet from = DotSet.NONE;
@@ -38,7 +40,7 @@ final class VectorCompression {
     this.retired = retired;
   }
 
-  /** What to send to a node instead of this message. */
+  /** Returns the message without the retired entries that the node has too. */
   PartitionMessage compress(String node, PartitionMessage message) {
     if (!(message instanceof PartitionMessage.Report report)) {
       return message;
@@ -64,7 +66,7 @@ final class VectorCompression {
                 self, latest, PartitionMessage.Compressed.WHOLE, report));
   }
 
-  /** The message as it was. A brief one stays if this node does not know what was left out. */
+  /** Restores a message. It stays compressed if this node does not know the omitted entries. */
   PartitionMessage expand(PartitionMessage message) {
     if (message instanceof PartitionMessage.Compressed compressed) {
       retired.reported(compressed.from(), Optional.of(compressed.retired()));

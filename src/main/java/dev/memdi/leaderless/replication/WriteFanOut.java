@@ -16,18 +16,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Sends this node's writes to the other replicas: the first one at once to all. Those that follow
- * soon go to as many as clients wait for, and a moment later to the rest. These get many writes in
- * one message then, and only the last state of a key that is written often.
+ * Replicates local writes. After a pause, a write goes to all replicas at once. Under load, writes
+ * go to as many replicas as clients wait for, and a moment later to the rest. These then get many
+ * writes in one message, and only the last state of a hot key.
  */
 public final class WriteFanOut {
-  /** How long no other node may have a write for which nobody waits. */
+  /** The delay before a write for which no client waits is sent. */
   private static final Duration SOON = Duration.ofMillis(1);
 
-  /** How long some replicas may lack what others have. */
+  /** The delay before the remaining replicas get a write. */
   private static final Duration LATER = Duration.ofMillis(5);
 
-  /** How long a replica is sent its writes with the rest if it has answered after that. */
+  /** How long a replica that has acknowledged late is not among the first receivers. */
   private static final long AVOIDED_NANOS = 10_000_000_000L;
 
   private final LocalReplica replica;
@@ -53,7 +53,7 @@ public final class WriteFanOut {
    * Sends writes.
    *
    * @param awaited how many other replicas have to have them before clients are answered
-   * @return the nodes that have heard of everything
+   * @return the nodes that have got all writes, and with them this replica's status
    */
   public List<String> send(Map<Key, DotSet> written, int awaited) {
     boolean isQuiet = !isBehind() && clock.nanos() - sentRestAt >= SOON.toNanos();
@@ -94,7 +94,7 @@ public final class WriteFanOut {
     return fastestFirst;
   }
 
-  /** A replica has told what it has taken in. */
+  /** Notes the version vector that a replica has acknowledged. */
   public void onAck(String node, DotSet taken) {
     if (asked.contains(node) && taken.containsAll(question)) {
       asked.remove(node);
@@ -118,7 +118,7 @@ public final class WriteFanOut {
     return !unsent.isEmpty();
   }
 
-  /** When to send the rest. */
+  /** The delay until {@link #sendRest} is due. */
   public Duration restAfter() {
     return isAlone ? SOON : LATER;
   }

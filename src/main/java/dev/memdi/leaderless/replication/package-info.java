@@ -1,4 +1,4 @@
-/** Replication among the replicas of a partition: fan-out, quorum reads and anti-entropy. */
+/** Replication: fan-out of writes, quorum reads, read repair, anti-entropy and hinted handoff. */
 @NullMarked
 package dev.memdi.leaderless.replication;
 

@@ -16,9 +16,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Steps that have only arrived together, of which some need a {@code Sequencer}. Executes one part
- * after the other: a single step that needs it, or all up to the next one of these. If a part is
- * refused, the others are executed all the same.
+ * Splits pipelined steps of which some need the sequencer. It executes the parts in order: a single
+ * conditional step, or all plain steps up to the next one. If a part is refused, the others still
+ * run.
  */
 final class MixedSteps {
   private final Request request;

@@ -20,8 +20,8 @@ final class RequestKeys {
   private RequestKeys() {}
 
   /**
-   * The {@link TableKeys places} that the answer depends on. A scan, also of a whole collection,
-   * reads one replica, whatever it asks for.
+   * The {@link TableKeys rows} that the answer depends on. A scan, also of a whole collection,
+   * reads one replica, whatever its consistency.
    */
   static List<Key> read(Operation operation) {
     return switch (operation) {
@@ -79,7 +79,7 @@ final class RequestKeys {
     }
   }
 
-  /** Those of which it reads values, elements that it names, or all elements. */
+  /** The keys of a read that can be linearizable: of values, named elements, or all elements. */
   static List<Key> linearizable(Operation operation) {
     return switch (operation) {
       case Operation.Get _, Operation.GetVersions _, Operation.Contains _, Operation.GetMany _ ->

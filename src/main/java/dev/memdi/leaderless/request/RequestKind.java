@@ -63,7 +63,7 @@ enum RequestKind {
     return !(condition instanceof Condition.Always || condition instanceof Condition.Seen);
   }
 
-  /** The same for one step of a client that has not asked for a transaction. */
+  /** Whether one step outside a transaction needs the sequencer. */
   static boolean needsSequencer(Step step) {
     return switch (step) {
       case Step.Look _, Step.Peek _, Step.Inspect _, Step.AsOf _ -> false;

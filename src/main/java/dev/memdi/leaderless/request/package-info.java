@@ -1,4 +1,4 @@
-/** Coordinates the requests of clients on a partition. */
+/** Classifies the requests of a partition, and executes or forwards them. */
 @NullMarked
 package dev.memdi.leaderless.request;
 

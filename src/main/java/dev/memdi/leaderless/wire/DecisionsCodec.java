@@ -14,7 +14,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encodes the value that a referee keeps for a partition.
+ * Encodes the value that the sequencer keeps for a partition.
  *
  * <pre>
  *   plain       last stamp | number of writes | writes

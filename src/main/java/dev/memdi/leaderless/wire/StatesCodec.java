@@ -72,7 +72,7 @@ public final class StatesCodec {
     }
   }
 
-  /** What the state of a key brings if it has changed once. */
+  /** The dots that the state of a key brings if it has changed once. */
   private static DotSet written(List<Version> versions) {
     return versions.size() == 1 ? DotSet.of(versions.getFirst().dot()) : DotSet.NONE;
   }

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes the versions of one key after the other. Those that follow each other mostly have the
- * same writer and nearly the same stamp, so these take few bytes.
+ * Encodes or decodes the versions of one key after the other. Those that follow each other mostly
+ * have the same writer and nearly the same stamp, so these take few bytes.
  *
  * <pre>
  *   flags | writer 8 bytes, unless SAME_WRITER | count | stamp less the one before
- *     | deadline, if EXPIRES | value, share or header
+ *     | deadline, if EXPIRES | value, counter entry or header
  * </pre>
  */
 final class VersionsCodec {
@@ -26,7 +26,7 @@ final class VersionsCodec {
   private static final int COUNTER = 1;
   private static final int HEADER = 2;
 
-  /** The bits that say which of these it is. */
+  /** The bits that select one of these three. */
   private static final int CONTENT = 3;
 
   private static final int EXPIRES = 4;

@@ -1,4 +1,4 @@
-/** The bytes that the replicas of a partition send each other. */
+/** Encodes dots, versions and contexts, for messages, the log and the table alike. */
 @NullMarked
 package dev.memdi.leaderless.wire;
 

@@ -36,18 +36,18 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Lets the nodes agree on which of them have the replicas of a keyspace's partitions. The catalog
- * has the seats, and this actor tells this node's partitions of them.
+ * Keeps the replica assignments of a keyspace's partitions in the catalog, and passes changes on to
+ * this node's partitions.
  *
- * <p>It begins with the catalog as it is after the start of this node. So a restarted node never
- * goes by seats that are older than those it knew before.
+ * <p>It starts from the catalog as it is after this node's start. So a restarted node never uses an
+ * older assignment than before.
  */
 final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Command> {
   sealed interface Command {}
 
   private record CatalogChanged(ClusterCatalog catalog) implements Command {}
 
-  /** A partition asks for other seats. */
+  /** A partition requests the next assignment. */
   record Move(int partition, PartitionAssignment now, PartitionAssignment next)
       implements Command {}
 
@@ -87,7 +87,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
   }
 
   /**
-   * @param expect how many nodes there must be before the first seats are chosen
+   * @param expect how many nodes there must be before the first assignment is chosen
    * @param partitions those of this node, in order
    * @param router of the catalog's keyspace
    */
@@ -160,7 +160,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
     return PartitionEntries.keyOf(keyspace.id(), partition);
   }
 
-  /** Chooses the first seats, unless another node does. */
+  /** Chooses the first assignment, unless another node does. */
   private void begin(List<List<String>> targets) {
     if (catalog.size() < expect || !isThere() || !underWay.add(key(0))) {
       return;
@@ -183,7 +183,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
     return !keyspace.isCreated() || catalog.keyspaces().lists(keyspace.view().first());
   }
 
-  /** Else seats would be chosen again after a drop. */
+  /** Without this check, a dropped keyspace could get an assignment again. */
   private Operation.Check stillThere() {
     Key key = ClusterCatalog.keyOfKeyspace(keyspace.name());
     return new Operation.Check(key, catalog.unchanged(key));
@@ -199,7 +199,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
     }
   }
 
-  /** Who asked sees in the catalog whether it is done, or asks again. */
+  /** Ignores the outcome: the requester sees it in the catalog, or asks again. */
   private void write(Key key, Operation write) {
     ActorRef<Command> self = getContext().getSelf();
     router.submit(

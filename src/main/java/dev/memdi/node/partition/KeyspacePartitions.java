@@ -63,7 +63,7 @@ public final class KeyspacePartitions {
   private volatile Optional<ActorRef<AssignmentAgreement.Command>> agreement = Optional.empty();
 
   /**
-   * @param share what its partitions may keep
+   * @param share the memory that its partitions may use
    * @param isInitial see {@link PartitionPlan}
    */
   KeyspacePartitions(
@@ -190,7 +190,7 @@ public final class KeyspacePartitions {
   }
 
   /**
-   * Lets the nodes agree on the seats of partitions that are not on all of them.
+   * Starts the agreement on the replica assignment, unless every node has a replica.
    *
    * @param catalog the router of its keyspace
    */
@@ -218,7 +218,7 @@ public final class KeyspacePartitions {
     return List.copyOf(partitions);
   }
 
-  /** Where the referee has their conditional writes. */
+  /** The sequencer's keys for these partitions. */
   List<Key> decisions() {
     return List.copyOf(decisions);
   }

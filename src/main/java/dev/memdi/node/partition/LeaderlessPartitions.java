@@ -86,9 +86,9 @@ public final class LeaderlessPartitions {
   }
 
   /**
-   * The node has a catalog. It has the seats of partitions that are not on all nodes.
+   * Connects to the catalog, which has the replica assignments.
    *
-   * @param administration creates the keyspace that decides on conditions
+   * @param administration creates the sequencer's keyspace
    * @param sequencerRouter the router of that keyspace, once it exists
    */
   public void agree(
@@ -117,10 +117,7 @@ public final class LeaderlessPartitions {
     }
   }
 
-  /**
-   * The node stops: makes durable what the partitions have taken in, and sends other nodes what
-   * they lack.
-   */
+  /** Prepares the node's stop: the partitions save their writes, and send the unsent ones. */
   public void settle(ActorRef<Done> replyTo) {
     List<ActorRef<PartitionCommand>> partitions =
         keyspaces.stream().flatMap(keyspace -> keyspace.partitions().stream()).toList();

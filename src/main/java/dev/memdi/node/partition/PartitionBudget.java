@@ -10,12 +10,12 @@ import java.util.function.Supplier;
  * shares of created keyspaces change when one is created or dropped.
  */
 final class PartitionBudget {
-  /** Up to so many created keyspaces, none has to give anything away for the next one. */
+  /** Up to this many created keyspaces, a new one does not shrink the shares of the others. */
   private static final int RESERVED = 4;
 
   private record Amounts(long recentBytes, long historyBytes, long logBytes) {}
 
-  /** What each partition of a keyspace may keep now. Thread-safe. */
+  /** The memory that each partition of a keyspace may use now. Thread-safe. */
   static final class Share {
     private final Supplier<Amounts> amounts;
 
@@ -23,7 +23,7 @@ final class PartitionBudget {
       this.amounts = amounts;
     }
 
-    /** What nodes that are away may miss, before they have to compare all keys. */
+    /** For the writes that a node may miss before it needs a full sync. */
     long recentBytes() {
       return amounts.get().recentBytes();
     }

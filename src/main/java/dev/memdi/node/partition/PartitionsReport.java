@@ -47,7 +47,7 @@ final class PartitionsReport implements LeaderlessReport {
       return memory.isFull(number);
     }
 
-    /** These nodes have the replicas, not all. */
+    /** Sets the assigned nodes. */
     void assigned(List<String> nodes) {
       assignment = nodes::contains;
       limit();
@@ -70,8 +70,8 @@ final class PartitionsReport implements LeaderlessReport {
     }
 
     /**
-     * How many replicas can take part in a request. An idle partition may not have heard that
-     * another replica is complete by now. So it counts all, and each replica judges itself.
+     * How many replicas can take part in a request. An idle partition may not know that another
+     * replica is complete by now. So it counts all, and each replica judges itself.
      */
     private long usable(Predicate<String> answers) {
       List<String> complete = quorum.others().stream().filter(answers).toList();

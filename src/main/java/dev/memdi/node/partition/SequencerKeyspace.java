@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The keyspace that decides on conditions in keyspaces without leaders. It is created when the
- * first client needs it, like one that an operator creates, and never dropped.
+ * The sequencer as the internal keyspace {@code .referee}. The first conditional write creates it,
+ * as an operator would, and it is never dropped.
  */
 final class SequencerKeyspace implements Sequencer {
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -49,7 +49,7 @@ final class SequencerKeyspace implements Sequencer {
   }
 
   /**
-   * To be called when this node has a catalog.
+   * Lets the keyspace be created, once this node has a catalog.
    *
    * @param created empty while this node does not know the keyspace
    */

@@ -124,7 +124,7 @@ class DryRunTest {
     return new Step.Inspect(new Operation.Elements(key, type, query));
   }
 
-  /** A referee's revisions are not those of a shard. */
+  /** The sequencer's revisions are not those of a shard. */
   private static String text(Outcome outcome) {
     return outcome.toString().replaceAll("[rR]evision[^,\\])]*", "").replaceAll("assurance=.*", "");
   }

@@ -64,7 +64,7 @@ class PartitionStateTest {
   static List<Arguments> bugs() {
     return List.of(
         Arguments.of(
-            new PlantedBug("takes over the sender's whole clock", "TableIsItsHistory", 0),
+            new PlantedBug("takes over the sender's whole version vector", "TableIsItsHistory", 0),
             new LeaderlessRules() {
               @Override
               public DotSet learned(DotSet brings, DotSet theirVector) {
@@ -90,7 +90,8 @@ class PartitionStateTest {
               }
             }),
         Arguments.of(
-            new PlantedBug("sends a part of a state with the whole clock", "TableIsItsHistory", 0),
+            new PlantedBug(
+                "sends a part of a state with the whole version vector", "TableIsItsHistory", 0),
             new LeaderlessRules() {
               @Override
               public KeyVersions sent(KeyVersions whole) {
@@ -101,7 +102,7 @@ class PartitionStateTest {
             }),
         Arguments.of(
             new PlantedBug(
-                "forgets a delete after a time, and does not compare", "ReplicasAgree", 0),
+                "forgets a delete after a time, and does no full sync", "ReplicasAgree", 0),
             new LeaderlessRules() {
               @Override
               public boolean syncsAllIfForgotten() {

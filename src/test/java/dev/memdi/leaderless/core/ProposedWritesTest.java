@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ProposedWritesTest {
-  /** Clocks are long after many restarts, and a proposal has up to hundreds of writes. */
+  /** Version vectors are long after many restarts, and a proposal has up to hundreds of writes. */
   @Test
   void versionVectorIsInAProposalOnce() {
     ProposedWrites writes = new ProposedWrites(7);

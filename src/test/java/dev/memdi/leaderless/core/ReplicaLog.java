@@ -13,7 +13,7 @@ public final class ReplicaLog {
   private StoredChange.Complete complete = StoredChange.Complete.NOT;
   private DotSet vector = DotSet.NONE;
 
-  /** One life of the replica. */
+  /** One incarnation of the replica. */
   public final class Writer {
     private final PartitionState state;
     private final UnsavedChanges unsaved;

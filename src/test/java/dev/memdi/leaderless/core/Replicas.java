@@ -253,7 +253,7 @@ final class Replicas {
     }
     for (PartitionState replica : replicas) {
       assertThat(replica.versionVector())
-          .as("ReplicasAgree: clocks")
+          .as("ReplicasAgree: version vectors")
           .isEqualTo(replicas[0].versionVector());
       assertThat(replica.openHash())
           .as("ReplicasAgree: open context")

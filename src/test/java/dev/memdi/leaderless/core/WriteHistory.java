@@ -53,7 +53,8 @@ public final class WriteHistory {
   public void added(Dot dot, Key key, long delta, DotSet seen) {
     increments.put(dot, delta);
     List<Write> ofKey = writes.computeIfAbsent(key, _ -> new ArrayList<>());
-    for (Write earlier : ofKey) { // only the last increment of a writer stands for its share
+    for (Write earlier :
+        ofKey) { // only the last increment of a writer stands for its counter entry
       if (seen.contains(earlier.dot())
           && increments.containsKey(earlier.dot())
           && earlier.dot().writer() == dot.writer()) {

@@ -81,7 +81,7 @@ public final class MortalCounter {
       return now + fast;
     }
 
-    /** As the referee decides it, after a quorum was read. */
+    /** Deletes as a conditional write does, after a quorum read. */
     private void deleteWithCondition() {
       proposed.add(
           KEY,
@@ -174,7 +174,9 @@ public final class MortalCounter {
     }
   }
 
-  /** One replica drops a share before it hears of more time, another one gets the share after. */
+  /**
+   * One replica drops a counter entry before it learns of a longer TTL; another one gets it after.
+   */
   public void runRace() {
     firstDeadline = now;
     Node dropping = nodes.get(0);

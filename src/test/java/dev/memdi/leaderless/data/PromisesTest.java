@@ -253,7 +253,7 @@ class PromisesTest {
     Node b = new Node(2, Siblings.HIDDEN);
     OtherReplicas ofB = new OtherReplicas(b.state, true, 0, new StoredWrites(Durability.MEMORY));
     ofB.changed(List.of("a"), Set.of("a"), 2, true);
-    ofB.onStatus("a", TestValues.status(9, DotSet.NONE, 0, true, 2)); // its life before
+    ofB.onStatus("a", TestValues.status(9, DotSet.NONE, 0, true, 2)); // its previous incarnation
     ReplicaStatus late = ofB.ownStatus();
     b.execute(Operation.Set.of(KEY, Bytes.utf8("v")));
 
@@ -357,7 +357,7 @@ class PromisesTest {
     assertThat(b.values(KEY)).isEqualTo(c.values(KEY)).containsExactly("later");
   }
 
-  /** While another node is away, a lost message must not make two nodes compare all keys. */
+  /** While another node is away, a lost message must not make two nodes do a full sync. */
   @Test
   void theOldestWritesAreForgottenFirst() {
     Node a = new Node(1, Siblings.HIDDEN);

@@ -127,7 +127,7 @@ class VectorCompressionTest {
       Node node = nodes[sent.to()];
       if (node.messages.expand(sent.message()) instanceof PartitionMessage.Report report) {
         assertThat(report.status().versionVector())
-            .as("HeardAsSent: clock")
+            .as("HeardAsSent: version vector")
             .isEqualTo(sent.vector());
         node.vector = node.vector.union(sent.vector());
       } else {
@@ -157,7 +157,7 @@ class VectorCompressionTest {
       }
     }
 
-    /** When nobody restarts any more, all clocks arrive, and they are small. */
+    /** When no node restarts any more, all vectors arrive, and they are small. */
     private void settle() {
       network.clear();
       for (int node = 0; node < NODES; node++) {
@@ -206,7 +206,7 @@ class VectorCompressionTest {
             return true;
           }
         };
-    new PlantedBug("does not compare the names of clocks", "HeardAsSent", 0)
+    new PlantedBug("does not compare the hashes of retired entries", "HeardAsSent", 0)
         .assertCaught(100, seed -> new Run(seed, broken).play());
   }
 }

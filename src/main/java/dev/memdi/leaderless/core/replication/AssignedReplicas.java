@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a replica has heard from the nodes with a seat since it knows these seats. It counts them in
- * quorums, and finds out what {@link AssignmentMoves} has to know.
+ * Tracks the statuses of the assigned nodes during one epoch of the replica assignment. It decides
+ * which replicas count in quorums, and whether {@link AssignmentMoves} may take the next step.
  */
 public final class AssignedReplicas {
   /** Each node has a replica, and they all count. */
@@ -29,7 +29,7 @@ public final class AssignedReplicas {
   private final long epoch;
   private final boolean here;
   private final boolean wasComplete;
-  private final Set<String> others; // with a seat, and not gone for good
+  private final Set<String> others; // assigned, and not removed
   private final Set<String> nodes;
   private final int quorum;
   private final Map<String, ReplicaStatus> onStatus = new TreeMap<>();
@@ -79,7 +79,7 @@ public final class AssignedReplicas {
     return epoch;
   }
 
-  /** Whether this node has a seat. */
+  /** Whether this node is assigned. */
   public boolean includesSelf() {
     return here;
   }
@@ -93,7 +93,7 @@ public final class AssignedReplicas {
     return agreed ? rules.countsInQuorum(here) && (complete || !here) : complete;
   }
 
-  /** The same for another replica. */
+  /** Whether another replica counts in quorums. */
   boolean counts(String node, ReplicaStatus status) {
     return has(node) && (!agreed || rules.countsForEpoch(status.epoch(), epoch));
   }
@@ -117,8 +117,8 @@ public final class AssignedReplicas {
   }
 
   /**
-   * One of any {@code replicaCount - quorum + 1} complete replicas has each write that a quorum
-   * has. All seats are enough as well: then nobody has more.
+   * One of any {@code replicas - quorum + 1} complete replicas has each write that a quorum has.
+   * Catching up with all assigned nodes is enough too: no other node has more.
    */
   boolean isComplete() {
     return here
@@ -127,7 +127,7 @@ public final class AssignedReplicas {
             || mergedComplete.size() >= nodes.size() - quorum + 1);
   }
 
-  /** Whether this replica keeps what a majority had when it knew these seats. */
+  /** Whether this replica has stored what a majority had in this epoch. */
   boolean isSettled(StoredWrites stored) {
     return agreed
         && isComplete()

@@ -5,15 +5,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Moves the seats of a partition to other nodes, one at a time: the new node comes first, and then
- * the old one leaves.
+ * Changes the replica assignment of a partition by one node at a time: the new node joins first,
+ * and then the old one leaves.
  *
- * <p><b>Why quorums meet.</b> Seats before and after a step differ in one node, so a majority of
- * the one and a majority of the other have a replica in common. The next step waits until a
- * majority is <i>settled</i>: it has taken in what a majority had when it knew the present seats,
- * and has it on disk if the keyspace is there. So every write that was acknowledged by earlier
- * seats is on a majority. And no majority of earlier seats is left that does not know of later
- * ones, whose answers don't count there.
+ * <p><b>Why quorums overlap.</b> The assignments before and after a step differ in one node, so
+ * their majorities have a replica in common. The next step waits until a majority is
+ * <i>settled</i>: it has merged what a majority had in the present epoch, on disk if the keyspace
+ * is durable. So a majority has every write that was acknowledged in earlier epochs. And every
+ * majority of an earlier epoch includes a replica that knows a later one, whose answers don't count
+ * there.
  */
 public final class AssignmentMoves {
   private AssignmentMoves() {}

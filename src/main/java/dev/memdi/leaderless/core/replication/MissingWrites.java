@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What other replicas have lacked for some time, and this one should send them. */
+/** Decides which missing writes this replica resends to another one in anti-entropy. */
 final class MissingWrites {
-  /** How often nobody may send a replica what it lacks before others take over. */
+  /** The number of rounds without progress after which every replica resends the missing writes. */
   private static final int MOST_STALLED = 6;
 
-  /** What is known of a replica that may lack something, and is being sent it piece by piece. */
+  /** The progress of a replica that gets its missing writes piece by piece. */
   private static final class Receiver {
     private final long writer;
     private DotSet lacked = DotSet.NONE; // at the last look
@@ -70,7 +70,7 @@ final class MissingWrites {
   /**
    * See {@link OtherReplicas#repair}.
    *
-   * @param statuses what the other replicas have told
+   * @param statuses the last status of each other replica
    */
   Optional<Repair> repair(
       String node,
@@ -102,7 +102,7 @@ final class MissingWrites {
     return put.<Repair>map(Repair.Send::new).orElseGet(Repair.SyncAll::new);
   }
 
-  /** What to send next to a replica that has taken in what it was sent last, if it lacks more. */
+  /** The next piece for a replica that has acknowledged the previous one, if it lacks more. */
   Optional<Put> next(String node, ReplicaStatus other, int limit) {
     Receiver to = receiver(node, other);
     if (to.keys.isEmpty() || !other.versionVector().containsAll(to.last)) {

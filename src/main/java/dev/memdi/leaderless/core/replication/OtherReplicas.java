@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a replica has heard of the others, and what it should send them. Each write is sent once at
- * first. Who still lacks it after that gets it again, from one of those that have it.
+ * Tracks the statuses of the other replicas. From these follow the size of a quorum, the holders of
+ * a write, whether this replica is complete, and what anti-entropy must resend.
  */
 public final class OtherReplicas {
   private final PartitionState state;
@@ -27,7 +27,7 @@ public final class OtherReplicas {
   private List<String> nodes = List.of();
   private Set<String> reachable = new TreeSet<>();
   private int replicaCount = Integer.MAX_VALUE;
-  private int highestCount = Integer.MAX_VALUE; // that anybody knows of
+  private int highestCount = Integer.MAX_VALUE; // the highest that any reachable replica reports
   private List<Long> writers = List.of(); // of the others
   private boolean complete;
   private boolean metIncomplete;
@@ -48,7 +48,7 @@ public final class OtherReplicas {
     met.add(state.writer());
   }
 
-  /** The cluster has other seats for the partition. To be called before {@link #changed}. */
+  /** Starts a new epoch of the replica assignment. Call it before {@link #changed}. */
   public void assignmentChanged(AssignedReplicas now) {
     assigned = now;
     complete = now.isComplete();
@@ -82,28 +82,28 @@ public final class OtherReplicas {
     });
   }
 
-  /** These processes are in the cluster now. To be called before {@link #changed}. */
+  /** Updates the processes that are in the cluster. Call it before {@link #changed}. */
   public void changed(Incarnations now) {
     incarnations = now;
   }
 
   /**
-   * Whether this replica has every write that a quorum had when it started. It has begun without
-   * any, and gets them from the others. Until then, others should answer reads.
+   * Whether this replica has caught up: it has every write that a quorum had when it started. Until
+   * then, it counts in no quorum and forwards reads.
    */
   public boolean isComplete() {
     return complete;
   }
 
-  /** The same, as of now: what has just come may be the last that was missing. */
+  /** Computes {@link #isComplete} again: the last merge may have brought the last missing write. */
   public boolean checkComplete() {
     review();
     return complete;
   }
 
   /**
-   * Whether other replicas have kept every write of a quorum that this one has lost. A replica that
-   * has lost its data too is heard of before it counts as complete again.
+   * Whether other replicas have kept every acknowledged write that this one has lost. A replica
+   * that has lost its data too reports that before it becomes complete again.
    */
   public boolean othersKeptAll() {
     return !metIncomplete && (complete || !isAssigned()) && firstComplete().isPresent();
@@ -116,8 +116,8 @@ public final class OtherReplicas {
 
   /**
    * One of any {@code replicaCount - quorum + 1} complete replicas has each write that a quorum
-   * has. They also know of this one by then, so later quorums count it. All replicas are enough as
-   * well: then nobody has more. A node that has met no other one can't tell.
+   * has. They also know of this replica by then, so later quorums count it. Catching up with all
+   * replicas is enough too. A node that has met no other one can't decide.
    */
   private void review() {
     if (assigned.areAgreed()) {
@@ -151,7 +151,7 @@ public final class OtherReplicas {
     return replicas / 2 + 1;
   }
 
-  /** How many replicas there are. When nodes join, some of them know it earlier than others. */
+  /** The number of replicas. When nodes join, some replicas learn that earlier than others. */
   public int replicaCount() {
     return assigned.areAgreed() ? replicaCount : highestCount;
   }
@@ -176,7 +176,7 @@ public final class OtherReplicas {
     return majority(replicaCount());
   }
 
-  /** What a quorum read has to know. */
+  /** The replicas that a quorum read can ask. */
   public ReadQuorum readQuorum() {
     if (readQuorum.isEmpty() || readQuorum.get().complete() != complete) {
       readQuorum =
@@ -185,7 +185,7 @@ public final class OtherReplicas {
     return readQuorum.get();
   }
 
-  /** What this replica says of itself. */
+  /** The status that this replica reports to the others. */
   public ReplicaStatus ownStatus() {
     return new ReplicaStatus(
         state.writer(),
@@ -208,7 +208,7 @@ public final class OtherReplicas {
         .toList();
   }
 
-  /** A replica has told of itself. */
+  /** Notes the status of another replica. */
   public void onStatus(String node, ReplicaStatus status) {
     metIncomplete |= !status.complete() && (assigned.has(node) || assigned.epoch() == 0);
     if (!isLate(node, status)) {
@@ -238,17 +238,17 @@ public final class OtherReplicas {
         || !status.versionVector().containsAll(known.versionVector()); // they only grow
   }
 
-  /** To be called after writes: a single replica is all that there are. */
+  /** After local writes, a partition with a single replica can drop their metadata at once. */
   public void wrote() {
     if (replicaCount == 1 && nodes.isEmpty() && assigned.includesSelf()) {
       state.heldByAll(alsoByAbsent(state.versionVector()), DotSet.NONE, state.versionVector());
     }
   }
 
-  /** To be called after this replica has heard of others, or has more on disk. */
+  /** Drops the metadata of writes that every replica has. Call it after a status or an fsync. */
   public void forgetWhatAllHave() {
     if (nodes.isEmpty()) {
-      return; // it has not heard yet which nodes there are
+      return; // the nodes are not known yet
     }
     DotSet common = common();
     DotSet needless = common;
@@ -259,8 +259,9 @@ public final class OtherReplicas {
   }
 
   /**
-   * A node that is away with its disk may have added to a share of a counter. Its share still holds
-   * what others have taken away since, so they must remember that until it is back or removed.
+   * A node that is away with its disk may have incremented its counter entry. That entry still
+   * includes what others have cancelled since. So they keep the cancellation until the node is back
+   * or removed.
    */
   private DotSet alsoByAbsent(DotSet heldByPresent) {
     return areAll ? heldByPresent : DotSet.NONE;
@@ -295,8 +296,8 @@ public final class OtherReplicas {
   }
 
   /**
-   * How many replicas have all of these writes. Who still lacks earlier ones does not count: nodes
-   * that have just joined are no quorum of their own.
+   * How many replicas have all of these writes. Incomplete replicas don't count: nodes that have
+   * just joined must not form a quorum of their own.
    *
    * @param disk whether only those count that have them on disk
    */
@@ -325,7 +326,7 @@ public final class OtherReplicas {
     return (int) answered.stream().filter(assigned::has).count() + (assigned.counts(true) ? 1 : 0);
   }
 
-  /** Whether every seat has what this replica has, which may forget it then. */
+  /** Whether every assigned node has all writes of this replica, which completes a handoff. */
   public boolean assignedHaveAll() {
     return assigned.haveAll(state.versionVector(), stored);
   }
@@ -340,7 +341,7 @@ public final class OtherReplicas {
     return !assigned.areAgreed() || assigned.areSettled(stored);
   }
 
-  /** Whether another replica has said that it has all, and the same. */
+  /** Whether another replica has reported exactly the state of this one. */
   public boolean isInSync(String node) {
     ReplicaStatus other = others.get(node);
     return other != null
@@ -355,8 +356,8 @@ public final class OtherReplicas {
   }
 
   /**
-   * To be called from time to time. What a replica has just been sent is given the time until the
-   * next call to arrive.
+   * Decides on one round of anti-entropy for a node. Writes that were just sent get until the next
+   * round to arrive.
    */
   public Optional<Repair> repair(String node, int limit) {
     return reachable.contains(node)
@@ -365,8 +366,7 @@ public final class OtherReplicas {
   }
 
   /**
-   * To be called when a replica has told of itself. What it has missed comes in pieces, and each
-   * follows when it has the one before.
+   * The next piece of missing writes for a replica, once its status acknowledges the previous one.
    */
   public Optional<Put> next(String node, int limit) {
     return Optional.ofNullable(others.get(node)).flatMap(to -> missing.next(node, to, limit));

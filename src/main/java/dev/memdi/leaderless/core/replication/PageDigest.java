@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A page without its items: only a hash of each. Who has some of them asks for the others.
+ * A page of a full sync with only a hash of each item. The receiver requests the items that it
+ * lacks.
  *
  * @param page without items
  */
@@ -22,7 +23,7 @@ public record PageDigest(Page page, List<Long> hashes) {
     hashes = List.copyOf(hashes);
   }
 
-  /** Empty if keys take more into account than the clock of their replica: only they tell that. */
+  /** Empty if the page has open context, which hashes can't carry. */
   public static Optional<PageDigest> of(Page page) {
     boolean isPlain =
         page.open().isEmpty()
@@ -38,7 +39,7 @@ public record PageDigest(Page page, List<Long> hashes) {
     return StateHash.of(item.key(), item.state().versions());
   }
 
-  /** Those of the page's items that a replica has as well. */
+  /** The items of the page that this table has too. */
   public List<Put.Item> knownTo(KeyTable table) {
     Set<Long> all = new HashSet<>(hashes);
     List<Put.Item> known = new ArrayList<>();

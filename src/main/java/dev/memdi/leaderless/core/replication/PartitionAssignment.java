@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The nodes that a partition is on, as the cluster has agreed on them.
+ * The replica assignment of a partition: its nodes, as the catalog has them.
  *
  * @param epoch grows with each change
  * @param nodes the names of those whose replicas count in quorums
- * @param former those that still give away what they have, before they forget it
- * @param after the epoch after which each of the nodes got its seat; none for the first ones
+ * @param former unassigned nodes that are still handing off their data
+ * @param after the epoch after which each node was assigned; no entry for the initial nodes
  */
 public record PartitionAssignment(
     long epoch, List<String> nodes, List<String> former, Map<String, Long> after) {
-  /** Before a node has heard of any. */
+  /** The assignment before a node has read the catalog. */
   public static final PartitionAssignment UNKNOWN =
       new PartitionAssignment(0, List.of(), List.of());
 
@@ -35,7 +35,7 @@ public record PartitionAssignment(
     return epoch > 0;
   }
 
-  /** Whether a node has had its seat without a break since that epoch, in which it had one. */
+  /** Whether a node that was assigned in that epoch has been assigned ever since. */
   boolean isAssignedSince(long earlier, String node) {
     return nodes.contains(node) && after.getOrDefault(node, 0L) < earlier;
   }
@@ -45,7 +45,7 @@ public record PartitionAssignment(
     return new PartitionAssignment(epoch, and(nodes, node), without(former, node), givenTo(node));
   }
 
-  /** With other nodes, since all that had a seat are gone. */
+  /** Assigns other nodes, since all assigned nodes are gone. */
   PartitionAssignment replacedBy(List<String> others) {
     PartitionAssignment next = new PartitionAssignment(epoch, List.of(), former);
     for (String node : others) {

@@ -3,10 +3,10 @@ package dev.memdi.leaderless.core.replication;
 import java.util.List;
 
 /**
- * What a replica knows of the quorums in which it counts.
+ * The replicas that can form a read quorum with this one.
  *
  * @param complete see {@link OtherReplicas#isComplete}
- * @param epoch that of the seats that it knows
+ * @param epoch that of the replica assignment
  * @param replicaCount how many replicas there are
  * @param others the complete ones that can be reached, without this one
  */

@@ -2,11 +2,11 @@ package dev.memdi.leaderless.core.replication;
 
 import dev.memdi.leaderless.core.Put;
 
-/** What to do for a replica that lacks something. */
+/** The next step of anti-entropy for a replica that lacks writes. */
 public sealed interface Repair {
   /** Send these states. */
   record Send(Put put) implements Repair {}
 
-  /** Compare all keys. */
+  /** Start a full sync. */
   record SyncAll() implements Repair {}
 }

@@ -6,18 +6,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica says of itself.
+ * The status that a replica reports in most messages.
  *
- * @param writer under which it counts its own writes
- * @param versionVector the writes that it has taken in, and keeps as its keyspace demands
+ * @param writer the ID in its dots
+ * @param versionVector the writes that it has stored as durably as its keyspace demands
  * @param openHash see {@code PartitionState.openHash}
  * @param complete see {@link OtherReplicas#isComplete}
  * @param replicaCount how many replicas there are, as it knows
- * @param epoch that of the seats that it knows
+ * @param epoch that of the replica assignment that it knows
  * @param settled see {@link AssignmentMoves}
  * @param onDisk the writes that a loss of power leaves
  * @param forDisk whether its clients wait until others have their writes on disk
- * @param others the writers of the other replicas that it has heard of
+ * @param others the writers of the other replicas that it knows
  */
 public record ReplicaStatus(
     long writer,
@@ -34,7 +34,7 @@ public record ReplicaStatus(
     others = List.copyOf(others);
   }
 
-  /** With other clocks. */
+  /** Returns this status with both version vectors changed. */
   public ReplicaStatus with(UnaryOperator<DotSet> change) {
     return new ReplicaStatus(
         writer,
@@ -59,8 +59,8 @@ public record ReplicaStatus(
   }
 
   /**
-   * Whether it was said by somebody who had not heard of that writer. So it may have taken in more
-   * since, for which it did not count on this writer.
+   * Whether the sender did not know that writer yet. It may since have acknowledged writes in
+   * quorums that did not count that writer.
    */
   boolean isFromBefore(long writer) {
     return !others.isEmpty() && !others.contains(writer);

@@ -1,8 +1,8 @@
 package dev.memdi.leaderless.core.replication;
 
 /**
- * Tells when to send something again that was not answered. The receiver may just be busy, and
- * would be busier with each copy. So the time doubles until it answers.
+ * Exponential backoff for unanswered messages. The receiver may just be busy, and each duplicate
+ * would make it busier.
  */
 public final class ResendBackoff {
   private static final int MOST = 16;
@@ -10,7 +10,7 @@ public final class ResendBackoff {
   private int wait = 2;
   private int checks;
 
-  /** To be called from time to time. Whether to send it again. */
+  /** Counts one tick, and returns whether to send the message again. */
   public boolean isDue() {
     checks++;
     if (checks < wait) {

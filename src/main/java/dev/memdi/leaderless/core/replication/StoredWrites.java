@@ -3,20 +3,20 @@ package dev.memdi.leaderless.core.replication;
 import dev.memdi.api.Durability;
 import dev.memdi.leaderless.core.version.DotSet;
 
-/** What a replica has on disk. In memory, that is nothing. */
+/** The writes that a replica has on disk. A replica in memory has none. */
 public final class StoredWrites {
   private final Durability durability;
   private DotSet onDisk = DotSet.NONE;
   private boolean awaited;
 
   /**
-   * @param durability with {@code SYNC}, the replica has taken in only what is on disk
+   * @param durability with {@code SYNC}, the replica acknowledges only what is on disk
    */
   public StoredWrites(Durability durability) {
     this.durability = durability;
   }
 
-  /** These are on disk now, and no others. */
+  /** Sets the writes that are on disk. */
   public void set(DotSet writes) {
     onDisk = writes;
   }
@@ -34,7 +34,7 @@ public final class StoredWrites {
     return awaited;
   }
 
-  /** What the replica has taken in, of what it knows. */
+  /** The part of its version vector that the replica acknowledges. */
   DotSet acknowledged(DotSet vector) {
     return durability == Durability.SYNC ? onDisk : vector;
   }
@@ -49,7 +49,7 @@ public final class StoredWrites {
     return durability == Durability.MEMORY ? other.versionVector() : other.onDisk();
   }
 
-  /** Whether another replica may still tell what clients wait for. */
+  /** Whether clients still wait for another replica's fsync. */
   boolean mayComeFrom(ReplicaStatus other, DotSet vector) {
     return awaited && !other.onDisk().containsAll(vector);
   }

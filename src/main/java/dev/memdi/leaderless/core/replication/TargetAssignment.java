@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Where a partition belongs.
+ * The replica assignment that a partition should reach.
  *
  * @param nodes the names of the nodes that should have its replicas
  * @param members all nodes of the cluster, also those that are away; others never come back

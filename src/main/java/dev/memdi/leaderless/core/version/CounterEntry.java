@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one writer has added to a counter, whose value is the sum of all shares. Who sets or deletes
- * the counter takes away what it has seen of each share, and no more. So increments that were made
- * at the same time stay, and what was taken away never comes back.
+ * One writer's entry in a counter CRDT, whose value is the sum of all entries. A {@code SET} or
+ * {@code DEL} cancels exactly the increments that it has seen (observed reset). So concurrent
+ * increments stay, and cancelled ones never come back.
  *
- * @param start the count of the writer's first increment; it begins anew when the counter is gone
+ * @param start the count of the writer's first increment; it starts again when the counter is gone
  * @param sum of all increments since then
  * @param timedAt see {@link Timing#setAt}; the deadline is that of the version
- * @param cancelled the part of the sum that was taken away
+ * @param cancelled the cancelled part of the sum
  * @param cancelledAt the count of the last increment in that part, or 0
- * @param cancelledBy the write that took it away
+ * @param cancelledBy the write that cancelled it
  */
 public record CounterEntry(
     long start,
@@ -47,12 +47,12 @@ public record CounterEntry(
     return new CounterEntry(start, sum + delta, timed, cancelled, cancelledAt, cancelledBy);
   }
 
-  /** All of it is taken away by {@code by}, up to the increment {@code at}. */
+  /** Cancels the whole sum, up to the increment {@code at}. */
   CounterEntry cancelledBy(Dot by, long at) {
     return new CounterEntry(start, sum, 0, sum, at, Optional.of(by));
   }
 
-  /** What was taken away, without what was added later. */
+  /** The cancelled part alone, without later increments. */
   CounterEntry withoutTheRest() {
     return new CounterEntry(start, cancelled, 0, cancelled, cancelledAt, cancelledBy);
   }
@@ -61,7 +61,7 @@ public record CounterEntry(
     return sum - cancelled;
   }
 
-  /** With what {@code other}, of the same start, says was taken away, if that is more. */
+  /** Adopts the cancelled part of {@code other}, which has the same start, if that is larger. */
   CounterEntry withCancelledOf(CounterEntry other) {
     return other.cancelsMoreThan(this)
         ? new CounterEntry(

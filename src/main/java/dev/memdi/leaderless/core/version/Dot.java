@@ -3,10 +3,10 @@ package dev.memdi.leaderless.core.version;
 import java.util.Comparator;
 
 /**
- * The name of one write in a partition: the {@code count}-th one that a writer has accepted, from 1
+ * The ID of one write in a partition: the {@code count}-th one that a writer has accepted, from 1
  * on.
  *
- * @param writer one life of a process, which never comes back
+ * @param writer one incarnation of a replica, which is never reused
  */
 public record Dot(long writer, long count) implements Comparable<Dot> {
   private static final Comparator<Dot> ORDER =

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * A set of writes, such as a replica's <i>clock</i>: all writes that it has taken in. Immutable.
- * Writes of one writer that follow each other take two numbers, however many they are.
+ * An immutable set of dots: a version vector that may have gaps. Consecutive dots of one writer
+ * form a run, which takes two numbers.
  */
 public final class DotSet {
   private static final Dot BEFORE_ALL = new Dot(Long.MIN_VALUE, 1);
@@ -58,8 +58,8 @@ public final class DotSet {
   }
 
   /**
-   * The first place from {@code from} on whose writer is not before this one. Most of the time that
-   * is near, since sets are walked together.
+   * The first index from {@code from} on whose writer is not before this one. It is usually near,
+   * since sets are walked together.
    */
   private int find(long writer, int from) {
     int low = from;
@@ -75,7 +75,7 @@ public final class DotSet {
     return at < 0 ? -at - 1 : at;
   }
 
-  /** The writes that are in this set or in the other one. */
+  /** The dots that are in either set. */
   public DotSet union(DotSet other) {
     if (containsAll(other)) {
       return this;
@@ -175,13 +175,13 @@ public final class DotSet {
     return isEmpty() ? BEFORE_ALL : new Dot(writers[0], runs[0][0]);
   }
 
-  /** Those of one writer. */
+  /** The dots of one writer. */
   public DotSet of(long writer) {
     long[] of = runsOf(writer);
     return of.length == 0 ? NONE : new DotSet(new long[] {writer}, new long[][] {of});
   }
 
-  /** Those of some writers. */
+  /** The dots of some writers. */
   public DotSet of(LongPredicate which) {
     long[] some = new long[writers.length];
     long[][] theirs = new long[writers.length][];

@@ -3,9 +3,8 @@ package dev.memdi.leaderless.core.version;
 import dev.memdi.api.CollectionType;
 
 /**
- * What a key has instead of a value if it holds a collection. Each change of the collection writes
- * it anew, so that it survives a deletion that did not know of the change. The elements have {@link
- * TableKeys places} of their own.
+ * Marks a key as a hash or set. Each change of the collection writes the header again, so it
+ * survives a concurrent deletion. The elements have {@link TableKeys rows} of their own.
  *
  * @param timedAt see {@link Timing#setAt}; the deadline is that of the version
  */

@@ -9,7 +9,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Where the versions of a partition's keys are stored, in the order of the keys. */
+/** Stores the versions of a partition's keys, in key order. */
 public interface KeyTable {
   /** The keys in their order. */
   interface View {
@@ -65,13 +65,13 @@ public interface KeyTable {
   /** A command or a message has made all its changes. Only for a table that reports them. */
   default void endChanges() {}
 
-  /** When the next version expires, or {@link Version#NO_DEADLINE}. */
+  /** The time at which the next version expires, or {@link Version#NO_DEADLINE}. */
   long nextDeadline();
 
   /** At most {@code limit} of these keys with versions that have expired at {@code now}. */
   List<Key> due(long now, Predicate<Key> which, int limit);
 
-  /** Whether there are places of elements that have only what was taken from a counter. */
+  /** Whether any element has only cancelled counter entries. */
   boolean hasCancelledElements();
 
   void clear();

@@ -3,11 +3,11 @@ package dev.memdi.leaderless.core.version;
 import java.util.List;
 
 /**
- * All that a replica knows of a key.
+ * The whole state of a key on a replica.
  *
  * @param versions in no order that means anything
- * @param open the <i>open context</i>: writes of this key that the versions take into account,
- *     although the replica's clock does not have them yet
+ * @param open the <i>open context</i>: writes that the versions reflect, but that the replica's
+ *     version vector lacks
  */
 public record KeyVersions(List<Version> versions, DotSet open) {
 

@@ -44,7 +44,7 @@ final class Runs {
 
   static long[] union(long[] a, long[] b) {
     if (a.length == 2 && b.length == 2 && a[0] <= b[0] && b[0] <= a[1] + 1) {
-      return b[1] <= a[1] ? a : new long[] {a[0], b[1]}; // a clock that grows
+      return b[1] <= a[1] ? a : new long[] {a[0], b[1]}; // a version vector that grows
     }
     long[] merged = new long[a.length + b.length];
     int size = 0;

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The keys of a partition's table. Each element of a collection has a place of its own, after all
+ * The rows of a partition's table. Each element of a collection has a row of its own, after all
  * keys of clients, and next to the other elements of its collection.
  *
  * <pre>
@@ -24,7 +24,7 @@ import java.util.Arrays;
 public final class TableKeys {
   private static final byte ESCAPE = (byte) 0xFF;
 
-  /** Where the elements begin. */
+  /** The first row of all elements. */
   public static final Bytes ELEMENTS = Bytes.wrap(new byte[] {ESCAPE, ESCAPE});
 
   private static final int AFTER_TYPES = 0xFF;
@@ -36,7 +36,7 @@ public final class TableKeys {
 
   private TableKeys() {}
 
-  /** The place of a secret with which the partition encrypts the decisions in its referee. */
+  /** The row of a secret with which the partition encrypts its decisions in the sequencer. */
   public static Key secret(long name) {
     byte[] bytes = ByteBuffer.allocate(Long.BYTES).putLong(name).array();
     return new Key(SECRETS.concat(Bytes.wrap(bytes)));
@@ -46,12 +46,12 @@ public final class TableKeys {
     return row.bytes().startsWith(SECRETS);
   }
 
-  /** The place of a client's key. */
+  /** The row of a client's key. */
   public static Key of(Key key) {
     return isEscaped(key.bytes()) ? new Key(of(key.bytes())) : key;
   }
 
-  /** The same for what keys begin with. */
+  /** The prefix of the rows of all keys with this prefix. */
   public static Bytes of(Bytes prefix) {
     return isEscaped(prefix) ? ESCAPED.concat(rest(prefix, 1)) : prefix;
   }
@@ -64,13 +64,13 @@ public final class TableKeys {
     return row.bytes().startsWith(ELEMENTS);
   }
 
-  /** The place of an element. */
+  /** The row of an element. */
   public static Key element(Key key, CollectionType type, Bytes name) {
     return new Key(elements(key, type.code()).concat(name));
   }
 
   /**
-   * What all elements of a part of a collection begin with.
+   * The prefix of a key's elements of one type.
    *
    * @param part the code of a {@link CollectionType}
    */
@@ -78,7 +78,7 @@ public final class TableKeys {
     return elements(key).concat(Bytes.wrap(new byte[] {(byte) part}));
   }
 
-  /** What all elements of a key begin with. */
+  /** The prefix of all elements of a key. */
   public static Bytes elements(Key key) {
     byte[] start = new byte[ELEMENTS.length() + 5];
     int at = ELEMENTS.length();
@@ -102,7 +102,7 @@ public final class TableKeys {
     return isElement(row) && ownerEnd(row.bytes().array()) == row.bytes().length();
   }
 
-  /** A place after all elements of a collection. */
+  /** A row after all elements of a collection. */
   public static Key endOf(Key collection) {
     return new Key(collection.bytes().concat(Bytes.wrap(new byte[] {(byte) AFTER_TYPES})));
   }
@@ -129,7 +129,7 @@ public final class TableKeys {
     return isElement(row) ? length - ownerEnd(row.bytes().array()) - 1 : length;
   }
 
-  /** The key of the client to which a place belongs. */
+  /** The client's key to which a row belongs. */
   public static Key owner(Key row) {
     byte[] bytes = row.bytes().array();
     if (isElement(row)) {
@@ -140,7 +140,7 @@ public final class TableKeys {
         : row;
   }
 
-  /** Where the client's key begins in the place of an element. */
+  /** The offset of the client's key in the row of an element. */
   private static int ownerAt(byte[] row) {
     int at = ELEMENTS.length();
     while (row[at] < 0) {

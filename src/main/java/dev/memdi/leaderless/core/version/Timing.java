@@ -1,7 +1,7 @@
 package dev.memdi.leaderless.core.version;
 
 /**
- * When a counter expires. Of all its shares, the one whose deadline was set last decides.
+ * The TTL of a counter or collection. Of concurrent deadlines, the one that was set last wins.
  *
  * @param deadline in milliseconds of the wall clock, or {@link Version#NO_DEADLINE}
  * @param setAt the stamp of the write that set it, or 0 if none did

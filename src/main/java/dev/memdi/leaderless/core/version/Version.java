@@ -5,13 +5,13 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * One value of a key. There are several if writes did not know of each other.
+ * One version of a key. Concurrent writes leave several: the siblings.
  *
  * @param dot the write that has set it
- * @param stamp decides between concurrent versions where only one may stay
+ * @param stamp decides between concurrent versions if only one may show
  * @param deadline when it expires, in milliseconds of the wall clock, or {@link #NO_DEADLINE}
- * @param counter of a counter, which has no value
- * @param header of a collection, which has no value either
+ * @param counter its entry in a counter, instead of a value
+ * @param header that of a collection, instead of a value
  */
 public record Version(
     Dot dot,
@@ -22,14 +22,14 @@ public record Version(
     Optional<Header> header) {
   public static final long NO_DEADLINE = Long.MAX_VALUE;
 
-  /** A stamp is a time in milliseconds, and a count of so many bits. */
+  /** A stamp is a hybrid timestamp: milliseconds, and a count with this many bits. */
   private static final int COUNT_BITS = 22;
 
   private static final int LONGEST_NUMBER = 20;
 
   /**
-   * Of concurrent versions, the last one shows. Whom a write replaces is decided by what its
-   * replica has seen, and never by stamps.
+   * Last write wins among concurrent versions. Only the causal context decides what a write
+   * replaces, never the stamps.
    */
   public static final Comparator<Version> BY_STAMP =
       Comparator.comparingLong(Version::stamp)
@@ -41,7 +41,7 @@ public record Version(
     this(dot, stamp, deadline, value, Optional.empty(), Optional.empty());
   }
 
-  /** A writer's share of a counter. */
+  /** A writer's entry in a counter. */
   public Version(Dot dot, long stamp, long deadline, CounterEntry counter) {
     this(dot, stamp, deadline, Bytes.EMPTY, Optional.of(counter), Optional.empty());
   }
@@ -57,8 +57,8 @@ public record Version(
   }
 
   /**
-   * What is left of an expired value. Its deadline is negative, so it has expired by every clock,
-   * and for earlier releases too.
+   * The tombstone of this expired value. Its deadline is negative, so it has expired on every node,
+   * also for earlier releases.
    */
   public Version tombstone() {
     return new Version(dot, stamp, -expiresAt(), Bytes.EMPTY);
@@ -73,7 +73,7 @@ public record Version(
     return Math.abs(deadline);
   }
 
-  /** Whether it is neither a share nor a header. */
+  /** Whether it is neither a counter entry nor a header. */
   public boolean isValue() {
     return !isCounter() && !isHeader();
   }
@@ -86,7 +86,7 @@ public record Version(
     return counter.isPresent();
   }
 
-  /** Whether all of it was taken away. It stays until every replica knows that. */
+  /** Whether this counter entry is wholly cancelled. It stays until every replica knows that. */
   public boolean isCancelled() {
     return counter.isPresent() && counter.get().cancelledAt() == dot.count();
   }
@@ -95,12 +95,12 @@ public record Version(
     return counter.isPresent() && dot.writer() == writer;
   }
 
-  /** After a write that has seen this share. */
+  /** This counter entry after a write that has cancelled all of it. */
   public Version cancelledBy(Dot by) {
     return new Version(dot, 0, NO_DEADLINE, counter.orElseThrow().cancelledBy(by, dot.count()));
   }
 
-  /** What was taken away from the share, without what was added later. */
+  /** The cancelled part of this counter entry, without later increments. */
   public Optional<Version> cancelledPart() {
     return counter
         .filter(each -> each.cancelledAt() > 0)
@@ -109,9 +109,7 @@ public record Version(
                 new Dot(dot.writer(), each.cancelledAt()), 0, NO_DEADLINE, each.withoutTheRest()));
   }
 
-  /**
-   * The share after what {@code cancelled} says was taken away, if that is about the same share.
-   */
+  /** This counter entry with another replica's cancellation, if that is of the same entry. */
   public Version withCancelled(Optional<Version> cancelled) {
     CounterEntry mine = counter.orElseThrow();
     return cancelled

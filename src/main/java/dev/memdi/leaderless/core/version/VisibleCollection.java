@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the headers of a key say together. There are several if a collection was changed at several
- * nodes at once. The TTL that was set last is that of all of them.
+ * Resolves the headers of a key. Concurrent changes of a collection leave several. The TTL that was
+ * set last applies to all of them.
  */
 public final class VisibleCollection {
   private VisibleCollection() {}
@@ -54,7 +54,7 @@ public final class VisibleCollection {
     return headers.isEmpty() ? shown.stamp() : revision & Long.MAX_VALUE;
   }
 
-  /** When the collection expires. */
+  /** The TTL of the collection. */
   public static Timing timing(List<Version> versions) {
     Timing timing = Timing.NONE;
     for (Version version : versions) {

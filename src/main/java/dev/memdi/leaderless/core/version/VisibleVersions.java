@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What readers see of a key. The shares of a counter show as one number, which is added to what the
- * counter was set to.
+ * Resolves the versions of a key to what readers see. The entries of a counter show as one number,
+ * added to the value that the counter was set to.
  */
 public final class VisibleVersions {
   private VisibleVersions() {}
 
   /**
-   * The last one first. If a collection was written at the same time as a value, just the later of
-   * them shows. If that has expired, nothing does.
+   * The visible versions, the latest first. Of a collection and a concurrent value, only the later
+   * one shows. If that has expired, nothing does.
    *
    * @param now in milliseconds of the wall clock
-   * @param siblings whether all versions that were written at once show, and not just the last one
+   * @param siblings whether all concurrent versions show, and not just the latest
    */
   public static List<Version> of(List<Version> versions, long now, boolean siblings) {
     List<Version> plain = VisibleCollection.without(versions);
@@ -101,7 +101,7 @@ public final class VisibleVersions {
     return values(VisibleCollection.without(versions), now, false).stream().findFirst();
   }
 
-  /** The sum of the shares; empty if there are none. */
+  /** The sum of the counter entries; empty if there are none. */
   private static Optional<Version> counter(List<Version> versions, long now) {
     List<Version> entries = new ArrayList<>(versions);
     entries.removeIf(version -> !isActive(version) || isExpired(version, versions, now));
@@ -122,7 +122,7 @@ public final class VisibleVersions {
     return version.isCounter() && !version.isCancelled();
   }
 
-  /** When a counter expires to which the next increment belongs. */
+  /** The TTL that the next increment keeps. */
   public static Timing timing(List<Version> versions, long now) {
     return versions.stream().anyMatch(VisibleVersions::isActive)
         ? timing(versions)
@@ -145,7 +145,7 @@ public final class VisibleVersions {
   }
 
   /**
-   * Whether the share belongs to a counter that has expired. An increment may not have known of the
+   * Whether an entry belongs to an expired counter. An increment may not have known of the
    * deadline.
    */
   public static boolean isExpired(Version counter, List<Version> versions, long now) {
@@ -161,8 +161,8 @@ public final class VisibleVersions {
   }
 
   /**
-   * Those that are left. Of an expired counter, a share of which a part was taken away has to be
-   * deleted by a write that tells how much: else its writer could bring that back.
+   * The versions that have not expired. A partly cancelled counter entry stays until a write
+   * deletes it. Otherwise its writer could bring the cancelled part back.
    */
   public static List<Version> unexpired(List<Version> versions, long now) {
     return versions.stream()
@@ -175,7 +175,7 @@ public final class VisibleVersions {
         .toList();
   }
 
-  /** When the next of these versions expires, or {@link Version#NO_DEADLINE}. */
+  /** The time at which the next of these versions expires, or {@link Version#NO_DEADLINE}. */
   public static long deadline(List<Version> versions) {
     long deadline =
         Math.min(timing(versions).deadline(), VisibleCollection.timing(versions).deadline());

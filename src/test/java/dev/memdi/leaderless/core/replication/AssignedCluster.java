@@ -26,9 +26,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The replicas of a partition whose seats move, without actors. Messages arrive late, or not at
- * all. Nodes hear late of new seats, restart without memory, and are removed. With disks, any
- * number of them loses power at once.
+ * The replicas of a partition whose assignment changes, without actors. Messages arrive late, or
+ * not at all. Nodes learn of assignments late, restart without memory, and are removed. With disks,
+ * any number of them loses power at once.
  */
 final class AssignedCluster {
   private static final Key KEY = Key.utf8("k");
@@ -44,7 +44,7 @@ final class AssignedCluster {
 
   private record Read(DotSet before, Set<String> answered) {}
 
-  /** One life of a node. */
+  /** One incarnation of a node. */
   private final class Node {
     private final String name;
     private final PartitionState state;
@@ -247,7 +247,7 @@ final class AssignedCluster {
   private PartitionAssignment agreed;
   private TargetAssignment wanted;
   private Optional<String> crashed = Optional.empty(); // and has not got back what it had
-  private String late = ""; // the node that does not hear of new seats
+  private String late = ""; // the node that does not learn of new assignments
   private final Set<String> cutOff = new TreeSet<>(); // these reach only each other
   private final Set<String> full = new TreeSet<>(); // disks
   private int names;
@@ -372,7 +372,7 @@ final class AssignedCluster {
     }
   }
 
-  /** Everybody but the late node hears of the present seats, and all messages arrive. */
+  /** All nodes but the late one learn of the present assignment, and all messages arrive. */
   private void exchange() {
     for (Node node : List.copyOf(nodes.values())) {
       if (!node.name.equals(late)) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Quorums meet while the seats of a partition move. */
+/** Quorums overlap while the replica assignment of a partition changes. */
 class AssignmentMovesTest {
   private static final int STEPS = 1_000;
   private static final int RUNS = Integer.getInteger("seats.runs", TestProfile.count(10, 100));
@@ -46,7 +46,7 @@ class AssignmentMovesTest {
     bug.assertCaught(500, seed -> new AssignedCluster(seed, broken).run(STEPS));
   }
 
-  /** A node that has not heard of new seats asks one that kept its seat, and has missed a write. */
+  /** A node with an old assignment asks one that is still assigned, and has missed a write. */
   private static void readInEarlierEpoch(LeaderlessRules rules) {
     AssignedCluster cluster = new AssignedCluster(1, rules).assignment("n1", "n2", "n3");
     cluster.exchange(20);
@@ -73,7 +73,7 @@ class AssignmentMovesTest {
     assertThatThrownBy(() -> readInEarlierEpoch(broken)).hasMessageContaining("QuorumsMeet");
   }
 
-  /** Two nodes have a write. They lose their seats to others that have not got it yet. */
+  /** Two nodes have a write. They are replaced by nodes that have not got it yet. */
   private static void moveAwayFromWrite(LeaderlessRules rules) {
     AssignedCluster cluster = new AssignedCluster(1, rules).assignment("n1", "n2", "n3");
     cluster.exchange(20);
@@ -102,7 +102,7 @@ class AssignmentMovesTest {
   @Test
   void holderThatCountsInAQuorumIsNoticed() {
     assertCaught(
-        new PlantedBug("counts a holder without a seat", "QuorumsMeet", 6),
+        new PlantedBug("counts an unassigned holder", "QuorumsMeet", 6),
         new LeaderlessRules() {
           @Override
           public boolean countsInQuorum(boolean isAssigned) {
@@ -114,7 +114,7 @@ class AssignmentMovesTest {
   @Test
   void nodeThatForgetsTooEarlyIsNoticed() {
     assertCaught(
-        new PlantedBug("forgets before the seats have all", "AcceptedIsHeld", 1),
+        new PlantedBug("forgets before the assigned nodes have all", "AcceptedIsHeld", 1),
         new LeaderlessRules() {
           @Override
           public boolean mayForget(boolean assignedHaveAll) {
@@ -149,7 +149,7 @@ class AssignmentMovesTest {
     assertThat(state.recentWrites()).as("writes that others may lack").isOne();
   }
 
-  /** Seats move to nodes that have a write, but not on disk. Then all lose power. */
+  /** Replicas move to nodes that have a write, but not on disk. Then all lose power. */
   private static void moveToFullDisks(LeaderlessRules rules) {
     AssignedCluster cluster =
         new AssignedCluster(1, rules, Durability.SYNC).assignment("n1", "n2", "n3").exchange(20);
@@ -181,7 +181,7 @@ class AssignmentMovesTest {
   }
 
   /**
-   * A node is away while it loses its seat and gets one again, and has missed a write. Then one of
+   * A node is unassigned and assigned again while it is away, and has missed a write. Then one of
    * the two nodes that have the write forgets it.
    */
   private static void beAssignedAgain(LeaderlessRules rules) {

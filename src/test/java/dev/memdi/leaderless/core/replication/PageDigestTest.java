@@ -23,7 +23,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A replica that compares all keys gets those that differ, and the result is the same. */
+/** In a full sync, a replica gets only the keys that differ, and the result is the same. */
 class PageDigestTest {
   private final TreeKeyTable table = new TreeKeyTable();
   private final PartitionState here = state(1, new TreeKeyTable());
