@@ -2,9 +2,7 @@ package dev.memdi.client;
 
 import java.time.Duration;
 
-/**
- * Keeps attempts apart: each pause is twice as long as the one before, until something has changed.
- */
+/** Exponential backoff: each pause between attempts is twice as long as the one before. */
 record Backoff(long until, long next) {
   private static final long SHORTEST = Duration.ofMillis(50).toNanos();
   private static final long LONGEST = Duration.ofSeconds(5).toNanos();

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where and as whom a client connects: {@code memdi://user:secret@host:port,host:port}, or {@code
- * memdis} for TLS. Special characters of the user and the secret are percent-encoded.
+ * The user and the seed nodes of a client: {@code memdi://user:secret@host:port,host:port}, or
+ * {@code memdis} for TLS. Special characters of the user and the secret are percent-encoded.
  *
  * @param user empty if the client does not sign in
  */
@@ -17,8 +17,8 @@ record ClientUrl(boolean tls, String user, String secret, List<NodeAddress> seed
   private static final int USUAL_PORT = 6379;
 
   /**
-   * Throws {@link IllegalArgumentException}. It quotes nothing of the text: if an {@code @} is
-   * missing, the secret stands where a host or a port should.
+   * Parses a URL, or throws {@link IllegalArgumentException}. The error quotes nothing of the text:
+   * if an {@code @} is missing, the secret stands where a host or a port should.
    */
   static ClientUrl parse(String text) {
     boolean tls = text.startsWith(TLS);
@@ -78,7 +78,7 @@ record ClientUrl(boolean tls, String user, String secret, List<NodeAddress> seed
     }
   }
 
-  /** Without the secret. */
+  /** The URL without the secret. */
   @Override
   public String toString() {
     return (tls ? TLS : PLAIN) + (user.isEmpty() ? "" : user + "@") + seeds;

@@ -30,9 +30,9 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 
 /**
- * Executes requests on a cluster: each at the node that leads its key or, if that is unknown or
- * can't be reached, at any other. Those for a keyspace without leaders go to one node while it
- * answers. Thread-safe.
+ * Sends each request to the leader of its key. If that is unknown or unreachable, any other node
+ * gets the request. Requests for a leaderless keyspace stay at one node while it answers.
+ * Thread-safe.
  */
 public final class ClusterClient implements AutoCloseable {
   private static final Duration TICK_INTERVAL = Duration.ofMillis(50);
@@ -46,7 +46,7 @@ public final class ClusterClient implements AutoCloseable {
   private final WriteSessions sessions =
       new WriteSessions(System::currentTimeMillis, System.nanoTime());
   private final OpenConnections connections = new OpenConnections();
-  private final Queue<PendingCall> unrouted = new ConcurrentLinkedQueue<>(); // no node is there
+  private final Queue<PendingCall> unrouted = new ConcurrentLinkedQueue<>(); // no node is connected
   private volatile boolean closed;
 
   private ClusterClient(ClientUrl url, SSLContext tls, NodeSocket.Opened first) {
@@ -65,7 +65,7 @@ public final class ClusterClient implements AutoCloseable {
     for (NodeAddress seed : seeds) {
       try {
         ClusterClient client = new ClusterClient(url, tls, NodeSocket.open(seed, url, tls));
-        Thread.ofVirtual().name("memdi-client-looks").start(client::tick);
+        Thread.ofVirtual().name("memdi-client-ticks").start(client::tick);
         return client;
       } catch (IOException e) {
         failures.add(seed + ": " + e);
@@ -80,7 +80,7 @@ public final class ClusterClient implements AutoCloseable {
     return home;
   }
 
-  /** Learns of a keyspace; its requests are possible afterwards. */
+  /** Fetches the map of a keyspace, which its requests need. */
   public void open(String keyspace) throws NotConnectedException {
     long begun = System.nanoTime();
     while (System.nanoTime() - begun < OPEN_TIMEOUT.toNanos()) {
@@ -99,7 +99,7 @@ public final class ClusterClient implements AutoCloseable {
     throw new NotConnectedException(new Refusal.Unavailable("no node has answered"));
   }
 
-  /** The operation with the options that the keyspace has for requests without any. */
+  /** Creates a request with the default options of the keyspace. */
   public Request withDefaults(String keyspace, Operation operation) {
     return maps.of(keyspace).defaults().with(operation);
   }
@@ -141,7 +141,7 @@ public final class ClusterClient implements AutoCloseable {
             whenDone.accept(outcome);
           }
         };
-    // without a number for the write: no node would know it again
+    // no write number: leaderless keyspaces do not deduplicate writes
     execute(
         new PendingRequest(
             keyspace, ClientRequest.ANY, request, Optional.empty(), answered, begun));
@@ -158,8 +158,8 @@ public final class ClusterClient implements AutoCloseable {
   }
 
   /**
-   * Asks once for changes. Without any, the answer comes after some seconds, also if no node can be
-   * reached meanwhile. Never blocks.
+   * Polls once for changes. Without any, the answer comes after a few seconds, also if no node can
+   * be reached meanwhile. Never blocks.
    */
   public void ask(
       String keyspace,
@@ -173,7 +173,7 @@ public final class ClusterClient implements AutoCloseable {
     }
   }
 
-  /** Asks what the copies of a key have, each for itself. Never blocks. */
+  /** Reads a key from several replicas. Never blocks. */
   public void askCopies(
       String keyspace,
       Key key,
@@ -221,7 +221,9 @@ public final class ClusterClient implements AutoCloseable {
         maps.address(call.keyspace(), leader).ifPresent(dialer::dial);
       }
     }
-    return connections.any(call.level()).or(connections::any); // it refuses, and says why
+    return connections
+        .any(call.level())
+        .or(connections::any); // too old: it refuses, with the reason
   }
 
   private void learn(ClusterMap map) {
@@ -239,7 +241,7 @@ public final class ClusterClient implements AutoCloseable {
     }
   }
 
-  /** What happens on connections. */
+  /** Handles the events of all connections. */
   private final class Events implements NodeConnection.Listener {
     @Override
     public void moved(PendingCall call) {
@@ -302,7 +304,7 @@ public final class ClusterClient implements AutoCloseable {
     try {
       learn(NodeSocket.mapOf(reply));
     } catch (NotConnectedException e) {
-      // the keyspace was dropped, say: the outcome of the next request tells
+      // the keyspace may have been dropped; the next request reports that
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What the client knows of each keyspace, and when it asks for it again. Thread-safe. */
+/** Caches the {@link ClusterMap} of each keyspace, and decides when to refresh it. Thread-safe. */
 final class ClusterMaps {
   private final Map<String, ClusterMap> maps = new ConcurrentHashMap<>();
   private final Map<String, Backoff> backoffs = new ConcurrentHashMap<>();
@@ -28,7 +28,7 @@ final class ClusterMaps {
     return map;
   }
 
-  /** Notes what a node knows. The next question may follow at once if it is something new. */
+  /** Stores a map. If its leaders have changed, the next refresh may follow at once. */
   void learn(ClusterMap map, long now) {
     ClusterMap before = maps.put(map.keyspace(), map);
     if (before == null || !before.leaders().equals(map.leaders())) {
@@ -41,7 +41,7 @@ final class ClusterMaps {
     stale.add(keyspace);
   }
 
-  /** The keyspaces whose map should be asked for now. */
+  /** The keyspaces whose map should be refreshed now. */
   List<String> dueForRefresh(long now) {
     return stale.stream()
         .filter(keyspace -> backoffs.getOrDefault(keyspace, Backoff.none(now)).isOver(now))
@@ -72,9 +72,7 @@ final class ClusterMaps {
     return of(keyspace).node(node).map(found -> new NodeAddress(found.host(), found.port()));
   }
 
-  /**
-   * A node without a connection that could take over if the client uses keyspaces without leaders.
-   */
+  /** An unconnected node for failover, if the client uses a leaderless keyspace. */
   Optional<NodeAddress> spare(OpenConnections connections) {
     List<ClusterMap.Node> nodes = new ArrayList<>();
     maps.values().stream()

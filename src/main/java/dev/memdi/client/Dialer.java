@@ -24,17 +24,17 @@ final class Dialer {
     this.whenOpened = whenOpened;
   }
 
-  /** Why the last attempt that failed did so. */
+  /** The cause of the last failed attempt. */
   String lastFailure() {
     return lastFailure;
   }
 
-  /** Why the node that answered last does not want this client; empty if it does. */
+  /** The refusal of the node that answered last; empty if it accepted this client. */
   Optional<Refusal> denial() {
     return denial;
   }
 
-  /** Connects to a node, unless that is being tried, or was in vain a moment ago. */
+  /** Connects to a node, unless an attempt is running or the backoff has not ended. */
   void dial(NodeAddress address) {
     long now = System.nanoTime();
     Backoff backoff = backoffs.computeIfAbsent(address, first -> Backoff.none(now));

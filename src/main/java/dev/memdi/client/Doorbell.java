@@ -6,13 +6,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one thread sleep until others have work for it. To ring costs next to nothing while it is
- * awake, which a lock with a condition does not offer. Thread-safe.
+ * Lets one thread sleep until others have work for it. Unlike a lock with a condition, ringing
+ * costs almost nothing while the thread is awake. Thread-safe.
  */
 final class Doorbell {
   private final AtomicReference<@Nullable Thread> sleeper = new AtomicReference<>();
 
-  /** Wakes the thread if it sleeps. There must be work for it before. */
+  /** Wakes the thread if it sleeps. Add the work first. */
   void ring() {
     Thread thread = sleeper.get();
     if (thread != null && sleeper.compareAndSet(thread, null)) {

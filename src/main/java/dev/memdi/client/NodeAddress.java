@@ -1,6 +1,6 @@
 package dev.memdi.client;
 
-/** Where a node listens for clients. */
+/** The address of a node for clients. */
 record NodeAddress(String host, int port) {
   @Override
   public String toString() {

@@ -14,11 +14,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /**
- * The only connection to a node, for all threads. One thread sends what has gathered in the
- * meantime, another one receives. Thread-safe.
+ * The connection to a node, which all threads share. One thread sends the calls that have gathered,
+ * and another one receives the answers. Thread-safe.
  */
 final class NodeConnection {
-  /** Learns what becomes of a connection and of its calls. */
+  /** Receives the events of a connection and of its calls. */
   interface Listener {
     /** The node does not lead the shard of this call. */
     void moved(PendingCall call);
@@ -26,7 +26,7 @@ final class NodeConnection {
     /** These calls have no outcome, and may be sent to another node. */
     void returned(List<PendingCall> calls);
 
-    /** The connection is closed. What it still had to do follows. */
+    /** The connection is closed. Its open calls are returned next. */
     void closed(NodeConnection connection);
   }
 
@@ -38,7 +38,7 @@ final class NodeConnection {
   private final Outbox outbox = new Outbox();
   private final Queue<Outbox.RedisCommand> awaitingReply = new ConcurrentLinkedQueue<>();
   private volatile boolean silent;
-  private long owedSince = System.nanoTime(); // for the thread that looks
+  private long owedSince = System.nanoTime(); // only for the thread that ticks
 
   private NodeConnection(NodeSocket.Opened opened, Listener listener) {
     this.socket = opened.socket();
@@ -64,7 +64,7 @@ final class NodeConnection {
     return handshake.level();
   }
 
-  /** Whether the node answers, as far as it owes answers. */
+  /** Whether the node sends the answers that it owes. */
   boolean isResponsive() {
     return !silent;
   }
@@ -96,7 +96,7 @@ final class NodeConnection {
         socket.flush();
       }
     } catch (IOException e) {
-      // the other thread notices too, after it has read what the node still had to say
+      // the other thread notices too, after it has read the remaining answers
     } catch (InterruptedException | RuntimeException e) {
       close(e.toString(), false);
     }
@@ -122,7 +122,7 @@ final class NodeConnection {
     close(why, stopping);
   }
 
-  /** Returns whether the node does nothing more. */
+  /** Handles a push message. Returns whether it is the last one before the node stops. */
   private boolean take(List<Bytes> words) {
     if (words.isEmpty() || !words.getFirst().equals(NodeAnswer.PUSH)) {
       return false;
@@ -153,24 +153,24 @@ final class NodeConnection {
     }
   }
 
-  /** Whether it has no calls that are answered soon. */
+  /** Whether no call waits to be sent or expects a prompt answer. */
   boolean isIdle() {
     return !outbox.isOwed() && !outbox.hasCalls();
   }
 
-  /** Looks after the connection; to be called by one thread, again and again. */
+  /** Expires calls and detects a silent node. One thread calls it periodically. */
   void tick(long now) {
     outbox.expire(now, node());
-    // what waits counts too: the thread that sends may be stuck, since the node takes nothing
+    // unsent commands count too: the sending thread is stuck if the node reads nothing
     boolean asks = !awaitingReply.isEmpty() || outbox.hasCommands();
     if (!asks && isIdle()) {
       owedSince = now;
       if (!outbox.isEmpty() && now - socket.lastReadAt() > IDLE_PING_AFTER) {
-        ping(); // somebody watches, and would not notice that the node has gone
+        ping(); // a watch is waiting, and would not notice that the node is gone
       }
     }
     switch (Silence.of(owedSince, socket.lastReadAt(), now)) {
-      case NONE -> silent = false; // its last message may have come during the last look
+      case NONE -> silent = false; // its last message may have come during the last tick
       case DOUBTFUL -> {
         silent = true;
         if (!asks) {
@@ -196,9 +196,9 @@ final class NodeConnection {
   }
 
   /**
-   * Closes the connection, and gives its calls back or up.
+   * Closes the connection. Calls that can be retried are returned, and the others fail.
    *
-   * @param isOver whether the node will not do what it has not answered
+   * @param isOver whether the node has promised not to execute unanswered calls
    */
   private void close(String why, boolean isOver) {
     if (outbox.close()) {
@@ -217,7 +217,7 @@ final class NodeConnection {
      * nodes get new requests.
      */
     DOUBTFUL,
-    /** Other nodes get what can be repeated, too. */
+    /** Calls that can be retried go to other nodes too. */
     LONG;
 
     private static final long PING_AFTER = Duration.ofMillis(500).toNanos();

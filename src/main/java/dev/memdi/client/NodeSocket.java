@@ -47,14 +47,13 @@ final class NodeSocket {
     this.in = new RespReader(input);
   }
 
-  /** A new socket, and what the node has said about its default keyspace. */
+  /** A new socket, and the map of the node's default keyspace. */
   record Opened(NodeSocket socket, ClusterMap map) {}
 
   /**
    * Connects and signs in.
    *
-   * @throws NotConnectedException if the node does not want this client, so that others won't
-   *     either
+   * @throws NotConnectedException if the node denies access, as all other nodes would
    */
   static Opened open(NodeAddress address, ClientUrl url, SSLContext tls)
       throws IOException, NotConnectedException {
@@ -100,7 +99,7 @@ final class NodeSocket {
     return mapOf(accepted(in.next()));
   }
 
-  /** Other nodes deny what one denies. Any other failure, such as too many clients, is its own. */
+  /** Throws for an error reply. A denial holds for all nodes; other errors only for this one. */
   private static RespMessage accepted(RespMessage reply) throws IOException, NotConnectedException {
     if (reply instanceof RespMessage.Failure failure) {
       if (isDenial(failure.line())) {
@@ -117,7 +116,7 @@ final class NodeSocket {
         || line.startsWith("NOPERM ");
   }
 
-  /** The command that asks for the map of a keyspace; for that of the node's default one. */
+  /** The command that requests the map of a keyspace, or of the node's default keyspace. */
   static List<String> mapCommand(Optional<String> keyspace) {
     String version = Integer.toString(ClusterMap.VERSION_WITH_LEADERLESS);
     return keyspace
@@ -186,7 +185,10 @@ final class NodeSocket {
     return input.at();
   }
 
-  /** Does not say goodbye in TLS: that would wait for a thread that is stuck while it writes. */
+  /**
+   * Closes the socket without TLS' close_notify, which would wait for a thread that is stuck in a
+   * write.
+   */
   void close() {
     try {
       plain.close();
@@ -195,7 +197,7 @@ final class NodeSocket {
     }
   }
 
-  /** The input from a node; knows when the last of it came. */
+  /** The input from a node, with the time of the last read. */
   private static final class TimedInput extends FilterInputStream {
     private volatile long at = System.nanoTime();
 

@@ -8,13 +8,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The connections of a client, one that works to each node. Thread-safe. */
+/** The connections of a client, at most one for each node. Thread-safe. */
 final class OpenConnections {
   private final Map<String, NodeConnection> open = new ConcurrentHashMap<>(); // by name of the node
   private final Set<NodeConnection> replaced = ConcurrentHashMap.newKeySet(); // until they are idle
   private final AtomicReference<String> sticky = new AtomicReference<>("");
 
-  /** Returns false if the node has a connection that works. */
+  /** Adds a connection. Returns false if the node has a responsive one already. */
   boolean add(NodeConnection connection) {
     NodeConnection there = open.putIfAbsent(connection.node(), connection);
     if (there == null) {
@@ -36,7 +36,7 @@ final class OpenConnections {
     return Optional.ofNullable(open.get(node));
   }
 
-  /** A node that answers; a different one each time. */
+  /** A random responsive node. */
   Optional<NodeConnection> any() {
     return any(0);
   }
@@ -53,8 +53,8 @@ final class OpenConnections {
   }
 
   /**
-   * The same node each time while it answers, and then another one. In a keyspace without leaders,
-   * an application reads there what it has written.
+   * The node for leaderless keyspaces. It stays the same while it answers, so that an application
+   * reads its own writes.
    */
   Optional<NodeConnection> sticky() {
     String name = sticky.get();
@@ -66,7 +66,7 @@ final class OpenConnections {
     return next.isEmpty() || sticky.compareAndSet(name, next.get().node()) ? next : sticky();
   }
 
-  /** Uses another node from now on. Returns false if there is none. */
+  /** Changes the {@link #sticky} node. Returns false if there is no other one. */
   boolean leave(String node) {
     Optional<NodeConnection> other =
         open.values().stream()
@@ -81,7 +81,10 @@ final class OpenConnections {
     return (int) open.values().stream().filter(NodeConnection::isResponsive).count();
   }
 
-  /** Looks after all connections; to be called by one thread, again and again. */
+  /**
+   * Ticks all connections, and closes replaced ones when they are idle. One thread calls it
+   * periodically.
+   */
   void tick(long now) {
     open.values().forEach(connection -> connection.tick(now));
     replaced.forEach(connection -> connection.tick(now));

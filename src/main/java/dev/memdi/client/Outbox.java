@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What one connection has to send, and the calls that it has sent. Thread-safe. */
+/** The unsent and the unanswered calls of one connection. Thread-safe. */
 final class Outbox {
   private static final int MAX_BATCH = 1024;
 
@@ -20,7 +20,7 @@ final class Outbox {
   /** A call with the number that its answer will have. */
   record Numbered(long sequence, PendingCall call) {}
 
-  /** What to send together. */
+  /** Commands and calls that are sent together. */
   record Work(List<RedisCommand> commands, List<Numbered> calls) {}
 
   private final Queue<PendingCall> waiting = new ConcurrentLinkedQueue<>();
@@ -69,8 +69,8 @@ final class Outbox {
   }
 
   /**
-   * Several callers get their answers together, and then ask again one after the other. One message
-   * with all their calls costs client and node much less than one for each.
+   * Lets more calls gather. Callers get their answers together, and then call again one after the
+   * other. One message with all their calls costs client and node much less than one for each.
    */
   @SuppressWarnings("ThreadPriorityCheck") // it is only slower if the scheduler does nothing
   private void gather() {
@@ -105,12 +105,12 @@ final class Outbox {
     return sent.remove(number);
   }
 
-  /** Whether the node has urgent calls without an answer. */
+  /** Whether the node owes a prompt answer. */
   boolean isOwed() {
     return sent.values().stream().anyMatch(PendingCall::expectsPromptAnswer);
   }
 
-  /** Whether the node has any calls without an answer. */
+  /** Whether all sent calls are answered. */
   boolean isEmpty() {
     return sent.isEmpty();
   }
@@ -120,7 +120,7 @@ final class Outbox {
     return !waiting.isEmpty();
   }
 
-  /** Whether questions wait to be sent. */
+  /** Whether commands wait to be sent. */
   boolean hasCommands() {
     return !commands.isEmpty();
   }
@@ -128,7 +128,7 @@ final class Outbox {
   /**
    * Removes the calls that another node can execute.
    *
-   * @param all whether this one will not do what it has not answered
+   * @param all whether this node has promised not to execute unanswered calls
    */
   List<PendingCall> withdraw(boolean all) {
     moving.lock();

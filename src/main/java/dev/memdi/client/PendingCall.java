@@ -5,50 +5,53 @@ import dev.memdi.client.protocol.ClientMessage;
 import dev.memdi.client.protocol.ClientRequest;
 import dev.memdi.client.protocol.NodeAnswer;
 
-/** What a node is to do, until it has an end. Thread-safe. */
+/** A request or a poll that has not ended yet. Thread-safe. */
 sealed interface PendingCall permits PendingRequest, PendingRead {
   String keyspace();
 
   /** The shard that decides which node gets it; {@link ClientRequest#ANY} if any will do. */
   int shard();
 
-  /** A node of that {@link dev.memdi.client.protocol.ClusterMap#level level} will get it. */
+  /**
+   * Notes the {@linkplain dev.memdi.client.protocol.ClusterMap#level level} of the node that will
+   * get the call.
+   */
   void chosen(int level);
 
-  /** What to send now. */
+  /** The message to send now. */
   ClientMessage message(long sequence, long now);
 
   /** The {@link dev.memdi.client.protocol.ClusterMap#level} that a node needs for it. */
   int level();
 
-  /** Whether a node that is well answers soon, so that its silence means something. */
+  /** Whether a healthy node answers soon, so that silence indicates a failure. */
   boolean expectsPromptAnswer();
 
   boolean isExpired(long now);
 
-  /** Whether another node may get it although one that does not answer may have done it. */
+  /** Whether another node may get the call although a silent one may have executed it. */
   boolean mayBeRetried();
 
-  /** Notes that a node which will not answer may have done it. */
+  /** Notes that a node may have executed the call, and will not answer. */
   void markMaybeDone();
 
   /**
-   * A node that does not know its session has not done it. Returns whether any node may do it, now
+   * Drops the session after a node has rejected it. Returns whether the call may be sent again
    * without one.
    */
   boolean loseSession();
 
-  /** Ends it with the answer of a node, unless it has ended before. */
+  /** Ends the call with the answer of a node, unless it has ended before. */
   void end(NodeAnswer answer);
 
-  /** Ends it, since it was certainly not done. */
+  /** Ends the call, which was certainly not executed. */
   void refuse(Refusal why);
 
   /**
-   * Ends it without an answer. The caller has other calls to look after, so it does not wait for
-   * what the application does then.
+   * Ends the call without an answer. Does not wait for the application's callback, since the caller
+   * has other calls to handle.
    *
-   * @param sent whether a node may have it
+   * @param sent whether a node may have received it
    */
   void giveUp(boolean sent, String why);
 }

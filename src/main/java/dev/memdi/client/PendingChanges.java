@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A question for changes. Without an answer, it ends as if nothing had changed: whoever watches
- * asks again.
+ * A poll for changes. Without an answer, it ends as if nothing had changed, and the watch polls
+ * again.
  */
 final class PendingChanges extends PendingRead<Changes> {
   /** A node answers earlier, even if it has to ask several others. */

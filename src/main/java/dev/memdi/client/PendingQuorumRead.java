@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A question for the copies of a key. Without an answer, there are none. */
+/** A read of a key from several replicas. Without an answer, it ends with no replicas. */
 final class PendingQuorumRead extends PendingRead<Copies> {
   private final QuorumReadRequest request;
 

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A question that changes nothing, until it is answered. Without an answer, it ends with {@link
+ * A call that changes nothing, so it can always be retried. Without an answer, it ends with {@link
  * #nothing}.
  */
 abstract sealed class PendingRead<T> implements PendingCall
@@ -25,7 +25,7 @@ abstract sealed class PendingRead<T> implements PendingCall
     this.whenRefused = whenRefused;
   }
 
-  /** What the question asked for; empty if the answer has something else. */
+  /** The result in an answer; empty if the answer is of another kind. */
   abstract Optional<T> found(NodeAnswer answer);
 
   abstract T nothing();
@@ -34,7 +34,7 @@ abstract sealed class PendingRead<T> implements PendingCall
     return deadline;
   }
 
-  /** It may wait for other nodes. */
+  /** The node may wait for other nodes. */
   @Override
   public final boolean expectsPromptAnswer() {
     return false;
@@ -50,11 +50,11 @@ abstract sealed class PendingRead<T> implements PendingCall
     return true;
   }
 
-  /** It is the same for all that know it. */
+  /** The message is the same for every level. */
   @Override
   public final void chosen(int level) {}
 
-  /** It has none. */
+  /** A read has no session. */
   @Override
   public final boolean loseSession() {
     return true;

@@ -77,7 +77,7 @@ final class PendingRequest implements PendingCall {
         new ClientRequest(sequence, keyspace, shard, rest.with(write)), used.ticket());
   }
 
-  /** If that does not know numbers, no other node may do it afterwards. */
+  /** A node without sessions gets the write without its number. It can't be retried then. */
   @Override
   public void chosen(int level) {
     numbered &= level >= ClusterMap.SESSIONS;
@@ -112,7 +112,7 @@ final class PendingRequest implements PendingCall {
     maybeDone = true;
   }
 
-  /** Sends it without a number, unless another node may have done it. */
+  /** Drops the number. The write may be sent again unless another node may have executed it. */
   @Override
   public boolean loseSession() {
     session.ifPresent(WriteSession::reject);

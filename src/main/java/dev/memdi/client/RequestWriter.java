@@ -29,7 +29,7 @@ final class RequestWriter {
       ByteWriter one = new ByteWriter(256);
       try {
         call.message(numbered.sequence(), System.nanoTime()).write(one);
-      } catch (RuntimeException e) { // it has a null, say: the others are sent all the same
+      } catch (RuntimeException e) { // a null in it, for example; the other calls are still sent
         refuse(numbered, new Refusal.Invalid("the request can't be sent: " + e));
         continue;
       }

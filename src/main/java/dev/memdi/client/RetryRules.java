@@ -5,8 +5,8 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 
 /**
- * Decides what may be sent to another node although the first one may have done it, if it has no
- * number by which nodes know it again.
+ * Decides whether a request without a write number may be retried, although the first node may have
+ * executed it.
  */
 final class RetryRules {
   private RetryRules() {}
@@ -25,8 +25,8 @@ final class RetryRules {
   }
 
   /**
-   * What the outcome of a repeated operation says about all its attempts. If a write is refused,
-   * the reason may be that an earlier attempt has done it. With a number, the shard would say so.
+   * The outcome of all attempts, given that of the last one. A retried write may be refused because
+   * an earlier attempt has succeeded. Only for a numbered write does the shard rule that out.
    */
   static Outcome outcomeOfAllAttempts(Operation operation, boolean numbered, Outcome last) {
     return operation instanceof Operation.Write

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Numbers the writes of a client, and knows from which number on it still waits for outcomes. Nodes
- * keep the outcomes of those. Thread-safe.
+ * Numbers the writes of a client, so that nodes execute each once. Nodes keep the outcomes from the
+ * {@link #floor} on. Thread-safe.
  */
 final class WriteSession {
   /** The most numbers from the oldest write without an outcome on. */
@@ -27,7 +27,7 @@ final class WriteSession {
     return ticket;
   }
 
-  /** A node does not know it: further writes have no number. */
+  /** Notes that a node has rejected the session. Further writes have no number. */
   void reject() {
     rejected = true;
   }

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session for the client's next writes. Every answer to a question for a {@link ClusterMap}
- * offers another one, and the client asks for it when the present one is to end. Thread-safe.
+ * Renews the client's write session. Each {@link ClusterMap} offers a new session, so the client
+ * requests a map before the current session ends. Thread-safe.
  */
 final class WriteSessions {
   private static final long USED_FOR = ClientSession.USED_FOR.toNanos();
@@ -18,7 +18,7 @@ final class WriteSessions {
   private static final long PAUSE = Duration.ofMinutes(1).toNanos();
 
   /**
-   * @param wallMillis goes on while the machine sleeps, unlike the other clock
+   * @param wallMillis the wall clock, which unlike {@code since} goes on while the machine sleeps
    */
   private record Current(WriteSession session, long since, long wallMillis) {}
 
@@ -52,7 +52,7 @@ final class WriteSessions {
         : Optional.empty();
   }
 
-  /** Whether to ask a node for another one now. To be called by one thread. */
+  /** Whether to request a new session now. Only one thread may call it. */
   boolean isDue(long now) {
     Current known = current;
     if (known != null && known.session().isRejected()) {

@@ -1,12 +1,12 @@
 /**
- * The Java client over the network. Applications use it through {@code dev.memdi.MemdiClient}, and
- * nothing of this package: it may change at any time. It needs Java 21 and the JDK only.
+ * The Java client over the network. Applications use it only through {@code dev.memdi.MemdiClient};
+ * this package may change at any time. It needs Java 21 and the JDK only.
  *
  * <pre>
- *   KeyValues ─► ClusterClient ─► Routes: shard → node ─► NodeConnection ═► MEMDI DO
- *                  ▲  │                                        │
- *                  │  └─ Repetition: may it be sent again? ◄── lost connection, silence
- *                  └──────────── outcome ◄────────────────── push
+ *   KeyValues ─► ClusterClient ─► ClusterMaps: shard → node ─► NodeConnection ═► MEMDI DO
+ *                  ▲  │                                            │
+ *                  │  └─ RetryRules: may it be sent again? ◄── lost connection, silence
+ *                  └──────────── outcome ◄──────────────────── push
  * </pre>
  */
 @NullMarked

@@ -3,11 +3,11 @@ package dev.memdi.jcache;
 import java.util.concurrent.atomic.LongAdder;
 import javax.cache.management.CacheStatisticsMXBean;
 
-/** Counts what this JVM does with a cache, while statistics are enabled. */
+/** Counts the operations of this JVM on a cache, while statistics are enabled. */
 final class CacheStatistics implements CacheStatisticsMXBean {
   private static final float NANOS_PER_MICRO = 1000;
 
-  /** How often something happened, and how long all that took. */
+  /** A count and a total duration. */
   private static final class Meter {
     private final LongAdder count = new LongAdder();
     private final LongAdder nanos = new LongAdder();

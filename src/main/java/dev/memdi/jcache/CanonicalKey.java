@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * without equal parts, it is the plain one.
  */
 final class CanonicalKey {
-  /** What {@code List.of}, {@code Set.of} and {@code Map.of} write in their place. */
+  /** The serialized form of {@code List.of}, {@code Set.of} and {@code Map.of}. */
   private static final String IMMUTABLE_COLLECTION = "java.util.CollSer";
 
   /** Other public classes stay, since a program may rely on getting them back. */

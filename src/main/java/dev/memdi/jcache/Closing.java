@@ -3,7 +3,7 @@ package dev.memdi.jcache;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
-/** Closes what the application has given to a cache, if it can be closed. */
+/** Closes the application's loaders, writers, listeners and policies, if they can be closed. */
 final class Closing {
   private Closing() {}
 

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes entries atomically: reads one, lets the caller decide, and writes if nobody else has
- * written meanwhile. Otherwise it begins again.
+ * Changes entries by compare-and-set: it reads an entry, lets the caller decide, and writes if the
+ * entry is unchanged. Otherwise it retries.
  */
 final class EntryChanges<K, V> {
   enum Action {
@@ -23,7 +23,7 @@ final class EntryChanges<K, V> {
     REMOVE
   }
 
-  /** What to do with an entry, and what to return if it was done. */
+  /** A change of an entry, and the result to return if it succeeds. */
   record Decision<V, R extends @Nullable Object>(Action action, @Nullable V value, R result) {
     static <V, R extends @Nullable Object> Decision<V, R> nothing(R result) {
       return new Decision<>(Action.NOTHING, null, result);
@@ -61,7 +61,9 @@ final class EntryChanges<K, V> {
     this.statistics = statistics;
   }
 
-  /** Decides with the present value, or null; perhaps several times. Counts as a read. */
+  /**
+   * Applies {@code decide} to the current value or null, perhaps several times. Counts as a read.
+   */
   <R extends @Nullable Object> R change(K key, Function<@Nullable V, Decision<V, R>> decide) {
     long begun = System.nanoTime();
     while (true) {
@@ -74,7 +76,7 @@ final class EntryChanges<K, V> {
     }
   }
 
-  /** Returns false if somebody else has changed the entry. */
+  /** Applies a decision. Returns false if the entry has changed meanwhile. */
   private boolean make(Decision<V, ?> decision, K key, Optional<Stored<K, V>> present, long begun) {
     return switch (decision.action()) {
       case NOTHING -> true;
@@ -113,7 +115,7 @@ final class EntryChanges<K, V> {
       return;
     }
     while (!set(key, value, entries.get(key), begun)) {
-      // somebody else was faster
+      // another write came first
     }
   }
 
@@ -160,7 +162,7 @@ final class EntryChanges<K, V> {
     return true;
   }
 
-  /** Gives an entry that was read the TTL that it has then, unless somebody has changed it. */
+  /** Sets the TTL of an entry after a read, unless the entry has changed meanwhile. */
   void accessed(Stored<K, V> entry) {
     Optional<Expiry> lasts = expiry.afterAccess();
     Condition unchanged = new Condition.AtRevision(entry.revision());

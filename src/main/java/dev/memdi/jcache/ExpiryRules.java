@@ -9,7 +9,10 @@ import javax.cache.expiry.ModifiedExpiryPolicy;
 import javax.cache.expiry.TouchedExpiryPolicy;
 import org.jspecify.annotations.Nullable;
 
-/** What an expiry policy means for the TTL of a key. Empty: the entry expires at once. */
+/**
+ * Translates an expiry policy to the TTL of a key. An empty result means that the entry expires at
+ * once.
+ */
 record ExpiryRules(ExpiryPolicy policy) {
   Optional<Expiry> afterCreation() {
     return expiry(policy.getExpiryForCreation(), Expiry.NEVER);
@@ -24,7 +27,7 @@ record ExpiryRules(ExpiryPolicy policy) {
     return expiry(policy.getExpiryForAccess(), Expiry.KEEP);
   }
 
-  /** Whether a write needs not know if the entry exists. */
+  /** Whether creations and updates get the same TTL, so that a write need not read first. */
   boolean treatCreationsAsUpdates() {
     return policy instanceof EternalExpiryPolicy
         || policy instanceof ModifiedExpiryPolicy

@@ -21,8 +21,8 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Java serialization of known classes only: whoever can write to the store can't make a reader
- * create other objects. Text is stored as such, so that everybody can read it.
+ * Java serialization with an allow-list, so that a client with write access can't make a reader
+ * create other objects. Strings are stored as UTF-8, so that other clients can read them.
  */
 final class JavaSerializer implements CacheSerializer {
   private static final String VALUES_OF_THE_JDK =
@@ -36,7 +36,7 @@ final class JavaSerializer implements CacheSerializer {
           "java.util.concurrent.TimeUnit;java.util.concurrent.atomic.*",
           "java.util.concurrent.locks.*"); // parts of a ConcurrentHashMap
 
-  /** Of a stream of Java serialization; no text in UTF-8 begins with it. */
+  /** The first byte of a stream of Java serialization. No text in UTF-8 begins with it. */
   private static final byte MAGIC = (byte) 0xac;
 
   private final ClassLoader loader;
@@ -46,8 +46,8 @@ final class JavaSerializer implements CacheSerializer {
   private final Set<Class<?>> readable = ConcurrentHashMap.newKeySet();
 
   /**
-   * Knows the classes of {@code known}, a pattern of {@link ObjectInputFilter}, those beside {@code
-   * types}, and the superclasses of {@code types}.
+   * Allows the classes of {@code known}, a pattern of {@link ObjectInputFilter}. It also allows the
+   * packages and the superclasses of {@code types}.
    */
   JavaSerializer(ClassLoader loader, String known, Class<?>... types) {
     this.loader = loader;
@@ -89,7 +89,9 @@ final class JavaSerializer implements CacheSerializer {
     return written;
   }
 
-  /** Returns the bytes that all keys share which equal {@code key}, whose own are {@code plain}. */
+  /**
+   * Returns the same bytes for all keys that equal {@code key}; {@code plain} is its serialization.
+   */
   byte[] canonical(Object key, byte[] plain) throws IOException {
     boolean hasNoParts = key instanceof String || key instanceof Long || key instanceof Integer;
     return hasNoParts ? plain : CanonicalKey.of(key, plain, this);
@@ -116,7 +118,7 @@ final class JavaSerializer implements CacheSerializer {
     }
   }
 
-  /** Refuses what {@link Input} would refuse: a value that nobody can read is of no use. */
+  /** Refuses the classes that {@link Input} would refuse, since nothing could read the value. */
   private final class Output extends ObjectOutputStream {
     private final Set<Class<?>> untried;
 

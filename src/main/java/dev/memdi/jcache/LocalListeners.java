@@ -16,7 +16,7 @@ import javax.cache.event.CacheEntryUpdatedListener;
 import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the listeners of a cache what is changed through it. */
+/** Notifies the listeners of a cache of the changes that this JVM makes through it. */
 final class LocalListeners<K, V> {
   private final Cache<K, V> cache;
   private final List<Registration<K, V>> registrations = new CopyOnWriteArrayList<>();

@@ -24,7 +24,7 @@ import javax.cache.processor.EntryProcessorException;
 import javax.cache.processor.EntryProcessorResult;
 import org.jspecify.annotations.Nullable;
 
-/** A cache whose entries lie in memdi. */
+/** A cache whose entries are stored in memdi. */
 final class MemdiCache<K, V> implements Cache<K, V> {
   private final String name;
   private final MemdiCaches owner;
@@ -102,7 +102,7 @@ final class MemdiCache<K, V> implements Cache<K, V> {
     return values;
   }
 
-  /** Puts into the cache what was loaded, and returns it without keys that have no value. */
+  /** Puts loaded entries into the cache, and returns those that have a value. */
   private Map<K, V> keep(Map<K, V> loaded) {
     Map<K, V> values = new HashMap<>(loaded);
     values.values().removeIf(value -> value == null);

@@ -6,7 +6,9 @@ import java.util.Objects;
 import javax.cache.processor.MutableEntry;
 import org.jspecify.annotations.Nullable;
 
-/** What an entry processor sees of an entry. Its changes are made when it has ended. */
+/**
+ * The entry that an entry processor works on. Its changes are applied when the processor returns.
+ */
 final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
   private final K key;
   private final boolean existed;

@@ -11,8 +11,8 @@ import javax.cache.integration.CacheLoaderException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets from the application's loader what a cache does not have. {@code loadAll} works in the
- * background, so the loader may be in use when the cache is closed.
+ * Loads missing entries with the application's loader. {@code loadAll} works in the background, so
+ * the loader may be in use when the cache is closed.
  */
 final class ReadThrough<K, V> {
   private static final long CLOSE_TIMEOUT_SECONDS = 10;

@@ -14,7 +14,7 @@ import javax.cache.integration.CacheWriterException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the application's writer of changes before the cache makes them.
+ * Passes changes to the application's writer before the cache makes them.
  *
  * @param writer null if changes are not written through
  */
@@ -40,7 +40,7 @@ record WriteThrough<K, V>(@Nullable CacheWriter<K, V> writer) {
     }
   }
 
-  /** Hands what was written to {@code cache}, and then throws if some entries were not. */
+  /** Passes the written entries to {@code cache}, and then throws if some were not written. */
   void writeAll(Map<? extends K, ? extends V> entries, BiConsumer<K, V> cache) {
     Collection<Cache.Entry<? extends K, ? extends V>> left = new ArrayList<>();
     entries.forEach((key, value) -> left.add(new CacheEntry<K, V>(key, value)));
@@ -56,7 +56,7 @@ record WriteThrough<K, V>(@Nullable CacheWriter<K, V> writer) {
         entry -> cache.accept(entry.getKey(), entry.getValue()));
   }
 
-  /** Hands what was deleted to {@code cache}, and then throws if some keys were not. */
+  /** Passes the deleted keys to {@code cache}, and then throws if some were not deleted. */
   void deleteAll(Set<? extends K> keys, Consumer<K> cache) {
     Collection<K> left = new ArrayList<>(keys);
     all(
@@ -70,7 +70,7 @@ record WriteThrough<K, V>(@Nullable CacheWriter<K, V> writer) {
         cache);
   }
 
-  /** A writer that fails has removed from {@code left} what it has done. */
+  /** A writer that fails leaves in {@code left} only the entries that it has not written. */
   private static <T> void all(
       Collection<? extends T> left, List<? extends T> all, Runnable writing, Consumer<T> cache) {
     try {

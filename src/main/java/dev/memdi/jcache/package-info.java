@@ -1,11 +1,10 @@
 /**
- * A provider of JCache (JSR-107) whose caches lie in memdi. Only who uses it needs {@code
- * javax.cache:cache-api}.
+ * A provider of JCache (JSR-107) that stores caches in memdi. Only applications that use it need
+ * {@code javax.cache:cache-api}.
  *
  * <pre>
  *   MemdiCachingProvider ─ MemdiCaches ─ MemdiCache ─ EntryChanges ─ StoredEntries ─ KeyValues
- *                                                     reads, decides, and writes
- *                                                     if nobody else has written
+ *                                                     compare-and-set
  * </pre>
  */
 @NullMarked

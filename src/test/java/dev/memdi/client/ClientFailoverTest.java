@@ -210,8 +210,8 @@ class ClientFailoverTest {
       KeyValues presence = client.keyspace("presence");
       await(presence.set(KEY, Bytes.utf8("there")));
       for (int node = 0; node < 3; node++) {
-        KeyValues copy = cluster.nodes().node(node).keyspace("presence");
-        Await.that("each node has the key", () -> await(copy.get(KEY)).isPresent());
+        KeyValues replica = cluster.nodes().node(node).keyspace("presence");
+        Await.that("each node has the key", () -> await(replica.get(KEY)).isPresent());
       }
       int used = cluster.used(presence);
       for (int i = 0; i < CALLERS; i++) {

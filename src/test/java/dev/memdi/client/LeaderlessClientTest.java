@@ -70,7 +70,7 @@ class LeaderlessClientTest {
   }
 
   @Test
-  void clientReplacesValuesThatWereWrittenAtOnce() {
+  void clientReplacesSiblings() {
     try (MemdiClient client = cluster.client()) {
       KeyValues lists = client.keyspace("lists").with(Ack.ALL).with(Consistency.QUORUM);
       await(lists.set(KEY, Bytes.utf8("milk")));
@@ -116,7 +116,7 @@ class LeaderlessClientTest {
   }
 
   @Test
-  void whatNeedsALeaderFailsAsInAnEmbeddedNode() {
+  void operationThatNeedsALeaderFailsAsInAnEmbeddedNode() {
     KeyValues embedded = cluster.nodes().node(0).keyspace("carts");
     try (MemdiClient client = cluster.client()) {
       KeyValues carts = client.keyspace("carts");

@@ -31,7 +31,7 @@ class QuorumGetTest {
   private static final String KEY = "key1";
 
   @Test
-  void copiesAnswerEachForItself() {
+  void eachReplicaAnswersSeparately() {
     try (ClientCluster cluster = ClientCluster.start(3);
         MemdiClient client = cluster.client()) {
       List<Texts> stores =
@@ -79,16 +79,16 @@ class QuorumGetTest {
   /** A follower applies a write a little after it was acknowledged. */
   private static void awaitApplied(Texts store) {
     Await.until(
-        "the write in all copies",
+        "the write in all replicas",
         () -> {
           Copies all = store.quorumGet(KEY).awaitAll(30, SECONDS).orElseThrow();
           return Await.unless(!all.differ(), all.toString());
         });
   }
 
-  /** With its log on disk the copy stays a voter, so the read can only end with its answer. */
+  /** With its log on disk the replica stays a voter, so the read can only end with its answer. */
   @Test
-  void copyThatIsBackInTimeAnswers(@TempDir Path data) throws Exception {
+  void replicaThatIsBackInTimeAnswers(@TempDir Path data) throws Exception {
     try (MemdiTestKit cluster =
         MemdiTestKit.start(3, node -> onDisk(data.resolve("node-" + node)))) {
       Texts store = cluster.keyValues(0).texts();

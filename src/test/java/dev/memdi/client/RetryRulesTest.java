@@ -27,7 +27,7 @@ class RetryRulesTest {
   }
 
   @Test
-  void onlyWhatHasNoSecondEffectIsRepeated() {
+  void onlyIdempotentOperationsAreRetried() {
     assertThat(RetryRules.isIdempotent(new Operation.Get(KEY))).isTrue();
     assertThat(RetryRules.isIdempotent(setIf(new Condition.AtRevision(new Revision(1))))).isTrue();
     assertThat(RetryRules.isIdempotent(setIf(Condition.ALWAYS))).isFalse();

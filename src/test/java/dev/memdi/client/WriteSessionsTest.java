@@ -48,7 +48,7 @@ class WriteSessionsTest {
   }
 
   @Test
-  void whoCannotHaveASessionSeldomAsks() {
+  void clientWithoutASessionSeldomAsksForOne() {
     sessions.offered(
         new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), List.of(), 3, Optional.empty(), false),
         0);

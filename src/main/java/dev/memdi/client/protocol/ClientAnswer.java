@@ -16,7 +16,7 @@ public record ClientAnswer(long sequence, boolean moved, Outcome outcome) implem
     return out.toBytes();
   }
 
-  /** An outcome that this version can't read is unknown to it. */
+  /** Reads an answer. An outcome that this version can't decode becomes {@code Unknown}. */
   static ClientAnswer read(long sequence, boolean moved, ByteReader in) {
     try {
       return new ClientAnswer(sequence, moved, OutcomeCodec.read(in));

@@ -6,7 +6,7 @@ import dev.memdi.api.codec.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a client wants from a node. The {@link NodeAnswer} repeats its sequence number. */
+/** A message from a client to a node. The {@link NodeAnswer} repeats its sequence number. */
 public sealed interface ClientMessage
     permits ClientRequest, NumberedRequest, ChangesRequest, QuorumReadRequest {
   long sequence();

@@ -14,10 +14,10 @@ import java.util.Optional;
  * @param defaults the options of requests that choose none
  * @param longestWord the most bytes of one word of a command
  * @param longestCommand the most bytes of all its words
- * @param self the name of the node that tells this
- * @param nodes those that clients can reach
+ * @param self the name of the node that has sent this map
+ * @param nodes the nodes that clients can reach
  * @param leaders for each shard the name of the node that leads it, or empty if that is unknown
- * @param level what the node knows beyond its version, such as {@link #WATCHES}
+ * @param level the features of the node beyond its version, such as {@link #WATCHES}
  * @param ticket a session for the client, if it can have one
  * @param leaderless whether each node serves all keys of the keyspace, and does not know numbered
  *     writes
@@ -36,9 +36,7 @@ public record ClusterMap(
   /** The version of the protocol. Client and node need the same one. */
   public static final int VERSION = 1;
 
-  /**
-   * What a client says in place of {@link #VERSION} if it can also use keyspaces without leaders.
-   */
+  /** A client sends this instead of {@link #VERSION} if it supports leaderless keyspaces. */
   public static final int VERSION_WITH_LEADERLESS = 2;
 
   /** The lowest level of a node that answers a {@link ChangesRequest}. */

@@ -27,8 +27,8 @@ public record QuorumReadAnswer(long sequence, boolean moved, Copies copies) impl
   }
 
   static QuorumReadAnswer read(long sequence, boolean moved, ByteReader in) {
-    int voters = (int) in.takeUpTo(Integer.MAX_VALUE, "the number of copies");
-    int count = in.takeCount("copies");
+    int voters = (int) in.takeUpTo(Integer.MAX_VALUE, "the number of replicas");
+    int count = in.takeCount("replicas");
     List<Copies.Copy> copies = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       copies.add(
@@ -44,7 +44,7 @@ public record QuorumReadAnswer(long sequence, boolean moved, Copies copies) impl
     return switch (result) {
       case Result.Found found -> Optional.of(found);
       case Result.Missing missing -> Optional.empty();
-      default -> throw new MalformedBytesException("a copy has answered something else");
+      default -> throw new MalformedBytesException("a replica has answered something else");
     };
   }
 }

@@ -6,10 +6,10 @@ import dev.memdi.api.codec.ByteWriter;
 import java.time.Duration;
 
 /**
- * Asks the copies of a key's shard what they have of the key, for nodes of {@link
- * ClusterMap#QUORUM_READS} or later.
+ * Reads a key from several replicas of its shard, for nodes of {@link ClusterMap#QUORUM_READS} or
+ * later.
  *
- * @param all whether to wait for all copies, and not just for a majority
+ * @param all whether to wait for all replicas, and not just for a majority
  */
 public record QuorumReadRequest(
     long sequence, String keyspace, int shard, Key key, boolean all, Duration timeout)

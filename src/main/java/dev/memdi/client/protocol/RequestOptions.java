@@ -9,7 +9,7 @@ import dev.memdi.api.codec.ByteWriter;
 import java.time.Duration;
 import java.util.List;
 
-/** All of a request but its operation. */
+/** The fields of a request other than its operation. */
 public record RequestOptions(Ack ack, Consistency consistency, Duration timeout) {
   /** The position is the number in the protocol, so append only. */
   private static final List<Ack> ACKS = List.of(Ack.LEADER, Ack.QUORUM, Ack.DISK, Ack.ONE, Ack.ALL);

@@ -3,8 +3,8 @@ package dev.memdi.client.protocol;
 import dev.memdi.api.Bytes;
 
 /**
- * The answer to a {@link NumberedRequest} whose session the node does not accept, since the user's
- * secret has changed, say. It has done nothing.
+ * The answer to a {@link NumberedRequest} whose session the node rejects, for example after the
+ * user's secret has changed. The write was not executed.
  */
 public record UnknownSession(long sequence, boolean moved) implements NodeAnswer {
   @Override

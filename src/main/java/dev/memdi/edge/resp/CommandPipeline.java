@@ -203,8 +203,8 @@ final class CommandPipeline {
   }
 
   /**
-   * Answers a single read from this node's own state, if it may; null if not. All reads of a batch
-   * can share one glance at a shard, since their requests had arrived before it.
+   * Answers a single read from this node's own state; null if it may not. All reads of a batch can
+   * share one check of a shard's lease, since their requests had arrived before it.
    */
   private @Nullable Outcome glance(
       List<Step> steps, CommandBatch.Options options, Router.@Nullable Glance[] glances) {

@@ -285,7 +285,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     write(context, push);
   }
 
-  /** Sends the answers that are there, as long as the client reads them. */
+  /** Sends the answers that are ready, as long as the client reads them. */
   private void pushAnswers(ChannelHandlerContext context) {
     while (context.channel().isWritable()
         && !gracefulClose().isOver()) { // false too if it is closed

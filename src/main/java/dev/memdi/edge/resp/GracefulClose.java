@@ -99,7 +99,7 @@ final class GracefulClose {
     }
   }
 
-  /** Whether the client has been told that nothing more comes. */
+  /** Whether the output is closed. */
   boolean isOver() {
     return over;
   }

@@ -29,7 +29,7 @@ class ChannelRightsTest {
   }
 
   @Test
-  void userSubscribesOnlyToWhatItMayHearCompletely() {
+  void patternNeedsTheRightToAllItsChannels() {
     try (RawRespClient shop = node.user("shop", "subscribe news.")) {
       assertThat(shop.call("SUBSCRIBE", "news.x", "old")).startsWith("-NOPERM");
       assertThat(shop.call("PSUBSCRIBE", "new*")).startsWith("-NOPERM");
@@ -56,7 +56,7 @@ class ChannelRightsTest {
   }
 
   @Test
-  void userThatLosesTheRightHearsNoMore() {
+  void userThatLosesTheRightReceivesNoMore() {
     try (RawRespClient shop = node.user("shop", "subscribe");
         RawRespClient admin = node.admin()) {
       assertThat(shop.call("PSUBSCRIBE", "*")).startsWith("[psubscribe");
@@ -73,7 +73,7 @@ class ChannelRightsTest {
   }
 
   @Test
-  void userHearsOnlyOfKeysThatItMayRead() {
+  void userIsNotifiedOnlyOfKeysThatItMayRead() {
     try (RawRespClient shop = node.user("shop", "subscribe __key", "read default/a:");
         RawRespClient admin = node.admin()) {
       assertThat(admin.call("CONFIG", "SET", "notify-keyspace-events", "KEA")).isEqualTo("+OK");

@@ -189,7 +189,7 @@ class ClusterClientsTest {
   }
 
   @Test
-  void whereALeaderHasNoPortForThemAnyNodeServes() {
+  void anyNodeServesIfTheLeaderHasNoRedisPort() {
     String unreached = "memdi.node.resp.enabled = off";
     try (RespNode nodes =
             RespNode.startAtPorts(

@@ -78,7 +78,7 @@ class FullMemoryCommandsTest {
   }
 
   @Test
-  void whatMayAddIsRefusedWithAllThatGoesWithIt() {
+  void commandThatMayAddDataAbortsItsTransaction() {
     assertThat(fillsUpMeanwhile(client, FullMemoryCommandsTest::fill))
         .containsExactly(
             "+OK",
@@ -106,7 +106,7 @@ class FullMemoryCommandsTest {
   }
 
   @Test
-  void theLeaderRefusesTheWholeWhereTheNodeThatWasAskedDoesNotKnow() {
+  void leaderRefusesTheTransactionIfTheEdgeMissesFullMemory() {
     fill();
     try (RawRespClient spare = nodes.raw(1)) {
       spare.write("MULTI\r\nDEL {t}a\r\nSET {t}new 1\r\nEXEC\r\nMGET {t}a {t}new\r\n");
@@ -116,7 +116,7 @@ class FullMemoryCommandsTest {
   }
 
   @Test
-  void keysOfSeveralShardsAreSetInPartByNobodyWhoKnows() {
+  void msetAcrossShardsIsRefusedWholeIfMemoryIsKnownToBeFull() {
     client.call("SET", "a", "1");
     fill();
     assertThat(client.call("MSET", "a", "2", "b", "2", "c", "2")).isEqualTo(OOM);
@@ -124,7 +124,7 @@ class FullMemoryCommandsTest {
   }
 
   @Test
-  void whatMakesRoomIsDone() {
+  void commandsThatFreeMemoryAreExecuted() {
     fill();
     client.write("MULTI\r\nGET {t}a\r\nDEL {t}a\r\nEXPIRE {t}b 100\r\nEXEC\r\n");
     assertThat(List.of(client.read(), client.read(), client.read(), client.read(), client.read()))

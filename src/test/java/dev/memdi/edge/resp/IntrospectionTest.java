@@ -57,7 +57,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void aKeyTakesWhatItsArraysDo() {
+  void memoryUsageIsTheSizeOfTheArrays() {
     try (RawRespClient client = nodes.raw(0)) {
       client.call("SET", "k".repeat(16), "v".repeat(100));
       assertThat(client.call("MEMORY", "USAGE", "k".repeat(16))).isEqualTo(":144");
@@ -68,7 +68,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void valuesAreHeldAsTheBytesThatTheyAre() {
+  void stringsHaveTheRawEncoding() {
     try (RawRespClient client = nodes.raw(0)) {
       client.call("SET", "n", "5");
       assertThat(client.call("OBJECT", "ENCODING", "n")).isEqualTo("raw");
@@ -85,7 +85,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void aClientIsToldWithTheFieldsOfRedisInTheirOrder() {
+  void clientInfoHasTheFieldsOfRedisInOrder() {
     try (RawRespClient client = nodes.raw(0)) {
       client.call("CLIENT", "SETNAME", "me");
       String line = client.call("CLIENT", "INFO");
@@ -104,7 +104,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void whatAClientHasUnderWayIsTold() {
+  void clientListShowsPendingWork() {
     try (RawRespClient client = nodes.raw(0);
         RawRespClient other = nodes.raw(0)) {
       String id = other.call("CLIENT", "ID").substring(1);
@@ -135,7 +135,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void whoWaitsIsMarked() {
+  void waitingClientIsFlagged() {
     try (RawRespClient client = nodes.raw(0);
         RawRespClient other = nodes.raw(0)) {
       String id = other.call("CLIENT", "ID").substring(1);
@@ -150,7 +150,7 @@ class IntrospectionTest {
   }
 
   @Test
-  void theNodeTellsOfItsMemoryAndKeys() {
+  void infoReportsMemoryAndKeys() {
     try (RawRespClient client = nodes.raw(0)) {
       Await.value("no keys", () -> client.call("INFO", "keyspace"), "# Keyspace\r\n"::equals);
       assertThat(client.call("DBSIZE")).isEqualTo(":0");

@@ -167,12 +167,12 @@ class LeaderlessCommandsTest {
   }
 
   @Test
-  void whatNeedsALeaderIsRefused() {
+  void commandsThatNeedALeaderAreRefused() {
     assertThat(client.call("WAIT", "1", "0")).startsWith("-NEEDLEADER");
   }
 
   @Test
-  void valuesWrittenAtOnceAreShownAndReplacedByTheirContext() {
+  void siblingsAreShownAndReplacedWithTheirContext() {
     assertThat(client.call("VSET", "a", "x", "1")).startsWith("-ERR");
     assertThat(client.call("CLIENT", "KEYSPACE", "lists")).isEqualTo("+OK");
     assertThat(client.call("SET", "a", "1")).isEqualTo("+OK");

@@ -188,23 +188,23 @@ class MemdiCommandsTest {
   }
 
   @Test
-  void copiesOfAKeyAreOnlyForUsersThatMayReadIt() {
+  void quorumReadNeedsTheRightToReadTheKey() {
     assertThat(ask(Operation.Set.of(KEY, Bytes.utf8("new")))).isInstanceOf(Outcome.Done.class);
-    assertThat(copies(KEY))
+    assertThat(quorumRead(KEY))
         .isInstanceOfSatisfying(
             QuorumReadAnswer.class,
             answer -> assertThat(answer.copies().mostUpToDate()).isPresent());
-    assertThat(copies(Key.utf8("other"))).isInstanceOf(ClientAnswer.class);
+    assertThat(quorumRead(Key.utf8("other"))).isInstanceOf(ClientAnswer.class);
   }
 
-  private NodeAnswer copies(Key key) {
+  private NodeAnswer quorumRead(Key key) {
     ByteWriter out = new ByteWriter();
     new QuorumReadRequest(7, "default", 0, key, false, Duration.ofSeconds(30)).write(out);
     return answer(client.call("MEMDI", "DO", latin(out.toBytes())));
   }
 
   @Test
-  void questionForAnotherKeyspaceOfThatNameIsRefused() {
+  void pollOfARecreatedKeyspaceIsRefused() {
     assertRefused(new ChangesQuestion(0, 17, Bytes.EMPTY, 1));
     assertRefused(new ChangesQuestion(4, ChangesQuestion.UNKNOWN, Bytes.EMPTY, 1));
     assertRefused(

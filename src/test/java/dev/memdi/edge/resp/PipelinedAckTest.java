@@ -78,7 +78,7 @@ class PipelinedAckTest {
   }
 
   @Test
-  void theDisksOfAMajorityWhereThatWasChosen() {
+  void ackDiskHoldsForAllPipelinedWrites() {
     client.write(
         "CLIENT ACK disk\r\nSET {t}a 1\r\nSET {t}b 2\r\nINCR {t}n\r\nMSET {t}c 3 {t}d 4\r\n");
     answered("+OK", "+OK", "+OK", ":1", "+OK");
@@ -97,7 +97,7 @@ class PipelinedAckTest {
   }
 
   @Test
-  void noLessThanAMajorityUnlessASetGoesAlone() {
+  void ackLeaderHoldsOnlyForASingleSet() {
     client.write("CLIENT ACK leader\r\nSET {t}a 1\r\nSET {t}b 2\r\n");
     answered("+OK", "+OK", "+OK");
     client.write("MULTI\r\nSET {t}a 2\r\nEXEC\r\n");

@@ -36,7 +36,7 @@ class PubSubTest {
   }
 
   @Test
-  void aMessageIsHeardAtEveryNode() {
+  void messageReachesSubscribersAtEveryNode() {
     try (RawRespClient one = nodes.raw(0);
         RawRespClient other = nodes.raw(1);
         RawRespClient publisher = nodes.raw(2)) {
@@ -76,7 +76,7 @@ class PubSubTest {
   }
 
   @Test
-  void whoIsAtTheSameNodeIsCounted() {
+  void publishCountsLocalSubscribers() {
     try (RawRespClient subscriber = nodes.raw(0);
         RawRespClient publisher = nodes.raw(0)) {
       subscriber.send("SUBSCRIBE", "a", "b");
@@ -102,7 +102,7 @@ class PubSubTest {
   }
 
   @Test
-  void shardChannelsAreHeardAtEveryNodeAndApartFromOthers() {
+  void shardChannelsReachEveryNodeAndAreSeparate() {
     try (RawRespClient sharded = nodes.raw(0);
         RawRespClient other = nodes.raw(0);
         RawRespClient publisher = nodes.raw(1);
@@ -139,7 +139,7 @@ class PubSubTest {
   }
 
   @Test
-  void theThirdVersionTellsMessagesFromAnswers() {
+  void resp3DistinguishesMessagesFromReplies() {
     try (RawRespClient client = nodes.raw(0)) {
       assertThat(client.call("HELLO", "3")).contains("proto, :3");
       client.write("SUBSCRIBE a\r\n");
@@ -152,7 +152,7 @@ class PubSubTest {
   }
 
   @Test
-  void whoSubscribesLaterHearsNothingOfIt() {
+  void lateSubscriberGetsNoEarlierMessage() {
     int times = 500;
     try (RawRespClient client = nodes.raw(0)) {
       client.write("PUBLISH late x\r\nSUBSCRIBE late\r\nUNSUBSCRIBE late\r\n".repeat(times));
@@ -165,7 +165,7 @@ class PubSubTest {
   }
 
   @Test
-  void whoIsGoneHearsNothing() {
+  void closedClientLosesItsSubscriptions() {
     try (RawRespClient publisher = nodes.raw(1)) {
       try (RawRespClient gone = nodes.raw(1)) {
         assertThat(gone.call("SUBSCRIBE", "gone")).isEqualTo("[subscribe, gone, :1]");

@@ -57,7 +57,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void lettuceSpeaksTheThirdVersion() {
+  void lettuceUsesResp3() {
     RedisClient client = RedisClient.create("redis://127.0.0.1:" + nodes.port(1));
     try (StatefulRedisConnection<String, String> connection = client.connect()) {
       assertThat(connection.sync().set("k", "v")).isEqualTo("OK");
@@ -72,7 +72,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void keysOfManyShardsAreTakenTogether() {
+  void multiKeyCommandsSpanShards() {
     String[] keys = IntStream.range(0, 50).mapToObj(i -> "key" + i).toArray(String[]::new);
     List<String> pairs = new ArrayList<>();
     for (String key : keys) {
@@ -115,7 +115,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void whatCannotBeDoneAtOnceIsRefused() {
+  void atomicCommandsAcrossShardsAreRefused() {
     try (Jedis jedis = nodes.jedis(0)) {
       assertThat(shards("key0", "key1")).hasSize(2);
       refused("CROSSSLOT", () -> jedis.msetnx("key0", "1", "key1", "2"));
@@ -160,7 +160,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void anErrorInAPipelineIsItsCommandsOwn() {
+  void errorInAPipelineAffectsOnlyItsCommand() {
     try (RawRespClient client = nodes.raw(0)) {
       client.write("SET k x\r\nINCR k\r\nFOO\r\nGET\r\nGET k\r\n");
       assertThat(client.read()).isEqualTo("+OK");
@@ -214,7 +214,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void limitsAreTold() {
+  void exceededLimitsAreReported() {
     try (RawRespClient client = nodes.raw(0)) {
       assertThat(client.call("SET", "k".repeat(1025), "v"))
           .isEqualTo("-ERR the key of 1025 bytes is over the limit of 1024");
@@ -226,7 +226,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void whatCameBeforeRubbishIsAnswered() {
+  void requestsBeforeAProtocolErrorAreAnswered() {
     try (RawRespClient client = nodes.raw(0)) {
       client.write("SET k v\r\n*1\r\n$-9\r\nGET k\r\n");
       assertThat(client.read()).isEqualTo("+OK");
@@ -285,7 +285,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void aScanFindsEveryKeyThatIsThereAllTheTime() {
+  void scanFindsEveryKeyThatExistsThroughout() {
     try (Jedis jedis = nodes.jedis(0)) {
       Set<String> all = new HashSet<>();
       for (int i = 0; i < 300; i++) {
@@ -309,7 +309,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void whatMemdiHasBesides() {
+  void commandsOfMemdiAloneWork() {
     try (RawRespClient client = nodes.raw(0)) {
       assertThat(client.call("SET", "k", "a", "EX", "100")).isEqualTo("+OK");
       assertThat(client.call("CAS", "k", "b", "c")).isEqualTo(":0");
@@ -335,7 +335,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void answersMayBeUnwanted() {
+  void repliesCanBeTurnedOff() {
     try (RawRespClient client = nodes.raw(0)) {
       client.write("CLIENT REPLY SKIP\r\nSET k v\r\nGET k\r\n");
       assertThat(client.read()).isEqualTo("v");
@@ -359,7 +359,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void aClientCanBeCutOff() {
+  void clientCanBeKilled() {
     try (RawRespClient one = nodes.raw(0);
         RawRespClient other = nodes.raw(0)) {
       String id = other.call("CLIENT", "ID").substring(1);
@@ -372,7 +372,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void whatIsWrittenHereIsReadThroughJavaAndTheOtherWayRound() {
+  void redisAndJavaClientsReadEachOthersWrites() {
     try (Jedis jedis = nodes.jedis(0)) {
       jedis.set("k", "v");
       assertThat(

@@ -73,17 +73,17 @@ class RespHistoriesTest {
   }
 
   @Test
-  void aTransactionThatIsTakenApartIsNoticed() throws Exception {
+  void checkerDetectsANonAtomicTransaction() throws Exception {
     assertThat(judgeWith(RespHistoriesTest::takenApart)).isInstanceOf(Verdict.Violation.class);
   }
 
   @Test
-  void aWatchThatIsNotHeldToIsNoticed() throws Exception {
+  void checkerDetectsAnIgnoredWatch() throws Exception {
     assertThat(judgeWith(RespHistoriesTest::unchecked)).isInstanceOf(Verdict.Violation.class);
   }
 
   @Test
-  void withoutABugTheSameRunIsJudgedRight() throws Exception {
+  void checkerAcceptsTheSameRunWithoutABug() throws Exception {
     assertThat(judgeWith(right -> right)).isInstanceOf(Verdict.Ok.class);
   }
 

@@ -28,7 +28,7 @@ memdi.node.resp.keyspace = cache
   }
 
   @Test
-  void itBeginsWhereTheNodeSays() {
+  void connectionStartsInTheConfiguredKeyspace() {
     try (RawRespClient client = nodes.raw(0)) {
       assertThat(client.call("CLIENT", "KEYSPACE")).isEqualTo("cache");
       assertThat(client.call("CLIENT", "KEYSPACE", "default")).isEqualTo("+OK");
@@ -40,7 +40,7 @@ memdi.node.resp.keyspace = cache
   }
 
   @Test
-  void aKeyIsInOneOfThem() {
+  void keyBelongsToOneKeyspace() {
     try (RawRespClient client = nodes.raw(0)) {
       client.send("SET", "k", "of cache");
       client.send("CLIENT", "KEYSPACE", "default");
@@ -58,7 +58,7 @@ memdi.node.resp.keyspace = cache
   }
 
   @Test
-  void whatIsForAllKeysIsForThoseOfOneKeyspace() {
+  void commandsOnAllKeysCoverOneKeyspace() {
     try (RawRespClient client = nodes.raw(0)) {
       client.call("SET", "a", "1");
       client.call("CLIENT", "KEYSPACE", "default");
@@ -89,7 +89,7 @@ memdi.node.resp.keyspace = cache
   }
 
   @Test
-  void itsAckComesWithIt() {
+  void selectingAKeyspaceSetsItsAck() {
     try (RawRespClient client = nodes.raw(0)) {
       assertThat(client.call("CLIENT", "ACK")).isEqualTo("leader");
       client.call("CLIENT", "KEYSPACE", "default");
@@ -100,7 +100,7 @@ memdi.node.resp.keyspace = cache
   }
 
   @Test
-  void oneThatThereIsNotIsNamed() {
+  void errorNamesAnUnknownKeyspace() {
     try (RawRespClient client = nodes.raw(0)) {
       assertThat(client.call("CLIENT", "KEYSPACE", "cahce"))
           .isEqualTo("-ERR there is no keyspace 'cahce'");
@@ -110,7 +110,7 @@ memdi.node.resp.keyspace = cache
   }
 
   @Test
-  void aTransactionIsInOneOfThem() {
+  void transactionStaysInOneKeyspace() {
     try (RawRespClient client = nodes.raw(0)) {
       client.call("WATCH", "k");
       assertThat(client.call("CLIENT", "KEYSPACE", "default")).contains("keys are watched");

@@ -170,7 +170,7 @@ class RightsTest {
   }
 
   @Test
-  void infoAndConfigTellOfOthersOnlyToWhoMaySeeTheirStatus() {
+  void infoAndConfigHideNodeDetailsWithoutTheStatusRight() {
     try (RawRespClient shop = node.user("shop", "read");
         RawRespClient monitor = node.user("monitor", "status")) {
       assertThat(shop.call("INFO"))

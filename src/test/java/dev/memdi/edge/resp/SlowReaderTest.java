@@ -65,7 +65,7 @@ class SlowReaderTest {
   }
 
   @Test
-  void whoDoesNotReadItsAnswersIsCutOff() {
+  void clientThatReadsNoRepliesIsDisconnected() {
     try (RespNode node = started.server("memdi.node.resp.slow-reader = 100ms");
         RawRespClient slow = node.raw(0);
         RawRespClient other = node.raw(0)) {
@@ -84,7 +84,7 @@ class SlowReaderTest {
   }
 
   @Test
-  void noMoreClientsAreLetInThanThereMayBe() {
+  void clientsBeyondTheLimitAreRejected() {
     try (RespNode node = started.server("memdi.node.resp.max-clients = 1");
         RawRespClient first = node.raw(0)) {
       assertThat(first.call("PING")).isEqualTo("+PONG");

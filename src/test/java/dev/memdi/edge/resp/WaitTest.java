@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @SharesClusters
 class WaitTest {
   @Test
-  void itIsToldHowManyHoldWhatWasWritten() {
+  void waitCountsTheReplicasWithTheWrite() {
     try (RawRespClient client = RespNode.sharedThree().raw(0)) {
       assertThat(client.call("SET", "k", "v")).isEqualTo("+OK");
       assertThat(client.call("WAIT", "0", "0")).isIn(":1", ":2"); // a majority at once
@@ -26,7 +26,7 @@ class WaitTest {
   }
 
   @Test
-  void whoDoesNotHoldItIsNotCounted() {
+  void replicaWithoutTheWriteIsNotCounted() {
     try (RespNode nodes = RespNode.start(3)) {
       nodes.kill(2);
       try (RawRespClient client = nodes.raw(0)) {

@@ -153,7 +153,7 @@ public final class Client {
     return node;
   }
 
-  /** From now on, the client is this caller. All that it has chosen stays. */
+  /** Changes the client's user. The settings of the connection stay. */
   public void signIn(Caller caller) {
     node = anonymous.of(caller);
     router = router.of(caller); // also if its keyspace was dropped
@@ -171,7 +171,7 @@ public final class Client {
     read = null;
   }
 
-  /** Whether the keyspace has leaders, and all nodes have at least that level. */
+  /** Whether the keyspace has leaders, and all nodes have at least this feature level. */
   public boolean leadersHave(int level) {
     return !router.keyspace().isLeaderless() && router.level() >= level;
   }

@@ -6,9 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/**
- * Details of a client that only {@code CLIENT LIST} shows; no command depends on them. Thread-safe.
- */
+/** The flags and details of a client that {@code CLIENT LIST} shows. Thread-safe. */
 public final class ClientStats {
   /** What Redis shows as the last command of a client that has sent no valid one. */
   public static final String NO_COMMAND = "NULL";
@@ -81,7 +79,10 @@ public final class ClientStats {
     return libraryVersion;
   }
 
-  /** Called for every command, so it uses cheap opaque writes: other threads may see them late. */
+  /**
+   * Notes the start of a command. The writes are opaque to be cheap: other threads may see them
+   * late.
+   */
   public void recordCommand(String begun, long now) {
     command.setOpaque(begun);
     commandAt.setOpaque(now);

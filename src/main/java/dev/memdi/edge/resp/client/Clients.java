@@ -24,7 +24,7 @@ public final class Clients {
   private volatile long limit;
   private volatile long receivedBefore; // at the last reset of the statistics
 
-  /** {@code limit} is the highest number of open connections. */
+  /** Creates the list with a {@code limit} for open connections. */
   public Clients(long limit) {
     this.limit = limit;
   }
@@ -66,8 +66,8 @@ public final class Clients {
   }
 
   /**
-   * Disconnects the client that has been there longest without signing in. Otherwise clients that
-   * nobody knows could keep all others out.
+   * Disconnects the oldest client that has not signed in. Otherwise unauthenticated clients could
+   * keep all others out.
    *
    * @return false if all have signed in, or need not
    */
@@ -95,7 +95,7 @@ public final class Clients {
     requests.add(done);
   }
 
-  /** A command had that many more requests. */
+  /** Counts the further requests in one {@code MEMDI DO}. */
   public void countExtraRequests(int more) {
     requests.add(more);
   }

@@ -31,7 +31,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** This node as the user of one client may use it: every way into it has a guard. Thread-safe. */
+/**
+ * A client's access to this node: each method and router checks the rights of its user.
+ * Thread-safe.
+ */
 public final class GuardedNode {
   private final UnguardedNode node;
   private final Caller caller;
@@ -42,7 +45,7 @@ public final class GuardedNode {
   private volatile Rights last;
   private volatile @Nullable Known known;
 
-  /** A session that was found to be the user's. */
+  /** The last session that was verified for the user. */
   private record Known(User user, SessionTicket ticket) {}
 
   /**
@@ -83,19 +86,19 @@ public final class GuardedNode {
     this.last = Rights.of(caller.user());
   }
 
-  /** For a client that has sent no secret; its certificate may have named its user. */
+  /** Creates the access of a client that has sent no secret. Its certificate may name a user. */
   public static GuardedNode anonymous(
       UnguardedNode node, Origin origin, Optional<String> certifiedUser) {
     return new GuardedNode(
         node, node.access().callerOf(origin, certifiedUser), node.access().audit());
   }
 
-  /** The same node for another caller. */
+  /** Returns the access of another caller to this node. */
   GuardedNode of(Caller other) {
     return new GuardedNode(node, other, audit);
   }
 
-  /** The same node for a user who only tries what it may do: that is not recorded. */
+  /** Returns the access of a user for {@code ACL DRYRUN}, which leaves no audit entries. */
   public GuardedNode forDryRun(User user) {
     return new GuardedNode(node, new Caller(caller.origin(), () -> user), AuditLog.NONE);
   }
@@ -116,7 +119,7 @@ public final class GuardedNode {
     return caller.user();
   }
 
-  /** A session for this client, if its user can have one. */
+  /** Creates a write session for this client, if its user can have one. */
   public Optional<SessionTicket> offerSession(SessionNumbers numbers) {
     SessionSeal seal = user().seal();
     if (!seal.isUsable()) {
@@ -221,7 +224,10 @@ public final class GuardedNode {
     check(rights().publish(), Verb.PUBLISH, channel, channel);
   }
 
-  /** Throws {@link CommandException} unless the user may hear everything that this name matches. */
+  /**
+   * Throws {@link CommandException} unless the user may subscribe to all channels that the name
+   * matches.
+   */
   public void checkSubscribe(ChannelKind kind, Bytes name) {
     Bytes least = kind == ChannelKind.PATTERN ? Glob.of(name).prefix() : name;
     check(rights().subscribe(), Verb.SUBSCRIBE, least, name);
@@ -235,12 +241,12 @@ public final class GuardedNode {
     }
   }
 
-  /** Whether the user may not hear any channel. */
+  /** Whether the user may subscribe to no channel at all. */
   public boolean mayNotSubscribe() {
     return rights().subscribe().isEmpty();
   }
 
-  /** Whether the user may hear the messages of a channel. */
+  /** Whether the user may receive the messages of a channel. */
   public boolean mayReceive(Bytes channel) {
     return rights().subscribe().contains(channel);
   }

@@ -17,7 +17,7 @@ public final class PacedRequests {
     this.answers = answers;
   }
 
-  /** Whether requests wait. More of them should then stay where they are. */
+  /** Whether requests wait for room. The connection must then execute no further ones. */
   public boolean isPausing() {
     return !waiting.isEmpty();
   }
@@ -34,7 +34,7 @@ public final class PacedRequests {
     resume();
   }
 
-  /** Goes on after answers were sent. */
+  /** Starts waiting requests after answers were sent. */
   public void resume() {
     while (!waiting.isEmpty() && answers.hasRoom()) {
       waiting.remove().run();

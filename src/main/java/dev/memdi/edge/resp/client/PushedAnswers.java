@@ -13,16 +13,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers to the requests of a client that do not wait for each other: each is pushed as soon as it
- * is there. Thread-safe, but only the channel's thread takes messages.
+ * The answers to a Java client. They are pushed as soon as they are ready, in any order.
+ * Thread-safe, but only the channel's thread takes messages.
  */
 public final class PushedAnswers {
   private static final int LARGE = 256 * 1024;
 
-  /** What the answer to a read is expected to take before the first one is there. */
+  /** The estimated size of the answer to a read, until the first one is known. */
   private static final long FIRST_GUESS = 256 * 1024;
 
-  /** The weight of a small answer in what is expected of the next ones. */
+  /** A smaller answer lowers the estimate by the difference divided by this number. */
   private static final int SMOOTHING = 16;
 
   private final Runnable whenReady;
@@ -50,10 +50,7 @@ public final class PushedAnswers {
     return requests;
   }
 
-  /**
-   * The bytes of all started requests without an answer, those that their answers are expected to
-   * take, and those of the answers that wait to be sent.
-   */
+  /** The bytes of started requests, of their estimated answers, and of unsent answers. */
   public long held() {
     return held.get();
   }
@@ -70,14 +67,14 @@ public final class PushedAnswers {
   }
 
   /**
-   * Lets the node stop without an answer to a request that may wait for long. When there is an
-   * answer, {@link #owe} counts it again.
+   * Stops counting a long poll, so that a shutdown does not wait for it. When its answer is ready,
+   * {@link #owe} counts it again.
    */
   public void waive() {
     owed.decrementAndGet();
   }
 
-  /** Whether there is room for an answer that may be large, and whose size nobody has expected. */
+  /** Whether there is room for an answer that may be large and has no reservation. */
   public boolean hasRoom() {
     return held.get() <= limit;
   }
@@ -132,8 +129,8 @@ public final class PushedAnswers {
   }
 
   /**
-   * Tells the client that this node has not done, and will not do, what it has not answered; null
-   * if the client does not expect that, or if it is not so.
+   * The last message, which promises that unanswered requests were not and will not be executed.
+   * Null if this is no Java client, or if an answer is still owed.
    */
   public @Nullable Reply finalPush() {
     return used && !areOwed() ? message(List.of()) : null;

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
  * through this node, since shards remember them for some minutes. Thread-safe.
  */
 public final class SessionNumbers {
-  /** Enough for 10,000 clients that stay. */
+  /** Enough for 10,000 long-lived clients. */
   static final int MOST = 50_000;
 
   private static final long PERIOD = Duration.ofMinutes(10).toNanos();
@@ -20,7 +20,7 @@ public final class SessionNumbers {
   private long since;
 
   /**
-   * @param random must differ from that of every other node, and of earlier lives of this one
+   * @param random must differ from that of every other node, and of earlier runs of this one
    */
   public SessionNumbers(RandomGenerator random, long now) {
     this.random = random;

@@ -7,7 +7,7 @@ import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
 import java.util.function.Supplier;
 
-/** What this node can do, whoever asks. Commands don't see it: they get a {@link GuardedNode}. */
+/** The services of this node, without checks of rights. Commands only get a {@link GuardedNode}. */
 public record UnguardedNode(
     Routers routers,
     Administration administration,

@@ -61,7 +61,7 @@ public final class WatchedKeys {
         });
   }
 
-  /** Without leaders, the revision of a collection takes in its elements. */
+  /** In a leaderless keyspace, the revision of a collection depends on its elements too. */
   private static List<Step> withElements(Key key) {
     return Stream.<Step>concat(
             Stream.of(new Step.Peek(key)),
@@ -109,7 +109,7 @@ public final class WatchedKeys {
         });
   }
 
-  /** Goes on with {@code rest}, unless an absent key has existed since it was watched. */
+  /** Continues with {@code rest}, unless an absent key has existed since it was watched. */
   public Plan ifStillAbsent(Client client, Supplier<Plan> rest) {
     return absent.isEmpty()
         ? rest.get()

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Where the replicas of shards are. Every signed-in client may know it: clients of Redis Cluster
- * ask for it when they connect.
+ * The leaders and replicas of the shards. Every signed-in client may read them, since clients of
+ * Redis Cluster ask for them when they connect.
  */
 public final class Topology {
   private final Administration administration;
@@ -76,7 +76,7 @@ public final class Topology {
         .toList();
   }
 
-  /** Asks the copies of a key that the client may read. */
+  /** Reads a key from several replicas. The caller has checked that the client may read it. */
   public void readQuorum(QuorumRead read, Router router, Consumer<Copies> whenDone) {
     read.start(administration, router, whenDone);
   }

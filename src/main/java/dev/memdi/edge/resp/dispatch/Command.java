@@ -59,7 +59,7 @@ public record Command(
     }
   }
 
-  /** Whether a command can be batched with others of its connection. */
+  /** How a command runs among the others of its connection. */
   public enum Mode {
     /** Can be in a batch with other commands. */
     BATCHED,

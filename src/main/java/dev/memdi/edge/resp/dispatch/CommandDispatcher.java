@@ -81,7 +81,9 @@ public final class CommandDispatcher {
     return plan;
   }
 
-  /** Like Redis, it leaves other errors to {@code EXEC}. */
+  /**
+   * Throws if the user may not do the command. As in Redis, other errors are left to {@code EXEC}.
+   */
   private static void refuseDenied(Call call) {
     if (call.client().node().user().grants().isUnlimited()) {
       return;
@@ -95,7 +97,7 @@ public final class CommandDispatcher {
     }
   }
 
-  /** Without users, AUTH has no effect, and the first version of memdi let transactions have it. */
+  /** Without users, {@code AUTH} has no effect, and memdi 0.1 allowed it in transactions. */
   private static boolean isQueuedAuth(Call call) {
     return call.command().name().equals("auth") && call.backend().access().users().isEmpty();
   }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Maps cursors to the names after which scans continue. Redis' clients expect numbers, so the node
  * remembers the latest cursors. A scan must continue at the node where it started. Thread-safe.
  *
- * <p>Each kind of scan has its own memory, and so have the cursors that were used. So a scan loses
- * its cursor only if very many scans of its kind are begun and not finished.
+ * <p>Cursors of keys, cursors of elements and used cursors are in three separate caches. So a scan
+ * loses its cursor only if very many scans of its kind are begun and not finished.
  */
 public final class Cursors {
   /**
@@ -31,7 +31,7 @@ public final class Cursors {
   private final Latest used; // a client may repeat a request
 
   /**
-   * Each of the three memories has {@code bytes}. {@code seed} differs between nodes, so that their
+   * Creates three caches of {@code bytes} each. {@code seed} differs between nodes, so that their
    * cursors do too.
    */
   public Cursors(long bytes, long seed) {
@@ -88,7 +88,7 @@ public final class Cursors {
     return Optional.empty();
   }
 
-  /** The latest cursors that fit into some memory; always the very last one. */
+  /** A cache of the latest cursors, limited in bytes. It always keeps the newest one. */
   private static final class Latest {
     private final LinkedHashMap<Long, Bytes> names = new LinkedHashMap<>();
     private long free;

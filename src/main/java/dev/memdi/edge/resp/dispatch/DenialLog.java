@@ -4,7 +4,10 @@ import dev.memdi.access.AuditLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code ACL LOG} shows: the last denials at this node, until it is reset. Thread-safe. */
+/**
+ * The entries of {@code ACL LOG}: the latest denials at this node since the last reset.
+ * Thread-safe.
+ */
 public final class DenialLog {
   private final AuditLog audit;
   private volatile AuditLog.@Nullable Entry forgotten; // this entry and all before it

@@ -31,7 +31,7 @@ public record RespBackend(
     KeyspaceEvents events,
     Cursors cursors,
     SessionNumbers sessions) {
-  /** Those in force at the moment. */
+  /** The current settings. */
   public Settings settings() {
     return live.get();
   }

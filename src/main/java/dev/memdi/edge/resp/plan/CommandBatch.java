@@ -39,7 +39,7 @@ public final class CommandBatch {
     }
   }
 
-  /** The steps that one operation contains, by their numbers. */
+  /** The steps that go to one shard as one operation, by their numbers. */
   private final class ShardSteps implements Consumer<Outcome> {
     final int shard;
     final boolean reads;

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What a command needs before it can be answered. */
+/** The work that a command needs before it can reply. */
 public sealed interface Plan {
   /**
    * No access to the store. The reply is created in the order of commands, on the connection's

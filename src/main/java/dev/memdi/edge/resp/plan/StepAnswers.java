@@ -23,7 +23,7 @@ public final class StepAnswers {
     this(new Outcome[] {outcome}, 0, 1);
   }
 
-  /** A part of an array, which is shared. */
+  /** A view of a part of an array. */
   public StepAnswers(Outcome[] outcomes, int from, int to) {
     this.outcomes = outcomes;
     this.from = from;

@@ -28,7 +28,7 @@ public final class InputBudget {
       }
     }
 
-    /** Whether this input is large, and the others leave it no room. One alone always fits. */
+    /** Whether this input is large and the other connections exceed the limit already. */
     boolean isTooMuch() {
       return counted > 0 && held.get() - counted > limit;
     }

@@ -64,8 +64,8 @@ final class RequestParser {
   }
 
   /**
-   * Takes a request in one pass if it is all there, has few and short words, and is valid even for
-   * a stranger. Otherwise it takes nothing and returns null.
+   * Takes a request in one pass if it is complete, has few and short words, and is valid even
+   * before the client has signed in. Otherwise it takes nothing and returns null.
    */
   private @Nullable WireRequest takeWhole(InputBuffer in) {
     byte[] array = in.array;

@@ -156,7 +156,7 @@ public final class RequestQueue {
     return !pausing && waiting.getPlain() <= maxWaiting / 2;
   }
 
-  /** Goes on after the requests that were taken from the queue are executed. */
+  /** Resumes parsing after the requests that were taken from the queue are executed. */
   public void resume() {
     pausing = false;
     if (behind && hasRoom()) {

@@ -21,7 +21,7 @@ public record WireRequest(List<Bytes> words, long weight) {
     this(words, weight(words, bytes(words)));
   }
 
-  /** A request whose words have that many bytes together. */
+  /** Creates a request whose words have {@code bytes} in total. */
   static WireRequest of(List<Bytes> words, long bytes) {
     return new WireRequest(words, weight(words, bytes));
   }

@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * Publishes keyspace notifications to this node's clients. It watches all shards of the default
- * keyspace of connections while notifications are on. So every node publishes each change once, in
- * the order of the shard, wherever it was made. A client hears only of keys that its user may read.
- * Changes that the history no longer holds are left out.
+ * Publishes keyspace notifications to this node's clients. While notifications are on, it watches
+ * all shards of the keyspace in which connections start. So every node publishes each change once,
+ * in the order of the shard, wherever it was made. A client receives events only for keys that its
+ * user may read. Changes that the history no longer holds are left out.
  */
 public final class KeyspaceEvents {
   private static final Bytes KEYSPACE = Bytes.utf8("__keyspace@0__:");

@@ -68,13 +68,13 @@ public final class Subscriptions {
 
   /**
    * The current subscribers of a channel. A client is listed once for each matching subscription,
-   * as long as its user may hear the channel.
+   * as long as its user may receive the channel's messages.
    */
   public Channels.Audience audience(boolean sharded, Bytes channel) {
     return audience(sharded, channel, _ -> true);
   }
 
-  /** Like {@link #audience(boolean, Bytes)}, without the clients that are not meant. */
+  /** The current subscribers of a channel that also pass a filter. */
   Channels.Audience audience(boolean sharded, Bytes channel, Predicate<Client> meant) {
     List<Match> all = new ArrayList<>();
     if (sharded) {
@@ -92,8 +92,8 @@ public final class Subscriptions {
   }
 
   /**
-   * Closes the connection of a subscriber whose user is gone. It would wait for messages in vain;
-   * this way, its program notices, and signs in again.
+   * Whether a subscriber may receive a channel's messages. If its user is gone, it is disconnected:
+   * it would wait for messages in vain, and this way its program signs in again.
    */
   private static boolean mayReceive(Client client, Bytes channel) {
     if (client.node().mayNotSubscribe()) {

@@ -79,7 +79,7 @@ class RedirectionTest {
   }
 
   @Test
-  void aShardChannelIsFoundAsAKeyIs() {
+  void shardChannelIsRedirectedLikeAKey() {
     int leader = leaderOf("news");
     try (RawRespClient here = nodes.raw(leader);
         RawRespClient elsewhere = nodes.raw((leader + 1) % 3)) {
@@ -125,7 +125,7 @@ class RedirectionTest {
   }
 
   @Test
-  void whoWantsToReadOnlyReadsTheCopyHere() {
+  void readOnlyClientReadsTheLocalReplica() {
     try (RawRespClient leader = nodes.raw(leaderOf("copy"));
         RawRespClient client = nodes.raw((leaderOf("copy") + 1) % 3)) {
       assertThat(leader.call("SET", "copy", "1")).isEqualTo("+OK");
@@ -133,7 +133,8 @@ class RedirectionTest {
       assertThat(client.read()).isEqualTo("+OK");
       assertThat(client.read()).isEqualTo("nil");
       String seen =
-          Await.value("the copy", () -> client.call("GET", "copy"), value -> !value.equals("nil"));
+          Await.value(
+              "the replica", () -> client.call("GET", "copy"), value -> !value.equals("nil"));
       assertThat(seen).isEqualTo("1");
       assertThat(client.call("SET", "copy", "2")).isEqualTo(moved("copy"));
       assertThat(client.call("READWRITE")).isEqualTo("+OK");
@@ -168,7 +169,7 @@ class RedirectionTest {
   }
 
   @Test
-  void theMapIsToldInEveryForm() {
+  void slotMapIsReturnedInEveryFormat() {
     try (RawRespClient client = nodes.raw(0)) {
       String self = client.call("CLUSTER", "MYID");
       assertThat(self).matches("[0-9a-f]{40}");
@@ -192,7 +193,7 @@ class RedirectionTest {
   }
 
   @Test
-  void theKeysOfASlotAreToldByAnyNode() {
+  void anyNodeListsTheKeysOfASlot() {
     List<String> keys = new ArrayList<>();
     try (RawRespClient leader = nodes.raw(leaderOf("{slot}"))) {
       for (int i = 0; i < 25; i++) {
@@ -244,7 +245,7 @@ class RedirectionTest {
   }
 
   @Test
-  void aNumberStaysWithItsName() {
+  void nodeIdDependsOnlyOnTheName() {
     TreeSet<String> numbers = new TreeSet<>();
     for (int node = 0; node < 3; node++) {
       numbers.add(RedisNode.id("node-" + node));

@@ -250,7 +250,7 @@ class CommandNeedsTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void commandIsServedOnlyToWhoMayUseIt(Command command) {
+  void commandIsServedOnlyToUsersWithItsRight(Command command) {
     String[] request = requests().get(command.name());
     Need need = command.needs();
     try (RawRespClient stranger = node.stranger()) {

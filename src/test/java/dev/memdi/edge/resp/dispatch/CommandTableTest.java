@@ -22,7 +22,7 @@ class CommandTableTest {
   private final CommandTable commands = StandardCommands.table();
 
   @Test
-  void whatRedisHasTooIsAsItHasIt() throws IOException {
+  void commandsOfRedisHaveItsMetadata() throws IOException {
     Map<String, String> redis =
         Files.readAllLines(REDIS).stream()
             .filter(line -> !line.startsWith("#"))
@@ -37,7 +37,7 @@ class CommandTableTest {
   }
 
   @Test
-  void whatIsOursAloneRedisDoesNotHave() throws IOException {
+  void commandsOfMemdiDoNotExistInRedis() throws IOException {
     String redis = Files.readString(REDIS);
     assertThat(commands.all().stream().filter(command -> command.group().equals("memdi")))
         .isNotEmpty()
@@ -45,7 +45,7 @@ class CommandTableTest {
   }
 
   @Test
-  void keysAreWhereTheArityLeavesThem() {
+  void keyPositionsFitTheArity() {
     assertThat(commands.all())
         .filteredOn(command -> !command.name().equals("sunsubscribe")) // they may be left out
         .allSatisfy(command -> {
@@ -68,7 +68,7 @@ class CommandTableTest {
         "FCALL_RO",
         "FUNCTION"
       })
-  void aScriptIsRefusedInWordsThatNoClientTakesForARequestToRepeatIt(String name) {
+  void scriptIsRefusedWithAnErrorThatClientsDoNotRetry(String name) {
     WireRequest request = new WireRequest(List.of(Bytes.utf8(name), Bytes.utf8("load")));
     assertThat(commands.find(request)).isEmpty();
     assertThat(commands.unknown(request, false).line())

@@ -50,7 +50,7 @@ class RedisComparisonTest {
   }
 
   @Test
-  void whatBothHaveIsInTheSameCategories() throws Exception {
+  void sharedCommandsHaveTheSameCategories() throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
     CommandTable table = StandardCommands.table();
     try (RedisServer redis = RedisServer.start(directory);

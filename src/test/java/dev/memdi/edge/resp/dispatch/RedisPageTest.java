@@ -20,7 +20,7 @@ class RedisPageTest {
       "<!-- generated: from here on from the table of commands -->\n";
 
   @Test
-  void thePageListsTheCommandsThatThereAre() throws IOException {
+  void pageListsAllCommands() throws IOException {
     String page = Files.readString(PAGE);
     String listed = page.substring(0, page.indexOf(GENERATED)) + GENERATED + commands();
     if (Boolean.getBoolean("docs.rewrite")) {

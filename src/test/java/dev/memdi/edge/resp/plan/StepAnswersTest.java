@@ -21,7 +21,7 @@ class StepAnswersTest {
       new Outcome.Refused(new Refusal.ConditionFailed(Key.utf8("k"), Revision.NONE));
 
   @Test
-  void whatWasDoneInPartIsNotSaidToBeUndone() {
+  void partialExecutionIsReportedAsUnknown() {
     assertFails("UNKNOWN executed in part: BUSY the queue is full: try again later", WRITTEN, BUSY);
     assertFails("UNKNOWN executed in part: BUSY", BUSY, WRITTEN);
     assertFails("BUSY ", BUSY, BUSY);
@@ -31,7 +31,7 @@ class StepAnswersTest {
   }
 
   @Test
-  void fullMemoryIsToldInTheWordsOfRedis() {
+  void fullMemoryGivesTheErrorOfRedis() {
     assertFails(
         "OOM command not allowed when used memory > 'maxmemory'.",
         new Outcome.Refused(Refusal.Busy.FULL));

@@ -37,7 +37,7 @@ class GlobTest {
   }
 
   @Test
-  void knowsWhatAllMatchesBeginWith() {
+  void findsTheCommonPrefixOfAllMatches() {
     assertThat(Glob.of(Bytes.utf8("user:*")).prefix()).isEqualTo(Bytes.utf8("user:"));
     assertThat(Glob.of(Bytes.utf8("us[e]r")).prefix()).isEqualTo(Bytes.utf8("us"));
     assertThat(Glob.of(Bytes.utf8("user")).prefix()).isEqualTo(Bytes.utf8("user"));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ReplyWriterTest {
   @Test
-  void whatBothVersionsHave() {
+  void commonTypesAreEqualInBothVersions() {
     for (int version : List.of(2, 3)) {
       assertThat(written(version, Reply.OK)).isEqualTo("+OK\r\n");
       assertThat(written(version, Reply.error("ERR no"))).isEqualTo("-ERR no\r\n");
@@ -23,7 +23,7 @@ class ReplyWriterTest {
   }
 
   @Test
-  void whatTheyWriteDifferently() {
+  void resp3TypesFallBackInResp2() {
     assertThat(written(2, Reply.NULL)).isEqualTo("$-1\r\n");
     assertThat(written(3, Reply.NULL)).isEqualTo("_\r\n");
     assertThat(written(2, Reply.NULL_ARRAY)).isEqualTo("*-1\r\n");
@@ -39,7 +39,7 @@ class ReplyWriterTest {
   }
 
   @Test
-  void whatAClientSentDoesNotEndAnErrorEarly() {
+  void lineBreakFromAClientDoesNotEndAnError() {
     assertThat(written(2, Reply.error("ERR unknown 'a\r\n+OK\r\n'")))
         .isEqualTo("-ERR unknown 'a  +OK  '\r\n");
   }

@@ -35,7 +35,7 @@ class RequestParserTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\r\n", "\n", "   \r\n", "*0\r\n", "*-1\r\n"})
-  void nothingIsNoRequest(String nothing) throws Exception {
+  void emptyInputYieldsNoRequest(String nothing) throws Exception {
     assertThat(parse(nothing + "PING\r\n")).containsExactly(List.of("PING"));
   }
 
@@ -64,7 +64,7 @@ class RequestParserTest {
     "*1~$999999999999999999, invalid bulk length",
     "*1~$1~abc, a bulk string is longer than announced"
   })
-  void whatIsNoRequestIsRefused(String bytes, String why) {
+  void malformedInputIsRefused(String bytes, String why) {
     refused(bytes.replace("~", "\r\n") + "\r\n", why);
   }
 
@@ -78,7 +78,7 @@ class RequestParserTest {
         "POST",
         "host: 127.0.0.1:6379"
       })
-  void whatABrowserSendsIsRefused(String line) {
+  void httpRequestIsRefused(String line) {
     refused(line + "\r\nSET k v\r\n", "this port does not support HTTP");
   }
 

@@ -56,7 +56,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void clientsThatReadNothingShareWhatMayBeKeptForThem() {
+  void slowReadersShareTheLimitForUnparsedInput() {
     RequestQueue other = connection();
     inbox.take(pings(1000));
     assertThat(other.takesMore(false)).isTrue();
@@ -70,7 +70,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void whatComesAfterTheEndIsReadAndDropped() {
+  void inputAfterCloseIsReadAndDropped() {
     inbox.take(pings(1000));
     assertThat(inbox.takesMore(true)).isFalse();
 

@@ -93,7 +93,7 @@ class KeyspaceEventsTest {
   }
 
   @Test
-  void eachNodeTellsWhatRedisTells() throws Exception {
+  void eachNodePublishesTheEventsOfRedis() throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
     try (RespNode nodes = RespNode.start(3, SharedClusters.STEADY);
         RedisServer redis = RedisServer.start(directory);
@@ -115,7 +115,7 @@ class KeyspaceEventsTest {
   }
 
   @Test
-  void whatExpiresAndWhatOtherEdgesChangeIsTold() {
+  void expiriesAndChangesThroughOtherEdgesArePublished() {
     try (RespNode nodes = RespNode.start(3, SharedClusters.STEADY);
         RawRespClient listener = nodes.raw(0);
         RawRespClient writer = nodes.raw(1)) {
@@ -137,7 +137,7 @@ class KeyspaceEventsTest {
   }
 
   @Test
-  void aChangeIsToldOnceThoughItsLeaderDies() {
+  void changeIsPublishedOnceThoughItsLeaderDies() {
     try (RespNode nodes = RespNode.start(3)) {
       int leader = nodes.cluster().leaderOf(Key.utf8("n"));
       try (RawRespClient listener = nodes.raw((leader + 1) % 3);
@@ -158,7 +158,7 @@ class KeyspaceEventsTest {
   }
 
   @Test
-  void aNodeTellsWhatItIsToldToTell() {
+  void nodePublishesOnlyTheConfiguredClasses() {
     try (RespNode nodes = RespNode.start(1, "memdi.node.resp.notify-keyspace-events = \"KE$\"");
         RawRespClient client = nodes.raw(0)) {
       assertThat(client.call("CONFIG", "GET", "notify*"))

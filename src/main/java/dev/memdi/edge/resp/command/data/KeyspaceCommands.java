@@ -165,7 +165,7 @@ public final class KeyspaceCommands {
         });
   }
 
-  /** Plans a command that is one read, and not a step of a batch. */
+  /** Plans a command that submits one read of its own, outside a batch. */
   static Plan later(Call call, Operation read, Function<Result, Reply> reply) {
     return new Plan.Later(whenDone ->
         submitRead(call, read, whenDone, result -> whenDone.accept(reply.apply(result))));

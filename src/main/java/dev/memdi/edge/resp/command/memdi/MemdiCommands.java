@@ -26,7 +26,7 @@ import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 
-/** {@code MEMDI}: what memdi's Java client sends; see {@link dev.memdi.client.protocol}. */
+/** {@code MEMDI}: the command of memdi's Java client. See {@code dev.memdi.client.protocol}. */
 public final class MemdiCommands {
 
   private static final Reply NONE = _ -> {};

@@ -51,7 +51,7 @@ record RequestCheck(Limits limits) {
         };
   }
 
-  /** The same request with a shorter page or timeout if it asks for too much. */
+  /** Limits the page size and the timeout of a request. */
   Request fitted(Request request) {
     Operation operation =
         switch (request.operation()) {

@@ -78,7 +78,7 @@ public final class AclCommands {
             : "ERR users are in %s: change them there".formatted(file));
   }
 
-  /** All users, by name, with what clients may do that have not signed in. */
+  /** All users by name, and the anonymous user unless there is one named {@code default}. */
   private static List<User> users(Call call) {
     Access access = call.backend().access();
     List<User> users = new ArrayList<>(access.users());

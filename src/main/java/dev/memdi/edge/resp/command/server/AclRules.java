@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The grants of a user, as Redis writes them. Redis knows one keyspace, so the keys are those of
- * one; it does not tell apart who publishes on a channel from who subscribes to it.
+ * The grants of a user in the notation of Redis. Redis has one keyspace, so only the keys of one
+ * are shown. It also has one right for both publishing and subscribing.
  */
 record AclRules(User user, String keyspace) {
   /** Redis calls a client without a user {@code default}. */

@@ -29,7 +29,7 @@ public final class ConfigCommands {
   private static final String MAX_CLIENTS = "maxclients";
   private static final long MOST = 4294967295L;
 
-  /** The parameters that tell of the node rather than of what a client may expect. */
+  /** The parameters that describe the node, and need the right {@code status}. */
   private static final Set<String> OF_THE_NODE = Set.of(MAX_CLIENTS, "maxmemory", "port");
 
   private ConfigCommands() {}

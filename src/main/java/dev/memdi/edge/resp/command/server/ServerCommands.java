@@ -80,7 +80,10 @@ public final class ServerCommands {
     return sections;
   }
 
-  /** What clients look at when they connect; the rest tells of others. */
+  /**
+   * The sections that client libraries read when they connect. The others need the right {@code
+   * status}.
+   */
   private static Map<String, Map<String, Object>> ofAnyUser(Call call) {
     Map<String, Map<String, Object>> sections = sections(call);
     sections.keySet().removeAll(Set.of("Clients", "Stats"));

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code AUTH} and {@code HELLO}, which sign a client in. Secrets appear in no error. */
 public final class SignInCommands {
-  /** What Redis calls a client that has named no user. */
+  /** The name of the anonymous user in Redis. */
   static final String DEFAULT = "default";
 
   private SignInCommands() {}
@@ -65,8 +65,8 @@ public final class SignInCommands {
   }
 
   /**
-   * Clients that know only a secret send it alone, or with the user default. So it is looked for
-   * among the secrets of all users, unless there is a user of that name.
+   * Checks a secret. Some clients send it alone, or with the user {@code default}. Then it is
+   * looked up among the secrets of all users, unless a user has that name.
    */
   private static CompletionStage<SignIn> checkSecret(
       Access access, Caller caller, String user, Bytes secret) {

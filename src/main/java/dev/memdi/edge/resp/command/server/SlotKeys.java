@@ -21,8 +21,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Finds the keys of one slot at one point in time. There is no index by slot, so it reads a copy of
- * the whole shard, including values, from the leader.
+ * Finds the keys of one slot at one point in time. There is no index by slot, so it reads a
+ * snapshot of the whole shard, including values, from the leader.
  */
 final class SlotKeys {
   private final int slot;
