@@ -139,12 +139,10 @@
             <include>dev/memdi/api/**</include>
             <include>dev/memdi/client/**</include>
             <include>dev/memdi/jcache/**</include>
-            <include>dev/memdi/client/Backend.java</include>
             <include>dev/memdi/Hashes.java</include>
             <include>dev/memdi/KeyValues.java</include>
             <include>dev/memdi/Lock.java</include>
             <include>dev/memdi/MemdiClient.java</include>
-            <include>dev/memdi/client/NetworkBackend.java</include>
             <include>dev/memdi/QuorumGet.java</include>
             <include>dev/memdi/RefusedException.java</include>
             <include>dev/memdi/Sets.java</include>
@@ -153,7 +151,6 @@
             <include>dev/memdi/Texts.java</include>
             <include>dev/memdi/UnknownOutcomeException.java</include>
             <include>dev/memdi/Watch.java</include>
-            <include>dev/memdi/client/WatchProgress.java</include>
           </includes>
         </configuration>
         <executions>

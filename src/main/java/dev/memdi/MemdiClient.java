@@ -2,7 +2,6 @@ package dev.memdi;
 
 import dev.memdi.api.Changes;
 import dev.memdi.client.ClusterClient;
-import dev.memdi.client.NetworkBackend;
 import dev.memdi.client.NotConnectedException;
 import java.security.NoSuchAlgorithmException;
 import java.util.function.Consumer;
@@ -66,7 +65,7 @@ public final class MemdiClient implements AutoCloseable {
   }
 
   private KeyValues keyValues(String keyspace) {
-    return new KeyValues(new NetworkBackend(client, keyspace));
+    return new KeyValues(client.backend(keyspace));
   }
 
   /** Watches keys of the default keyspace; see {@link Texts#watch}. */

@@ -99,91 +99,96 @@ public final class ClusterClient implements AutoCloseable {
     throw new NotConnectedException(new Refusal.Unavailable("no node has answered"));
   }
 
-  /** Creates a request with the default options of the keyspace. */
-  public Request withDefaults(String keyspace, Operation operation) {
-    return maps.of(keyspace).defaults().with(operation);
+  /** The access to a keyspace, which must be {@link #home} or {@linkplain #open open}. */
+  public Backend backend(String keyspace) {
+    return new KeyspaceBackend(keyspace);
   }
 
-  /** Executes a request, and calls {@code whenDone} exactly once. Never blocks. */
-  public void submit(String keyspace, Request request, Consumer<Outcome> whenDone) {
-    if (maps.of(keyspace).leaderless()) {
-      submitLeaderless(keyspace, request, connections.count(), whenDone);
-      return;
+  private final class KeyspaceBackend implements Backend {
+    private final String keyspace;
+
+    KeyspaceBackend(String keyspace) {
+      this.keyspace = keyspace;
     }
-    int shard = maps.shardOf(keyspace, request.operation());
-    long now = System.nanoTime();
-    Optional<WriteSession> session =
-        request.operation() instanceof Operation.Write && request.ack() != Ack.LEADER
-            ? sessions.get(now)
-            : Optional.empty();
-    execute(new PendingRequest(keyspace, shard, request, session, whenDone, now));
-  }
 
-  /**
-   * Executes a request in a leaderless keyspace. A node that is cut off from the others refuses a
-   * request that needs them; then the next node gets it.
-   *
-   * @param nodes how many nodes may be asked
-   */
-  private void submitLeaderless(
-      String keyspace, Request request, int nodes, Consumer<Outcome> whenDone) {
-    long begun = System.nanoTime();
-    String asked = connections.sticky().map(NodeConnection::node).orElse("");
-    Consumer<Outcome> answered =
-        outcome -> {
-          Duration left = request.timeout().minusNanos(System.nanoTime() - begun);
-          if (isUnavailable(outcome)
-              && nodes > 1
-              && left.isPositive()
-              && connections.leave(asked)) {
-            submitLeaderless(keyspace, request.within(left), nodes - 1, whenDone);
-          } else {
-            whenDone.accept(outcome);
-          }
-        };
-    // no write number: leaderless keyspaces do not deduplicate writes
-    execute(
-        new PendingRequest(
-            keyspace, ClientRequest.ANY, request, Optional.empty(), answered, begun));
+    @Override
+    public Request withDefaults(Operation operation) {
+      return maps.of(keyspace).defaults().with(operation);
+    }
+
+    @Override
+    public void submit(Request request, Consumer<Outcome> whenDone) {
+      if (maps.of(keyspace).leaderless()) {
+        submitLeaderless(request, connections.count(), whenDone);
+        return;
+      }
+      int shard = maps.shardOf(keyspace, request.operation());
+      long now = System.nanoTime();
+      Optional<WriteSession> session =
+          request.operation() instanceof Operation.Write && request.ack() != Ack.LEADER
+              ? sessions.get(now)
+              : Optional.empty();
+      execute(new PendingRequest(keyspace, shard, request, session, whenDone, now));
+    }
+
+    /**
+     * Executes a request in a leaderless keyspace. A node that is cut off from the others refuses a
+     * request that needs them; then the next node gets it.
+     *
+     * @param nodes how many nodes may be asked
+     */
+    private void submitLeaderless(Request request, int nodes, Consumer<Outcome> whenDone) {
+      long begun = System.nanoTime();
+      String asked = connections.sticky().map(NodeConnection::node).orElse("");
+      Consumer<Outcome> answered =
+          outcome -> {
+            Duration left = request.timeout().minusNanos(System.nanoTime() - begun);
+            if (isUnavailable(outcome)
+                && nodes > 1
+                && left.isPositive()
+                && connections.leave(asked)) {
+              submitLeaderless(request.within(left), nodes - 1, whenDone);
+            } else {
+              whenDone.accept(outcome);
+            }
+          };
+      // no write number: leaderless keyspaces do not deduplicate writes
+      execute(
+          new PendingRequest(
+              keyspace, ClientRequest.ANY, request, Optional.empty(), answered, begun));
+    }
+
+    @Override
+    public int shards() {
+      return maps.of(keyspace).leaders().size();
+    }
+
+    @Override
+    public void ask(
+        ChangesQuestion question, Consumer<Changes> whenDone, Consumer<Refusal> whenRefused) {
+      if (closed) {
+        whenRefused.accept(new Refusal.Unavailable(CLOSED));
+      } else {
+        execute(new PendingChanges(keyspace, question, whenDone, whenRefused, System.nanoTime()));
+      }
+    }
+
+    @Override
+    public void askCopies(
+        Key key,
+        boolean all,
+        Duration timeout,
+        Consumer<Copies> whenDone,
+        Consumer<Refusal> whenRefused) {
+      int shard = maps.shardOf(keyspace, new Operation.Get(key));
+      QuorumReadRequest request = new QuorumReadRequest(0, keyspace, shard, key, all, timeout);
+      execute(new PendingQuorumRead(request, whenDone, whenRefused, System.nanoTime()));
+    }
   }
 
   private static boolean isUnavailable(Outcome outcome) {
     return outcome instanceof Outcome.Refused refused
         && refused.refusal() instanceof Refusal.Unavailable;
-  }
-
-  /** The number of shards of a keyspace. */
-  public int shards(String keyspace) {
-    return maps.of(keyspace).leaders().size();
-  }
-
-  /**
-   * Polls once for changes. Without any, the answer comes after a few seconds, also if no node can
-   * be reached meanwhile. Never blocks.
-   */
-  public void ask(
-      String keyspace,
-      ChangesQuestion question,
-      Consumer<Changes> whenDone,
-      Consumer<Refusal> whenRefused) {
-    if (closed) {
-      whenRefused.accept(new Refusal.Unavailable(CLOSED));
-    } else {
-      execute(new PendingChanges(keyspace, question, whenDone, whenRefused, System.nanoTime()));
-    }
-  }
-
-  /** Reads a key from several replicas. Never blocks. */
-  public void askCopies(
-      String keyspace,
-      Key key,
-      boolean all,
-      Duration timeout,
-      Consumer<Copies> whenDone,
-      Consumer<Refusal> whenRefused) {
-    int shard = maps.shardOf(keyspace, new Operation.Get(key));
-    QuorumReadRequest request = new QuorumReadRequest(0, keyspace, shard, key, all, timeout);
-    execute(new PendingQuorumRead(request, whenDone, whenRefused, System.nanoTime()));
   }
 
   private void execute(PendingCall call) {

@@ -184,7 +184,7 @@ class SetsAndHashesTest {
 
   @ParameterizedTest
   @EnumSource
-  void whoWantsNoEndIsToldSoAndTheStoreGoesOn(Place place) {
+  void endlessDurationIsRefusedAndTheStoreGoesOn(Place place) {
     KeyValues store = place.store();
     Key key = place.key("endless");
     Duration forever = ChronoUnit.FOREVER.getDuration();

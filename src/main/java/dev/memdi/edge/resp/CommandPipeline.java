@@ -108,7 +108,7 @@ final class CommandPipeline {
     boolean more = true;
     while (more && !inbox.isEmpty() && taken < batchSize.limit() && out.length() < LARGE) {
       WireRequest request = inbox.first();
-      Optional<Command> found = backend.commands().find(request);
+      Optional<Command> found = backend.commands().find(request.words());
       boolean batched = found.isEmpty() || found.get().mode() == Command.Mode.BATCHED;
       weight += request.weight();
       if (taken > 0 && (!batched || weight > maxBatchBytes)) {

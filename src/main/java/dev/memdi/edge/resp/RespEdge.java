@@ -200,8 +200,7 @@ public final class RespEdge {
   private void accept(Channel channel) {
     long limit = backend.clients().limit();
     boolean many = backend.clients().open().size() >= limit;
-    if ((many || !OpenFiles.OF_PROCESS.haveRoomForClient())
-        && !backend.clients().evictUnauthenticated()) {
+    if (isFull() && !backend.clients().evictUnauthenticated()) {
       if (!rejecting) { // log once, until there is room again
         LOG.warn(
             "rejecting new clients: {}",

@@ -16,18 +16,18 @@ public final class KeyList {
   private final long limit;
   private long bytes;
 
-  private KeyList(long limit) {
-    this.limit = limit;
-  }
-
-  public static KeyList of(Call call) {
-    return new KeyList(call.backend().settings().limits().sessionPendingBytes());
+  public KeyList(Call call) {
+    this.limit = call.backend().settings().limits().sessionPendingBytes();
   }
 
   /** Adds a key; returns false if the reply is then too large. */
   public boolean add(Bytes key) {
     bytes += key.length() + OVERHEAD;
     keys.add(Reply.bulk(key));
+    return fits();
+  }
+
+  public boolean fits() {
     return bytes <= limit;
   }
 

@@ -60,10 +60,6 @@ public final class CommandTable {
   }
 
   /** The command or subcommand of a request. */
-  public Optional<Command> find(WireRequest request) {
-    return find(request.words());
-  }
-
   public Optional<Command> find(List<Bytes> words) {
     Optional<Command> found = asWritten.get(words.getFirst());
     return found != null ? found : findInAnyCase(words);

@@ -70,7 +70,7 @@ class CommandTableTest {
       })
   void scriptIsRefusedWithAnErrorThatClientsDoNotRetry(String name) {
     WireRequest request = new WireRequest(List.of(Bytes.utf8(name), Bytes.utf8("load")));
-    assertThat(commands.find(request)).isEmpty();
+    assertThat(commands.find(request.words())).isEmpty();
     assertThat(commands.unknown(request, false).line())
         .startsWith("ERR scripts and functions are not supported")
         .doesNotContain("unknown command", "NOSCRIPT");

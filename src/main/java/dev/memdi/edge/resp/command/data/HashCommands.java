@@ -111,14 +111,12 @@ public final class HashCommands {
           if (answers.refusal(0).filter(Refusal.NotAnInteger.class::isInstance).isPresent()) {
             throw new CommandException("ERR hash value is not an integer");
           }
-          return Reply.integer(Long.parseLong(answers.updated(0).utf8()));
+          return NumberCommands.integerSum(answers);
         });
   }
 
   private static Plan increaseDecimal(CollectionCall hash) {
-    BigDecimal delta =
-        Numbers.decimal(hash.call().word(3))
-            .orElseThrow(() -> new CommandException("ERR value is not a valid float"));
+    BigDecimal delta = Numbers.decimal(hash.call().word(3)).orElseThrow(NumberCommands::notAFloat);
     return hash.edit(
         new ElementEdit.IncreaseDecimal(hash.call().word(2), delta),
         answers ->

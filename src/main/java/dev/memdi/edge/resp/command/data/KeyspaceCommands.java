@@ -107,7 +107,7 @@ public final class KeyspaceCommands {
   private static Plan keys(Call call) {
     Glob glob = Glob.of(call.word(1));
     return new Plan.Later(
-        whenDone -> page(call, glob, Optional.empty(), KeyList.of(call), whenDone));
+        whenDone -> page(call, glob, Optional.empty(), new KeyList(call), whenDone));
   }
 
   private static void page(

@@ -34,11 +34,11 @@ public final class NumberCommands {
 
   private static Plan add(Call call, long delta) {
     return Plan.one(
-        new Step.Make(new Operation.Increment(call.key(1), delta)),
-        answers -> {
-          Bytes sum = answers.updated(0);
-          return Reply.integer(Long.parseLong(sum.utf8()));
-        });
+        new Step.Make(new Operation.Increment(call.key(1), delta)), NumberCommands::integerSum);
+  }
+
+  static Reply integerSum(StepAnswers answers) {
+    return Reply.integer(Long.parseLong(answers.updated(0).utf8()));
   }
 
   private static Plan decrby(Call call) {
@@ -71,7 +71,7 @@ public final class NumberCommands {
     return answers.updated(0);
   }
 
-  private static CommandException notAFloat() {
+  static CommandException notAFloat() {
     return new CommandException("ERR value is not a valid float");
   }
 }

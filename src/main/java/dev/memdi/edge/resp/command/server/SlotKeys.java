@@ -14,54 +14,27 @@ import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Finds the keys of one slot at one point in time. There is no index by slot, so it reads a
  * snapshot of the whole shard, including values, from the leader.
+ *
+ * @param wantsMore takes each key of the slot; returns false to end the search
+ * @param reply creates the reply at the end of the search
  */
-final class SlotKeys {
-  private final int slot;
-  private final Function<Bytes, Optional<Reply>> found;
-  private final Supplier<Reply> atTheEnd;
-  private final Consumer<Reply> whenDone;
-
-  /**
-   * @param found called for each key of the slot; returns the reply to stop the search
-   * @param atTheEnd creates the reply after the last key
-   */
-  private SlotKeys(
-      int slot,
-      Function<Bytes, Optional<Reply>> found,
-      Supplier<Reply> atTheEnd,
-      Consumer<Reply> whenDone) {
-    this.slot = slot;
-    this.found = found;
-    this.atTheEnd = atTheEnd;
-    this.whenDone = whenDone;
-  }
-
+record SlotKeys(
+    int slot, Predicate<Bytes> wantsMore, Supplier<Reply> reply, Consumer<Reply> whenDone) {
   static Plan count(Call call) {
     long slot = call.integer(2);
     if (!isSlot(slot)) {
       throw new CommandException("ERR Invalid slot");
     }
-    return new Plan.Later(whenDone -> {
-      AtomicLong count = new AtomicLong();
-      new SlotKeys(
-              (int) slot,
-              key -> {
-                count.incrementAndGet();
-                return Optional.empty();
-              },
-              () -> Reply.integer(count.get()),
-              whenDone)
-          .begin(call.client().router());
-    });
+    AtomicLong count = new AtomicLong();
+    return plan(call, slot, _ -> count.incrementAndGet() > 0, () -> Reply.integer(count.get()));
   }
 
   static Plan list(Call call) {
@@ -70,20 +43,21 @@ final class SlotKeys {
     if (!isSlot(slot) || limit < 0) {
       throw new CommandException("ERR Invalid slot or number of keys");
     }
-    KeyList keys = KeyList.of(call);
+    KeyList keys = new KeyList(call);
     if (limit == 0) {
       return Plan.now(keys.reply());
     }
-    return new Plan.Later(whenDone ->
-        new SlotKeys((int) slot, key -> add(key, keys, limit), keys::reply, whenDone)
-            .begin(call.client().router()));
+    return plan(
+        call,
+        slot,
+        key -> keys.add(key) && keys.size() < limit,
+        () -> keys.fits() ? keys.reply() : keys.tooLarge("ask for fewer"));
   }
 
-  private static Optional<Reply> add(Bytes key, KeyList keys, long limit) {
-    if (!keys.add(key)) {
-      return Optional.of(keys.tooLarge("ask for fewer"));
-    }
-    return keys.size() == limit ? Optional.of(keys.reply()) : Optional.empty();
+  private static Plan plan(
+      Call call, long slot, Predicate<Bytes> wantsMore, Supplier<Reply> reply) {
+    return new Plan.Later(whenDone ->
+        new SlotKeys((int) slot, wantsMore, reply, whenDone).begin(call.client().router()));
   }
 
   private static boolean isSlot(long number) {
@@ -107,10 +81,9 @@ final class SlotKeys {
       switch (next) {
         case ShardCopy.Next.Page(List<Result.Entry> page, boolean collections, boolean last) -> {
           List<Result.Entry> entries = collections ? CollectionPart.firstOf(page) : page;
-          Optional<Reply> answer = search(entries);
-          if (last || answer.isPresent()) {
+          if (!search(entries) || last) {
             snapshot.close();
-            whenDone.accept(answer.orElseGet(atTheEnd));
+            whenDone.accept(reply.get());
           } else {
             next(snapshot);
           }
@@ -120,15 +93,13 @@ final class SlotKeys {
     });
   }
 
-  private Optional<Reply> search(List<Result.Entry> entries) {
+  /** Returns whether to go on. */
+  private boolean search(List<Result.Entry> entries) {
     for (Result.Entry entry : entries) {
-      if (HashSlot.of(entry.key()) == slot) {
-        Optional<Reply> answer = found.apply(entry.key().bytes());
-        if (answer.isPresent()) {
-          return answer;
-        }
+      if (HashSlot.of(entry.key()) == slot && !wantsMore.test(entry.key().bytes())) {
+        return false;
       }
     }
-    return Optional.empty();
+    return true;
   }
 }
