@@ -1,9 +1,8 @@
 package dev.memdi.catalog.entry;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +10,9 @@ import java.util.function.Supplier;
 
 /** This node's cached catalog, and the commands that wait for a later one. Thread-safe. */
 public final class CachedCatalog implements Supplier<ClusterCatalog> {
-  private final Map<CompletableFuture<Void>, Long> awaitedRevisions = new LinkedHashMap<>();
+  private record Waiting(long revision, CompletableFuture<Void> done) {}
+
+  private final List<Waiting> waiting = new ArrayList<>();
   private ClusterCatalog latest;
 
   public CachedCatalog(ClusterCatalog first) {
@@ -25,16 +26,12 @@ public final class CachedCatalog implements Supplier<ClusterCatalog> {
 
   /** Publishes a later catalog, after all parts of this node have applied it. */
   public void changed(ClusterCatalog catalog) {
-    List<CompletableFuture<Void>> reached;
+    List<Waiting> reached;
     synchronized (this) {
       latest = catalog;
-      reached =
-          awaitedRevisions.entrySet().stream()
-              .filter(waiting -> waiting.getValue() < catalog.epoch())
-              .map(Map.Entry::getKey)
-              .toList();
+      reached = waiting.stream().filter(each -> each.revision < catalog.epoch()).toList();
     }
-    reached.forEach(waiting -> waiting.complete(null)); // runs callbacks, so outside the lock
+    reached.forEach(each -> each.done.complete(null)); // runs callbacks, so outside the lock
   }
 
   /** Completes when the cached catalog includes that revision, or after the timeout. */
@@ -42,14 +39,14 @@ public final class CachedCatalog implements Supplier<ClusterCatalog> {
     if (revision < latest.epoch()) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<Void> waiting = new CompletableFuture<>();
-    awaitedRevisions.put(waiting, revision);
+    Waiting added = new Waiting(revision, new CompletableFuture<>());
+    waiting.add(added);
     CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(() -> waiting.complete(null));
-    return waiting.thenRun(() -> forget(waiting));
+        .execute(() -> added.done.complete(null));
+    return added.done.thenRun(() -> forget(added));
   }
 
-  private synchronized void forget(CompletableFuture<Void> waiting) {
-    awaitedRevisions.remove(waiting);
+  private synchronized void forget(Waiting over) {
+    waiting.remove(over);
   }
 }
