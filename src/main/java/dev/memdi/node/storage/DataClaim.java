@@ -91,7 +91,7 @@ public final class DataClaim {
     }
   }
 
-  static void refuse(String why) {
+  private static void refuse(String why) {
     throw refusal(why);
   }
 

@@ -92,7 +92,7 @@ public final class StorageCheck {
     try (Disk disk = ReadOnlyDisk.open(Path.of(storage.data()))) {
       PluginPlaces.of(storage, config)
           .problem(Note.inFile(disk, PLACES).read())
-          .ifPresent(DataClaim::refuse);
+          .ifPresent(StorageCheck::refuseData);
       if (storage.hasEmbeddedJournal()) {
         new SnapshotOrigin(Note.inFile(disk, ORIGIN))
             .checkOwnPlugins()
@@ -116,7 +116,7 @@ public final class StorageCheck {
     if (storage.isEmbedded()) {
       PluginPlaces.of(storage, system.settings().config())
           .check(Note.inFile(places.disk(), PLACES))
-          .ifPresent(DataClaim::refuse);
+          .ifPresent(StorageCheck::refuseData);
     } else if (hasDirectory()) {
       warn(storage.data(), "memdi.node.journal is " + storage.journal());
     }
@@ -194,6 +194,10 @@ public final class StorageCheck {
       }
     }
     return false;
+  }
+
+  private static void refuseData(String why) {
+    throw DataClaim.refusal(why);
   }
 
   private static void refuseJournal(String why) {
