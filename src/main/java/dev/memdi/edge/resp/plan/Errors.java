@@ -31,6 +31,7 @@ public final class Errors {
     return new CommandException(line(refusal));
   }
 
+  @SuppressWarnings("DoNotCallSuggester") // meant for Optional.ifPresent
   public static void raise(Refusal refusal) {
     throw of(refusal);
   }
