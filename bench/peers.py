@@ -5,17 +5,18 @@ Each kind of work is measured in rounds: in every round each system runs alone (
 asked by 1, 16, 64, 256 connections for some seconds. What is kept is every figure, the median of the rounds and the median
 of the ratios within a round, for each of memdi's rows to each peer: figures move with the machine, ratios less so.
 
-    bench/peers.py [--rounds 5] [--seconds 3] [--warm 20] [--only WORK[,WORK...]] [--out bench/results/peers-DATE.json]
+    bench/peers.py [--rounds 5] [--seconds 3] [--warm 20] [--connections 1,16,64,256] [--only WORK[,WORK...]]
+                   [--out bench/results/peers-DATE.json]
 
 memdi has two rows where there are three nodes: "memdi" is any node and keys of all shards, two thirds of which
 another node leads; "memdi's leader" is the node that leads the shard of the keys, which is where clients that know the
 leader go, and where etcd, Redis and Hazelcast are asked.
 
-works: etcd      writes in memory: memdi (quorum) by the Redis protocol, etcd on tmpfs by gRPC, a bare replication
+works: disk      writes on the disks of a majority: memdi by the Redis protocol and HTTP, etcd by gRPC
+       reads     linearizable reads of the same clusters
+       etcd      writes in memory: memdi (quorum) by the Redis protocol, etcd on tmpfs by gRPC, a bare replication
        wait      the same beside a Redis primary with two replicas, each SET followed by WAIT 1
        hazelcast the same beside three Hazelcast members with one synchronous backup
-       reads     linearizable reads: memdi, etcd
-       disk      writes on the disks of a majority: memdi by the Redis protocol, etcd by gRPC
        one       one node of memdi, one Redis: GET and SET, 50 connections, pipelines of 1, 16, 64
        loops     one node with 2, 4, 8 ... event loops, as far as there are cores, beside one with a single loop
        http      put and get by HTTP: memdi (three nodes), a bare Pekko HTTP route over a map, etcd's JSON gateway
@@ -31,8 +32,6 @@ from systems import BareReplication, Etcd, Hazelcast, Memdi, OneMemdi, Redis, al
 
 SET = ["SET", "key:__rand_int__", "v" * 100]
 GET = ["GET", "key:__rand_int__"]
-CONNECTIONS = [(1, 1), (16, 1), (64, 1), (256, 1)]
-PIPELINED = CONNECTIONS + [(50, 16)]
 
 
 class Contender:
@@ -59,29 +58,50 @@ def java():
 
 
 class Run:
-    def __init__(self, rounds, seconds, warm):
+    def __init__(self, rounds, seconds, warm, connections=(1, 16, 64, 256)):
         self.rounds, self.seconds, self.warm = rounds, seconds, warm
-        self.result = {}
+        self.levels = [(count, 1) for count in connections]
+        self.result, self.warm_systems = {}, set()
+        self.cluster = None
+
+    def memdi(self, folder, durable):
+        """Works that follow each other share their cluster, so that it warms up only once."""
+        if self.cluster and self.cluster.durable != durable:
+            self.end_cluster()
+        self.cluster = self.cluster or Memdi(folder, durable=durable)
+        return self.cluster
+
+    def end_cluster(self):
+        if self.cluster:
+            end(self.cluster)
+        self.cluster = None
 
     def warm_up(self, contender, levels):
-        """All levels in turn, by the clock: redis-benchmark's runs end early while a JVM gets faster."""
-        end = time.monotonic() + 2 * self.warm
+        """By the clock, since redis-benchmark's runs end early while a JVM gets faster. Only a JVM needs long."""
+        system = contender.system
+        seconds = 1 if isinstance(system, (Etcd, Redis)) else self.warm * (0.5 if system in self.warm_systems else 2)
+        self.warm_systems.add(system)
+        end = time.monotonic() + seconds
         while time.monotonic() < end:
             for level in reversed(levels):
-                contender.ask(*level, 2)
+                contender.ask(*level, 1)
 
     def work(self, name, contenders, levels):
         """A contender that fails is left out."""
         systems = list(dict.fromkeys(c.system for c in contenders))
         found = {c.name: {} for c in contenders}
+        running = None
         for number in range(self.rounds + 1):
             for contender in [c for c in contenders if c.name in found]:
                 try:
-                    alone(systems, contender.system)
+                    is_switch, running = running is not contender.system, contender.system
+                    if is_switch:
+                        alone(systems, running)
                     if number == 0:
                         self.warm_up(contender, levels)
                         continue
-                    contender.ask(*levels[0], 1)
+                    if is_switch:
+                        contender.ask(*levels[0], 1)
                     for level in levels:
                         result = contender.ask(*level, self.seconds)
                         found[contender.name].setdefault("%dx%d" % level, []).append(result)
@@ -118,49 +138,52 @@ def by_wrk_at_leader(memdi, script):
 
 
 def etcd(run, folder, tmpfs):
-    memdi, peer, bare = Memdi(folder, durable=False), Etcd(tmpfs), BareReplication(folder, java())
+    memdi, peer, bare = run.memdi(folder, False), Etcd(tmpfs), BareReplication(folder, java())
     yield memdi, peer, bare
     h2load = H2Load(peer)
     run.work("etcd", [Contender("memdi", memdi, by_redis_benchmark(memdi.resp, SET)),
                       Contender("memdi's leader", memdi, at_leader(memdi, "SET", "v" * 100)),
                       Contender("etcd", peer, lambda c, p, s: h2load.run("put", c, s)),
-                      Contender("bare replication", bare, by_redis_benchmark(bare.resp, SET))], CONNECTIONS)
+                      Contender("bare replication", bare, by_redis_benchmark(bare.resp, SET))], run.levels)
 
 
 def reads(run, folder, tmpfs):
-    memdi, peer = Memdi(folder, durable=False), Etcd(tmpfs)
+    memdi, peer = run.memdi(folder, True), Etcd(tmpfs)
     yield memdi, peer
     h2load = H2Load(peer)
     by_redis_benchmark(memdi.resp, SET)(16, 16, 2)
     at_leader(memdi, "SET", "v" * 100)(16, 16, 2)
+    wrk(memdi.port, "put.lua", 64, 2)
     h2load.run("put", 1, 1)
     run.work("reads", [Contender("memdi", memdi, by_redis_benchmark(memdi.resp, GET)),
                        Contender("memdi's leader", memdi, at_leader(memdi, "GET")),
-                       Contender("etcd", peer, lambda c, p, s: h2load.run("get", c, s))], CONNECTIONS)
+                       Contender("memdi, HTTP", memdi, lambda c, p, s: wrk(memdi.port, "get.lua", c, s)),
+                       Contender("etcd", peer, lambda c, p, s: h2load.run("get", c, s))], run.levels)
 
 
 def disk(run, folder, tmpfs):
-    memdi, peer = Memdi(folder), Etcd(folder)
+    memdi, peer = run.memdi(folder, True), Etcd(folder)
     yield memdi, peer
     h2load = H2Load(peer)
     run.work("disk", [Contender("memdi", memdi, by_redis_benchmark(memdi.resp, SET)),
                       Contender("memdi's leader", memdi, at_leader(memdi, "SET", "v" * 100)),
-                      Contender("etcd", peer, lambda c, p, s: h2load.run("put", c, s))], CONNECTIONS)
+                      Contender("memdi, HTTP", memdi, lambda c, p, s: wrk(memdi.port, "put.lua", c, s)),
+                      Contender("etcd", peer, lambda c, p, s: h2load.run("put", c, s))], run.levels)
 
 
 def wait(run, folder, tmpfs):
     peer = Redis(folder, replicas=2, append_only=False)
-    yield from by_loader(run, folder, "wait", peer, "resp", peer.resp, "set-wait", PIPELINED)
+    yield from by_loader(run, folder, "wait", peer, "resp", peer.resp, "set-wait", run.levels + [(50, 16)])
 
 
 def hazelcast(run, folder, tmpfs):
     peer = Hazelcast(folder, java())
-    yield from by_loader(run, folder, "hazelcast", peer, "hazelcast", peer.port, "set", CONNECTIONS)
+    yield from by_loader(run, folder, "hazelcast", peer, "hazelcast", peer.port, "set", run.levels)
 
 
 def by_loader(run, folder, name, peer, kind, port, write, levels):
     """Both by the client in Java, for a fair comparison with what the ones in C cannot ask."""
-    memdi = Memdi(folder, durable=False)
+    memdi = run.memdi(folder, False)
     yield memdi, peer
     ours, theirs = Loader("resp", memdi.resp), Loader(kind, port)
     run.work(name, [Contender("memdi", memdi, lambda c, p, s: ours.run("set", c, p, s)),
@@ -209,24 +232,26 @@ class BareRoute:
 
 
 def http(run, folder, tmpfs):
-    memdi, bare, peer = Memdi(folder, durable=False), BareRoute(folder), Etcd(tmpfs)
+    memdi, bare, peer = run.memdi(folder, False), BareRoute(folder), Etcd(tmpfs)
     yield memdi, bare, peer
     for name, script, theirs in (("http put", "put.lua", "etcd-put.lua"), ("http get", "get.lua", "etcd-get.lua")):
         asks = lambda system, lua: lambda c, p, s: wrk(system.port, lua, c, s)
         run.work(name, [Contender("memdi", memdi, asks(memdi, script)),
                         Contender("memdi's leader", memdi, by_wrk_at_leader(memdi, script)),
                         Contender("bare route", bare, asks(bare, script)),
-                        Contender("etcd's gateway", peer, asks(peer, theirs))], CONNECTIONS[:3])
+                        Contender("etcd's gateway", peer, asks(peer, theirs))], run.levels[:3])
 
 
-WORKS = {"etcd": etcd, "wait": wait, "hazelcast": hazelcast, "reads": reads, "disk": disk, "one": one,
-         "loops": loops, "http": http}
+WORKS = {"disk": disk, "reads": reads, "etcd": etcd, "wait": wait, "hazelcast": hazelcast, "http": http,
+         "one": one, "loops": loops}
 
 
 def measured(run, work, folder, tmpfs):
     """Starts a work's systems, which it yields first, waits until they are ready, and lets it go on."""
     going = work(run, folder, tmpfs)
     systems = next(going)
+    if run.cluster not in systems:
+        run.end_cluster()
     try:
         for system in systems:
             system.await_ready()
@@ -234,7 +259,24 @@ def measured(run, work, folder, tmpfs):
     finally:
         for system in systems:
             signal_all(system, signal.SIGCONT)
-            end(system)
+            if system is not run.cluster:
+                end(system)
+
+
+def measure_all(run, args, folder):
+    commit = subprocess.run(["git", "rev-parse", "--short", "HEAD"], cwd=ROOT, stdout=subprocess.PIPE, text=True).stdout
+    for name in args.only.split(","):
+        load, before = os.getloadavg()[0], set(run.result)
+        os.mkdir(os.path.join(folder, name))
+        with tempfile.TemporaryDirectory(prefix="memdi-peers-", dir="/dev/shm") as tmpfs:
+            measured(run, WORKS[name], os.path.join(folder, name), tmpfs)
+        for work in set(run.result) - before:
+            run.result[work]["how"] = "%s, commit %s; --rounds %d --seconds %d --warm %d; %d cores, load %.1f before" % (
+                time.strftime("%Y-%m-%d"), commit.strip(), args.rounds, args.seconds, args.warm, os.cpu_count(), load)
+        if args.out:
+            with open(args.out, "w") as file:
+                json.dump(run.result, file, indent=1)
+                file.write("\n")
 
 
 def main():
@@ -243,32 +285,21 @@ def main():
     parser.add_argument("--seconds", type=int, default=3)
     parser.add_argument("--warm", type=int, default=20,
                         help="seconds of load before the first round, twice: a JVM has to warm up")
+    parser.add_argument("--connections", default="1,16,64,256")
     parser.add_argument("--only", default=",".join(WORKS))
-    parser.add_argument("--out", help="a file for the result; what it holds of other works stays")
+    parser.add_argument("--out", help="a file for the result")
     args = parser.parse_args()
     missing = [tool for tool in ("wrk", "redis-benchmark", "redis-server", "etcd", "h2load") if not shutil.which(tool)]
     if missing:
         raise SystemExit("bench/peers.py needs " + ", ".join(missing))
     os.makedirs(os.path.join(ROOT, "target"), exist_ok=True)
     subprocess.run([os.path.join(ROOT, "memdi"), "--version"], check=True)  # builds what is not built
-    run = Run(args.rounds, args.seconds, args.warm)
-    for name in args.only.split(","):
-        load = os.getloadavg()[0]
-        with tempfile.TemporaryDirectory(prefix="peers-", dir=os.path.join(ROOT, "target")) as folder, \
-                tempfile.TemporaryDirectory(prefix="memdi-peers-", dir="/dev/shm") as tmpfs:
-            before = set(run.result)
-            measured(run, WORKS[name], folder, tmpfs)
-            for work in set(run.result) - before:
-                run.result[work]["how"] = "%s; --rounds %d --seconds %d --warm %d; %d cores, load average %.1f before" % (
-                    time.strftime("%Y-%m-%d"), args.rounds, args.seconds, args.warm, os.cpu_count(), load)
-        if args.out:
-            kept = {}
-            if os.path.exists(args.out):
-                with open(args.out) as file:
-                    kept = json.load(file)
-            with open(args.out, "w") as file:
-                json.dump({**kept, **run.result}, file, indent=1)
-                file.write("\n")
+    run = Run(args.rounds, args.seconds, args.warm, map(int, args.connections.split(",")))
+    with tempfile.TemporaryDirectory(prefix="peers-", dir=os.path.join(ROOT, "target")) as folder:
+        try:
+            measure_all(run, args, folder)
+        finally:
+            run.end_cluster()
     print(json.dumps({name: {k: w[k] for k in ("medians", "ratios")} for name, w in run.result.items()}, indent=1))
 
 

@@ -21,6 +21,7 @@ class Memdi:
     name = "memdi"
 
     def __init__(self, folder, more=(), durable=True):
+        self.durable = durable
         self.nodes = [Node(i, 4101, 26621, os.path.join(folder, "memdi-%d.log" % i),
                            (["--data", os.path.join(folder, "memdi-%d" % i)] if durable else [])
                            + ["--resp", "127.0.0.1:%d" % (4201 + i), *more])
@@ -279,5 +280,5 @@ def alone(systems, system):
     """Lets one system run and the others stand still; returns when it is at ease."""
     for other in systems:
         signal_all(other, signal.SIGSTOP if other is not system else signal.SIGCONT)
-    time.sleep(4)  # leaders that were suspected while it stood still settle
+    time.sleep(1 if isinstance(system, (Redis, OneMemdi)) else 4)  # leaders that were suspected meanwhile settle
     system.await_ready()
