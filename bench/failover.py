@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How long no write succeeds after kill -9 of a shard's leader.
 
-Starts a three-node cluster (./memdi local), writes one key as fast as it can through a node that lives on,
+Starts three nodes on disk, writes one key as fast as it can through a node that lives on,
 kills the node that leads the key's shard, and takes the longest time between two successful writes. Starts
 the killed node again and waits until it is a voter everywhere before the next trial.
 
@@ -65,8 +65,10 @@ def main():
     config = tempfile.NamedTemporaryFile("w", suffix=".conf")
     config.write(KEYSPACES)
     config.flush()
+    data = tempfile.TemporaryDirectory(prefix="failover-")
     nodes = [Node(i, args.base_http_port, args.base_cluster_port,
-                  more=["--config", config.name] if args.leaderless else []) for i in range(3)]
+                  more=["--config", config.name] if args.leaderless else ["--data", "%s/%d" % (data.name, i)])
+             for i in range(3)]
     gaps, refused = [], []
     try:
         wait("the nodes", lambda: whole(nodes))

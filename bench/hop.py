@@ -11,8 +11,10 @@ again after the balancer has moved them. The yardstick in each round is the same
 import argparse, json, os, statistics, subprocess, tempfile, time
 
 from cluster import ROOT
-from peers import CONNECTIONS, SET, at_leader, by_redis_benchmark
+from peers import SET, at_leader, by_redis_benchmark
 from systems import VALUE, Memdi, end, post
+
+CONNECTIONS = [(1, 1), (16, 1), (64, 1), (256, 1)]
 
 
 def balance(memdi, value):
