@@ -21,12 +21,12 @@ import java.time.Duration;
  * Who may talk to whom: {@link PackageImports}'s table, and where each foreign library may appear.
  */
 final class ImportRules {
-  static final ArchRule EVERY_CLASS_LIVES_IN_A_ROOM =
+  static final ArchRule EVERY_PACKAGE_HAS_A_ROW =
       classes()
-          .should(liveInARoom())
+          .should(haveARow())
           .because("a new package needs a row in the import table before it has classes");
 
-  static final ArchRule ROOMS_IMPORT_ONLY_WHAT_THE_TABLE_ALLOWS =
+  static final ArchRule PACKAGES_IMPORT_ONLY_WHAT_THE_TABLE_ALLOWS =
       classes().should(importOnlyWhatTheTableAllows());
 
   /** Nullness annotations say something about a type and bring no behaviour. */
@@ -120,23 +120,23 @@ final class ImportRules {
     return noClasses().that(not(home)).should().dependOnClassesThat().resideInAPackage(library);
   }
 
-  private static ArchCondition<JavaClass> liveInARoom() {
-    return new ArchCondition<>("live in a room of the import table") {
+  private static ArchCondition<JavaClass> haveARow() {
+    return new ArchCondition<>("have a row in the import table") {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
-        String room =
+        String row =
             PackageImports.of(type)
                 .map(PackageImports::packageName)
-                .orElse("no room of the import table");
+                .orElse("no row of the import table");
         events.add(
             new SimpleConditionEvent(
-                type, PackageImports.of(type).isPresent(), type.getName() + " lives in " + room));
+                type, PackageImports.of(type).isPresent(), type.getName() + " lives in " + row));
       }
     };
   }
 
   private static ArchCondition<JavaClass> importOnlyWhatTheTableAllows() {
-    return new ArchCondition<>("import only what the table allows their room") {
+    return new ArchCondition<>("import only what the table allows their row") {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
         type.getDirectDependenciesFromSelf().stream()
@@ -148,7 +148,7 @@ final class ImportRules {
     };
   }
 
-  // A class outside every room is EVERY_CLASS_LIVES_IN_A_ROOM's to report.
+  // A class outside every row is EVERY_PACKAGE_HAS_A_ROW's to report.
   private static boolean isAllowed(Dependency dependency) {
     var from = PackageImports.of(dependency.getOriginClass());
     var to = PackageImports.of(dependency.getTargetClass());

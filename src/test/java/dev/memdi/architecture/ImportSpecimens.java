@@ -2,10 +2,10 @@ package dev.memdi.architecture;
 
 import java.util.List;
 
-/** One class in each room, and every kind of import that the rooms may not make. */
+/** One class in each row, and every kind of import that the rows may not make. */
 final class ImportSpecimens {
-  private static final String ROOM = "EVERY_CLASS_LIVES_IN_A_ROOM";
-  private static final String TABLE = "ROOMS_IMPORT_ONLY_WHAT_THE_TABLE_ALLOWS";
+  private static final String ROOM = "EVERY_PACKAGE_HAS_A_ROW";
+  private static final String TABLE = "PACKAGES_IMPORT_ONLY_WHAT_THE_TABLE_ALLOWS";
   private static final String API = "API_NEEDS_THE_JDK_ONLY";
   private static final String CORE = "CORES_ARE_PLAIN_VALUES";
   private static final String HTTP = "PEKKO_HTTP_ONLY_IN_EDGE_HTTP";

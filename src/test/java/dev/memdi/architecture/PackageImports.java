@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One package of memdi with everything below it, except what is a room of its own, and the rooms it
- * may import besides itself.
+ * A row of the import table: a package, with those below it that have no row, and the packages it
+ * may import.
  */
 record PackageImports(String name, List<String> mayImport) {
   static final String ROOT_PACKAGE = "dev.memdi";
@@ -18,17 +18,16 @@ record PackageImports(String name, List<String> mayImport) {
   /** The import table of the architecture, row by row. */
   private static final List<PackageImports> TABLE =
       List.of(
-          room("api"),
-          room("compression"),
-          room("json", "api"),
-          room("config", "api"),
-          room("access", "api", "config"),
-          room("cluster", "api", "config"),
-          room("tls", "api", "config"),
-          room("link", "api", "config", "cluster", "tls"),
-          room(
-              "edge.http", "api", "json", "access", "admin", "config", "cluster", "routing", "tls"),
-          room(
+          row("api"),
+          row("compression"),
+          row("json", "api"),
+          row("config", "api"),
+          row("access", "api", "config"),
+          row("cluster", "api", "config"),
+          row("tls", "api", "config"),
+          row("link", "api", "config", "cluster", "tls"),
+          row("edge.http", "api", "json", "access", "admin", "config", "cluster", "routing", "tls"),
+          row(
               "edge.resp",
               "api",
               "access",
@@ -39,12 +38,12 @@ record PackageImports(String name, List<String> mayImport) {
               "cluster",
               "routing",
               "tls"),
-          room("routing", "api", "access", "config", "cluster", "raft", "raft.core", "leaderless"),
-          room("admin", "api", "access", "config", "cluster", "raft", "raft.core", "routing"),
-          room("pubsub", "api", "cluster"),
-          room("raft", "raft.core", "durable", "store", "cluster", "config", "api"),
-          room("raft.core", "api"),
-          room(
+          row("routing", "api", "access", "config", "cluster", "raft", "raft.core", "leaderless"),
+          row("admin", "api", "access", "config", "cluster", "raft", "raft.core", "routing"),
+          row("pubsub", "api", "cluster"),
+          row("raft", "raft.core", "durable", "store", "cluster", "config", "api"),
+          row("raft.core", "api"),
+          row(
               "leaderless",
               "leaderless.core",
               "durable",
@@ -53,12 +52,12 @@ record PackageImports(String name, List<String> mayImport) {
               "cluster",
               "config",
               "api"),
-          room("leaderless.core", "api"),
-          room("placement.core", "api"),
-          room("durable", "api", "config", "compression"),
-          room("store", "table", "api", "config"),
-          room("table", "api"),
-          room(
+          row("leaderless.core", "api"),
+          row("placement.core", "api"),
+          row("durable", "api", "config", "compression"),
+          row("store", "table", "api", "config"),
+          row("table", "api"),
+          row(
               "cli",
               "api",
               "json",
@@ -67,12 +66,12 @@ record PackageImports(String name, List<String> mayImport) {
               "config", // a backup is fsynced like the other files that must last
               "client",
               "tls"), // the REPL speaks through the Java client
-          room("client", "api", "client.protocol"),
-          room("client.protocol", "api"),
-          room("jcache", ROOT, "api"),
-          room("catalog", "admin", "api", "cluster", "config", "routing"),
-          room("placement", "api", "catalog", "cluster", "placement.core", "routing"),
-          room(
+          row("client", "api", "client.protocol"),
+          row("client.protocol", "api"),
+          row("jcache", ROOT, "api"),
+          row("catalog", "admin", "api", "cluster", "config", "routing"),
+          row("placement", "api", "catalog", "cluster", "placement.core", "routing"),
+          row(
               "metrics",
               "admin",
               "api",
@@ -83,7 +82,7 @@ record PackageImports(String name, List<String> mayImport) {
               "raft.core",
               "routing",
               "store"),
-          room(
+          row(
               "node",
               ROOT, // for CannotStartException, which is released
               "api",
@@ -109,18 +108,18 @@ record PackageImports(String name, List<String> mayImport) {
               "routing",
               "store",
               "tls"),
-          room("testkit", ROOT, "api", "routing"));
+          row("testkit", ROOT, "api", "routing"));
 
   static List<PackageImports> all() {
     String[] names = TABLE.stream().map(PackageImports::name).toArray(String[]::new);
-    return Stream.concat(Stream.of(room(ROOT, names)), TABLE.stream()).toList();
+    return Stream.concat(Stream.of(row(ROOT, names)), TABLE.stream()).toList();
   }
 
-  /** The room of a class of memdi: the one with the longest name that fits. */
+  /** The row of a class of memdi: the one with the longest name that fits. */
   static Optional<PackageImports> of(JavaClass javaClass) {
     return all().stream()
-        .filter(room -> room.holds(javaClass.getPackageName()))
-        .max(Comparator.comparingInt(room -> room.name.length()));
+        .filter(row -> row.holds(javaClass.getPackageName()))
+        .max(Comparator.comparingInt(row -> row.name.length()));
   }
 
   static boolean isMemdis(JavaClass javaClass) {
@@ -135,12 +134,12 @@ record PackageImports(String name, List<String> mayImport) {
     return isRoot() ? ROOT_PACKAGE : ROOT_PACKAGE + "." + name;
   }
 
-  /** Whether a class of this room may use a class of {@code other}. */
+  /** Whether a class of this row may use a class of {@code other}. */
   boolean mayUse(PackageImports other) {
     return name.equals(other.name) || mayImport.contains(other.name);
   }
 
-  // The root is one package only: what lies below it is some other room, or a mistake.
+  // The root is one package only: what lies below it is some other row, or a mistake.
   private boolean holds(String packageName) {
     return isRoot() ? packageName.equals(ROOT_PACKAGE) : isInOrBelow(packageName, packageName());
   }
@@ -149,7 +148,7 @@ record PackageImports(String name, List<String> mayImport) {
     return packageName.equals(parent) || packageName.startsWith(parent + ".");
   }
 
-  private static PackageImports room(String name, String... mayImport) {
+  private static PackageImports row(String name, String... mayImport) {
     return new PackageImports(name, List.of(mayImport));
   }
 }

@@ -14,10 +14,14 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** What keeps the house easy to find one's way in, and a method that fails on some machines. */
+/** Rules on names and cycles, and against a method that fails on some machines. */
 final class TidinessRules {
   static final ArchRule NO_CYCLES_BETWEEN_TOP_LEVEL_PACKAGES =
       slices().matching("dev.memdi.(*)..").should().beFreeOfCycles();
+
+  /** The root package is left out: the released types in it start the node that uses them. */
+  static final ArchRule NO_CYCLES_BETWEEN_PACKAGES =
+      slices().matching("dev.memdi.(**)").should().beFreeOfCycles();
 
   static final ArchRule NAMES_SAY_WHAT_A_CLASS_DOES =
       classes()

@@ -34,6 +34,7 @@ final class TidinessSpecimens {
             """)
         .breaking(
             "NO_CYCLES_BETWEEN_TOP_LEVEL_PACKAGES", "dev.memdi.config", "dev.memdi.store.Store x;")
+        .breaking("NO_CYCLES_BETWEEN_PACKAGES", "dev.memdi.config", "dev.memdi.store.Store x;")
         .all();
   }
 }
