@@ -35,7 +35,11 @@ public sealed interface ElementEdit {
   record Increase(Bytes name, long delta) implements ElementEdit {}
 
   /** Like {@link Step.AddDecimal}, for the value of one element. */
-  record IncreaseDecimal(Bytes name, BigDecimal delta) implements ElementEdit {}
+  record IncreaseDecimal(Bytes name, BigDecimal delta) implements ElementEdit {
+    public IncreaseDecimal {
+      Step.AddDecimal.requireWithin(delta);
+    }
+  }
 
   /**
    * Sets the TTL of the key, or removes it if {@code ttl} is empty. Returns {@link Result.Counted}:

@@ -76,6 +76,9 @@ public sealed interface Step {
       if (step instanceof AsOf) {
         throw new IllegalArgumentException("AsOf must be the outer step");
       }
+      if (step instanceof OnStrings) {
+        throw new IllegalArgumentException("OnStrings can't be nested");
+      }
     }
 
     @Override
@@ -181,6 +184,16 @@ public sealed interface Step {
   record AddDecimal(Key key, BigDecimal delta) implements Step {
     public static final int FRACTION = 17;
     public static final int WHOLE = 308;
+
+    public AddDecimal {
+      requireWithin(delta);
+    }
+
+    static void requireWithin(BigDecimal delta) {
+      if (!isWithin(delta)) {
+        throw new IllegalArgumentException("a decimal has too many digits");
+      }
+    }
 
     @Override
     public List<Key> keys() {

@@ -1,17 +1,21 @@
 package dev.memdi.api.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
+import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.WriteBounds.Room;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -183,6 +187,17 @@ class BurstTest {
     golden(bounded.build(1), "01 04 0000000000000007 0000000000000001 ac02 e807 04 04 016b 0178");
     golden(BurstEncoder.expire(1000), "01 02 d00f");
     golden(BurstEncoder.forget(-2), "01 03 fffffffffffffffe");
+  }
+
+  /** A write that can be encoded but not decoded would stop every replica of its shard. */
+  @Example
+  void stepsThatTheDecoderRefusesCannotBeCreated() {
+    BigDecimal huge = new BigDecimal("1e400");
+    Step onStrings = new Step.OnStrings(new Step.Look(KEY));
+    assertThatIllegalArgumentException().isThrownBy(() -> new Step.AddDecimal(KEY, huge));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new ElementEdit.IncreaseDecimal(Bytes.utf8("n"), huge));
+    assertThatIllegalArgumentException().isThrownBy(() -> new Step.OnStrings(onStrings));
   }
 
   private static void golden(Burst burst, String hex) {
