@@ -67,7 +67,7 @@ final class CollectionOperations {
         yield new Result.Counted(exists ? 1 : 0);
       }
       case ElementEdit.Take _, ElementEdit.IncreaseDecimal _ ->
-          throw new IllegalArgumentException("needs the sequencer:  " + alter.edit().getClass());
+          throw new IllegalArgumentException("needs the sequencer: " + alter.edit().getClass());
     };
   }
 
