@@ -205,7 +205,7 @@ class BurstTest {
   }
 
   private static void malformed(String message, Burst burst) {
-    assertThatThrownBy(() -> new BurstDecoder(burst).forEachRemaining(command -> {}))
+    assertThatThrownBy(() -> BurstDecoder.check(burst))
         .isInstanceOf(MalformedBytesException.class)
         .hasMessageContaining(message);
   }

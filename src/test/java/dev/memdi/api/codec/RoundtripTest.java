@@ -50,6 +50,11 @@ class RoundtripTest {
   }
 
   @Property
+  void clusters(@ForAll Status.Cluster cluster) {
+    roundtrip(cluster, StatusCodec::writeCluster, StatusCodec::readCluster);
+  }
+
+  @Property
   void numbers(@ForAll long number, @ForAll int small) {
     roundtrip(number, (value, out) -> out.putVarint(value), ByteReader::takeVarint);
     roundtrip(number, (value, out) -> out.putSigned(value), ByteReader::takeSigned);
