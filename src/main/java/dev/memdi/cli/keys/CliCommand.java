@@ -102,12 +102,12 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
 
   private static List<Object> keyCommands() {
     return List.of(
-        new StringCommands.GetValue(),
-        new StringCommands.SetValue(),
+        new ValueCommands.GetValue(),
+        new ValueCommands.SetValue(),
         new AnyKeyCommands.Delete(),
-        new StringCommands.Increment(),
-        new StringCommands.Append(),
-        new StringCommands.CompareAndSet(),
+        new ValueCommands.Increment(),
+        new ValueCommands.Append(),
+        new ValueCommands.CompareAndSet(),
         new AnyKeyCommands.Exists(),
         new AnyKeyCommands.Type(),
         new AnyKeyCommands.Ttl(),

@@ -45,7 +45,7 @@ public final class Coordinator {
   private final Clock clock;
   private final long answerBytes;
   private final ForwardedRequests forwarded;
-  private final List<PendingRequest> queued = new ArrayList<>(); // for a complete replica
+  private final List<CoordinatedRequest> queued = new ArrayList<>(); // for a complete replica
   private long queuedBytes;
   private boolean ended;
 
@@ -81,7 +81,7 @@ public final class Coordinator {
 
   /** Accepts a request from a client of this node. */
   public void submit(Request request, Consumer<Outcome> whenDone) {
-    PendingRequest pending = classify(request, whenDone);
+    CoordinatedRequest pending = classify(request, whenDone);
     if (pending.kind() == RequestKind.MIXED_STEPS) {
       new MixedSteps(request, clock, this::submit, whenDone).next();
       return;
@@ -97,8 +97,8 @@ public final class Coordinator {
     }
   }
 
-  private PendingRequest classify(Request request, Consumer<Outcome> whenDone) {
-    return new PendingRequest(request, RequestKind.of(request), deadline(request), whenDone);
+  private CoordinatedRequest classify(Request request, Consumer<Outcome> whenDone) {
+    return new CoordinatedRequest(request, RequestKind.of(request), deadline(request), whenDone);
   }
 
   private long deadline(Request request) {
@@ -106,7 +106,7 @@ public final class Coordinator {
   }
 
   /** Forwards a request, executes it, or queues it until a replica can execute it. */
-  private void route(PendingRequest pending) {
+  private void route(CoordinatedRequest pending) {
     Optional<String> node = betterNode(pending.kind());
     if (node.isPresent()) {
       long number = forwarded.add(node.get(), pending);
@@ -169,7 +169,7 @@ public final class Coordinator {
     forwarded.answered(message.number(), message.outcome());
   }
 
-  private void execute(PendingRequest pending) {
+  private void execute(CoordinatedRequest pending) {
     Request request = pending.request();
     Optional<Refusal> refusal = canExecute(request) ? refuse(pending) : Optional.of(INCOMPLETE);
     if (refusal.isPresent()) {
@@ -203,7 +203,7 @@ public final class Coordinator {
   }
 
   /** Refuses a request before anything is sent, if it can't succeed. */
-  private Optional<Refusal> refuse(PendingRequest pending) {
+  private Optional<Refusal> refuse(CoordinatedRequest pending) {
     Request request = pending.request();
     if (pending.kind() == RequestKind.LINEARIZABLE_SCAN) {
       return Optional.of(Refusal.Invalid.needsLeader("a linearizable list or count"));
@@ -229,14 +229,14 @@ public final class Coordinator {
                 .formatted(reachable, others.replicaCount(), needed, advice, absent)));
   }
 
-  private void readTargets(PendingRequest pending, long deadline) {
+  private void readTargets(CoordinatedRequest pending, long deadline) {
     reads.getTargets(
         RequestKeys.targets(pending.request()),
         deadline,
         failure -> failure.ifPresentOrElse(pending::refuse, () -> executeHere(pending)));
   }
 
-  private void executeHere(PendingRequest pending) {
+  private void executeHere(CoordinatedRequest pending) {
     Request request = pending.request();
     KeyOperations.Executed executed = operations.execute(request.operation());
     Result result = executed.result();
@@ -255,7 +255,7 @@ public final class Coordinator {
     }
   }
 
-  private Assurance assurance(PendingRequest read) {
+  private Assurance assurance(CoordinatedRequest read) {
     int asked = reads.needed(read.request().consistency());
     return switch (read.kind()) {
       case LINEARIZABLE_READ -> new Assurance.Linearizable();
@@ -283,11 +283,11 @@ public final class Coordinator {
     reads.review(now);
     conditional.review(now);
     forwarded.expire(now);
-    List<PendingRequest> again = new ArrayList<>(queued);
+    List<CoordinatedRequest> again = new ArrayList<>(queued);
     queued.clear();
     queuedBytes = 0;
     again.addAll(forwarded.lost(nodes.reachable()));
-    for (PendingRequest pending : again) {
+    for (CoordinatedRequest pending : again) {
       if (now - pending.deadline() >= 0) {
         pending.refuse(INCOMPLETE);
       } else {

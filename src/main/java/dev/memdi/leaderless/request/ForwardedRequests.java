@@ -16,7 +16,7 @@ final class ForwardedRequests {
   /** A duplicate message arrives soon, if at all. */
   private static final int REMEMBERED = 1_000;
 
-  private record Sent(String to, PendingRequest request) {}
+  private record Sent(String to, CoordinatedRequest request) {}
 
   private record Received(String from, long number) {}
 
@@ -44,7 +44,7 @@ final class ForwardedRequests {
   }
 
   /** Notes a request that is sent to a node, and returns its number. */
-  long add(String to, PendingRequest request) {
+  long add(String to, CoordinatedRequest request) {
     waiting.put(++last, new Sent(to, request));
     bytes += request.bytes();
     return last;
@@ -74,9 +74,9 @@ final class ForwardedRequests {
   }
 
   /** Returns the reads that were sent to nodes that are unreachable now, and fails the writes. */
-  List<PendingRequest> lost(Set<String> reachable) {
-    List<PendingRequest> again = new ArrayList<>();
-    for (PendingRequest lost : take(sent -> !reachable.contains(sent.to()))) {
+  List<CoordinatedRequest> lost(Set<String> reachable) {
+    List<CoordinatedRequest> again = new ArrayList<>();
+    for (CoordinatedRequest lost : take(sent -> !reachable.contains(sent.to()))) {
       if (rules.mayAskAnother(lost.isRead())) {
         again.add(lost);
       } else {
@@ -86,7 +86,7 @@ final class ForwardedRequests {
     return again;
   }
 
-  private static void fail(PendingRequest request, String why) {
+  private static void fail(CoordinatedRequest request, String why) {
     if (request.isRead()) {
       request.refuse(new Refusal.Unavailable(why));
     } else {
@@ -94,8 +94,8 @@ final class ForwardedRequests {
     }
   }
 
-  private List<PendingRequest> take(Predicate<Sent> which) {
-    List<PendingRequest> taken = new ArrayList<>();
+  private List<CoordinatedRequest> take(Predicate<Sent> which) {
+    List<CoordinatedRequest> taken = new ArrayList<>();
     waiting.values().removeIf(sent -> which.test(sent) && taken.add(sent.request()));
     taken.forEach(request -> bytes -= request.bytes());
     return taken;

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands that read and change the value of a string key. */
-final class StringCommands {
-  private StringCommands() {}
+final class ValueCommands {
+  private ValueCommands() {}
 
   @Command(name = "get", description = "Prints the value of a key.")
   static final class GetValue extends KeyCommand.ReadingOneKey {

@@ -8,7 +8,7 @@ import dev.memdi.api.Request;
 import java.util.function.Consumer;
 
 /** A classified request that no replica has executed yet. */
-record PendingRequest(
+record CoordinatedRequest(
     Request request, RequestKind kind, long deadline, Consumer<Outcome> whenDone) {
   boolean isRead() {
     return request.operation() instanceof Operation.Read;
