@@ -9,7 +9,7 @@ public record RaftSettings(
     Duration beatInterval,
     Duration lease,
     SuspectAfter suspectAfter,
-    Duration canvassRetry,
+    Duration electionRetry,
     double clockDrift,
     boolean leaseReads,
     int batchBytes,
@@ -60,7 +60,7 @@ public record RaftSettings(
         beatInterval,
         lease,
         suspectAfter,
-        canvassRetry,
+        electionRetry,
         clockDrift,
         leaseReads,
         batchBytes,
@@ -126,7 +126,7 @@ public record RaftSettings(
             + "), or all followers start an election at once",
         "memdi.raft.suspect-after.max");
     problems.expectPositive("memdi.raft.flush.after", flush.after);
-    problems.expectPositive("memdi.raft.canvass-retry", canvassRetry);
+    problems.expectPositive("memdi.raft.canvass-retry", electionRetry);
     problems.expect(
         clockDrift >= 0 && clockDrift <= 0.2,
         "memdi.raft.clock-drift",

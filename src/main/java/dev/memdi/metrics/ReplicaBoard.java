@@ -160,7 +160,7 @@ final class ReplicaBoard implements StoreListener {
   }
 
   /** The replica has no data of its shard. */
-  void unborn() {
+  void becameBlank() {
     seen = null;
     persistedIndex = 0;
     appliedIndex = 0;

@@ -120,7 +120,7 @@ final class ShardMeters {
         elections.increment();
       } else if (effect instanceof Effect.BecameLeader || effect instanceof Effect.SteppedDown) {
         leadershipChanges.increment();
-        if (effect instanceof Effect.BecameLeader office && office.lossy()) {
+        if (effect instanceof Effect.BecameLeader elected && elected.lossy()) {
           lossyElections.increment();
         }
       } else if (effect instanceof Effect.InstallSnapshot) {

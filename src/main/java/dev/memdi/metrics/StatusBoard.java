@@ -164,7 +164,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     for (int shard = keyspace.first(); shard < keyspace.end(); shard++) {
       Shard gone = shards.remove(shard);
       if (gone != null) {
-        gone.replica().unborn();
+        gone.replica().becameBlank();
       }
       memory.forget(shard);
       ShardMeters.remove(shard, registry);
@@ -227,7 +227,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
 
   @Override
   public void blank(int shard) {
-    board(shard).unborn();
+    board(shard).becameBlank();
   }
 
   @Override

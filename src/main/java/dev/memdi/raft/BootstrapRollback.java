@@ -52,8 +52,8 @@ final class BootstrapRollback {
   }
 
   /** Whether the replica may report the shard to that node. */
-  boolean mayReport(Peer stranger) {
-    return established || initialVoters.include(stranger.id());
+  boolean mayReport(Peer node) {
+    return established || initialVoters.include(node.id());
   }
 
   /** Records that a node in view is blank. Returns true if the creation is to be rolled back. */

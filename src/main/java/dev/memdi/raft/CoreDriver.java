@@ -140,25 +140,25 @@ final class CoreDriver {
     environment.listener().stepped(shard, before, input, step);
     actors.reads().permit(readPermit()); // before any effect: see DirectReads
     writes.appended(step.persist());
-    step.now().forEach(this::act);
+    step.now().forEach(this::execute);
     Optional<ShardSnapshot> toSave = installed;
     installed = Optional.empty();
     if (log.isPresent()) {
       if (log.get().write(step, toSave)) {
-        settle(step.afterPersist(), step.next());
+        onDurable(step.afterPersist(), step.next());
       }
       writeNext(log.get());
     } else {
       // without a log, changes count as durable at once
-      settle(step.afterPersist(), core);
+      onDurable(step.afterPersist(), core);
     }
     notifier.tell(core, addresses);
     compact();
   }
 
   /** Executes the effects at once: all changes in {@code held} count as durable. */
-  private void settle(List<Effect> effects, RaftCore held) {
-    actAfterPersist(effects);
+  private void onDurable(List<Effect> effects, RaftCore held) {
+    executeAfterPersist(effects);
     Log all = held.log();
     if (core.isLeader() && core.countsOn(all.lastIndex())) {
       step(new Input.Persisted(all.lastIndex(), all.lastTerm(), held.term()));
@@ -166,22 +166,22 @@ final class CoreDriver {
   }
 
   /** Executes the effects that waited for this batch, which is durable. */
-  private void settle(WriteAhead.Batch batch) {
+  private void onDurable(WriteAhead.Batch batch) {
     environment.listener().persisted(shard, batch.lastIndex());
-    actAfterPersist(batch.effects());
+    executeAfterPersist(batch.effects());
     if (core.countsOn(batch.lastIndex())) {
       step(new Input.Persisted(batch.lastIndex(), batch.lastTerm(), batch.term()));
     }
   }
 
-  private void actAfterPersist(List<Effect> waited) {
+  private void executeAfterPersist(List<Effect> waited) {
     environment.listener().settled(shard, core.self(), waited);
-    waited.forEach(this::act);
+    waited.forEach(this::execute);
   }
 
   private void writeNext(LogWriter writer) {
     for (var batch = writer.writeNext(); batch.isPresent(); batch = writer.writeNext()) {
-      settle(batch.get());
+      onDurable(batch.get());
     }
   }
 
@@ -192,7 +192,7 @@ final class CoreDriver {
    */
   void logged(DurableLog.Reply reply) {
     log.ifPresent(writer -> {
-      writer.durable(reply).ifPresent(this::settle);
+      writer.durable(reply).ifPresent(this::onDurable);
       writeNext(writer);
     });
   }
@@ -215,7 +215,7 @@ final class CoreDriver {
   private void capturedForFollowers(ShardSnapshot snapshot) {
     if (snapshot.index() < core.log().baseIndex()) {
       logger.debug("shard {}: snapshot at {} is too old", shard, snapshot.index());
-      act(new Effect.TakeSnapshot());
+      execute(new Effect.TakeSnapshot());
       return;
     }
     Log.Base base = core.log().baseAt(snapshot.index());
@@ -239,13 +239,13 @@ final class CoreDriver {
     if (writer.rewritesOld(limits)) {
       writeNext(writer);
     } else if (writer.wantsSnapshot(limits)) {
-      act(new Effect.TakeSnapshot());
+      execute(new Effect.TakeSnapshot());
     }
   }
 
   // ---- effects ----------------------------------------------------------------------------------
 
-  private void act(Effect effect) {
+  private void execute(Effect effect) {
     switch (effect) {
       case Effect.Send(NodeId to, Message.SnapshotChunk chunk) ->
           snapshots.fill(chunk, isMove(to)).ifPresent(whole -> send(to, whole));
@@ -383,7 +383,7 @@ final class CoreDriver {
         .peer(to)
         .ifPresent(peer ->
             environment
-                .post()
+                .sender()
                 .send(
                     refs.replicator(peer),
                     new Replicator.FromPeer(self, to, lineage, message),

@@ -187,7 +187,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
         ask();
         // Votes take longer than pre-votes where they go to disk first. An early retry would only
         // begin another term.
-        retryAfter(environment.raft().canvassRetry().multipliedBy(3));
+        retryAfter(environment.raft().electionRetry().multipliedBy(3));
         tally();
       }
       case Ask ask -> {
@@ -221,7 +221,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
   }
 
   private void retryLater() {
-    retryAfter(environment.raft().canvassRetry());
+    retryAfter(environment.raft().electionRetry());
   }
 
   private void retryAfter(Duration usual) {

@@ -167,7 +167,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             environment.keyspace().durability(),
             shard,
             environment.self().id());
-    var writes = new WriteQueue(shard, environment.raft().pendingBytes(), environment.post());
+    var writes = new WriteQueue(shard, environment.raft().pendingBytes(), environment.sender());
     var reads = new ReadQueue();
     this.log =
         actors

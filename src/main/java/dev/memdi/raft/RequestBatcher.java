@@ -61,7 +61,7 @@ final class RequestBatcher {
   }
 
   void write(Replicator.Write asked) {
-    Replicator.Write write = withinRoom(asked);
+    Replicator.Write write = markIfNoRoom(asked);
     if (!core().isLeader() || MaintenancePlan.isTransferring(core())) {
       write.rejectTo().tell(rejection(write.number()));
     } else if (!environment.use().admits(write.burst().count(), environment.clock().nanos())) {
@@ -74,12 +74,12 @@ final class RequestBatcher {
     }
   }
 
-  private Replicator.Write withinRoom(Replicator.Write asked) {
+  private Replicator.Write markIfNoRoom(Replicator.Write asked) {
     // operators need the catalog to make room: to add a node, or to move or drop data
     if (shard < Keyspaces.SYSTEM_SHARD && environment.memory().isFull(shard)) {
-      return without(WriteBounds.Room.FULL, asked);
+      return markNoRoom(WriteBounds.Room.FULL, asked);
     }
-    return environment.use().isFull() ? without(WriteBounds.Room.OVER_QUOTA, asked) : asked;
+    return environment.use().isFull() ? markNoRoom(WriteBounds.Room.OVER_QUOTA, asked) : asked;
   }
 
   /**
@@ -87,7 +87,7 @@ final class RequestBatcher {
    * the log, so that every replica does the same. The result is not known before, so {@code
    * ack=leader} does not apply.
    */
-  private static Replicator.Write without(WriteBounds.Room room, Replicator.Write asked) {
+  private static Replicator.Write markNoRoom(WriteBounds.Room room, Replicator.Write asked) {
     return new Replicator.Write(
         asked.number(),
         BurstEncoder.without(room, asked.burst()),
@@ -145,7 +145,7 @@ final class RequestBatcher {
     }
     context.spawnAnonymous(
         SnapshotExporter.create(
-            environment.post(),
+            environment.sender(),
             environment.raft().snapshot().chunkBytes(),
             shardTime,
             SnapshotExporter.LONGEST,

@@ -82,7 +82,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     }
   }
 
-  private final MessageSender post;
+  private final MessageSender sender;
   private final int pageBytes;
   private final long readAtMillis;
   private final ActorRef<Reply> openedTo;
@@ -91,14 +91,14 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   private SnapshotExporter(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      MessageSender post,
+      MessageSender sender,
       int pageBytes,
       long readAtMillis,
       Duration longest,
       ActorRef<Store.Command> store,
       ActorRef<Reply> openedTo) {
     super(context);
-    this.post = post;
+    this.sender = sender;
     this.pageBytes = pageBytes;
     this.readAtMillis = readAtMillis;
     this.openedTo = openedTo;
@@ -114,7 +114,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
    * @param longest {@link #LONGEST}, except in tests
    */
   static Behavior<Command> create(
-      MessageSender post,
+      MessageSender sender,
       int pageBytes,
       long readAtMillis,
       Duration longest,
@@ -123,7 +123,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     return Behaviors.withTimers(timers ->
         Behaviors.setup(context ->
             new SnapshotExporter(
-                context, timers, post, pageBytes, readAtMillis, longest, store, openedTo)));
+                context, timers, sender, pageBytes, readAtMillis, longest, store, openedTo)));
   }
 
   @Override
@@ -153,7 +153,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     ShardSnapshot.Page keys =
         held.page(pull.from(), pageBytes, Math.max(readAtMillis, held.stampMillis()));
     Page page = new Page(pull.from(), keys.next(), keys.last(), keys.collections(), keys.entries());
-    post.send(pull.replyTo(), page, sizeEstimate(page));
+    sender.send(pull.replyTo(), page, sizeEstimate(page));
   }
 
   private static int sizeEstimate(Page page) {

@@ -27,13 +27,13 @@ final class WriteQueue {
 
   private final int shard;
   private final long limit;
-  private final MessageSender post;
+  private final MessageSender sender;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private final Map<Long, List<Optional<ActorRef<Answers>>>> requesters = new HashMap<>();
   private long waitingBytes;
 
-  WriteQueue(int shard, long limit, MessageSender post) {
-    this.post = post;
+  WriteQueue(int shard, long limit, MessageSender sender) {
+    this.sender = sender;
     this.shard = shard;
     this.limit = limit;
   }
@@ -72,13 +72,13 @@ final class WriteQueue {
   void appended(List<DurableChange> durables) {
     for (DurableChange durable : durables) {
       if (durable instanceof DurableChange.EntriesAppended appended) {
-        appended.entries().forEach(this::note);
+        appended.entries().forEach(this::recordRequesters);
       }
     }
   }
 
   @SuppressWarnings("ReferenceEquality") // compares identity: an equal burst may be another one
-  private void note(Entry entry) {
+  private void recordRequesters(Entry entry) {
     if (!(entry.payload() instanceof Payload.Commands commands)
         || waiting.isEmpty()
         || commands.bursts().getFirst() != waiting.getFirst().burst()) {
@@ -114,7 +114,7 @@ final class WriteQueue {
                   new Assurance.Acknowledged(Ack.LEADER))));
     }
     Answers all = new Answers(shard, answers);
-    post.send(write.replyTo(), all, MessageSize.of(all));
+    sender.send(write.replyTo(), all, MessageSize.of(all));
   }
 
   /** Returns the edges that wait for the bursts of the entry at {@code first}, and removes them. */

@@ -74,10 +74,10 @@ class ReadinessTest {
   void aShardThatAnOperatorHasJustCreatedNeedsNoLeaderYet() {
     Status.Replica first = leader(0, 1, "a", "b", "c");
     Status.Replica second = follower(1, 1, "b", "a", "b");
-    Status.Node founder = node("a", first, second, follower(1024, 0, "", "a", "b", "c"));
+    Status.Node initialVoter = node("a", first, second, follower(1024, 0, "", "a", "b", "c"));
     Status.Node spare = node("d", unborn(0), unborn(1), unborn(1024));
 
-    assertThat(readiness(THREE, founder)).isEqualTo("serving");
+    assertThat(readiness(THREE, initialVoter)).isEqualTo("serving");
     Status.Node leader = node("a", first, leader(1, 1, "a", "b", "c"));
     assertThat(readiness(FOUR, spare, leader, node("b"), node("c"), spare)).isEqualTo("serving");
     assertThat(

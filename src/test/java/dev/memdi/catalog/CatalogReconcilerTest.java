@@ -58,11 +58,11 @@ class CatalogReconcilerTest {
         new ClusterCatalog.Stored(
             NodeEntries.left(CatalogEntry.EMPTY, Departures.Departure.REMOVED, 0),
             new Revision(2)));
-    for (String seats : List.of("a,b", "a")) {
+    for (String assigned : List.of("a,b", "a")) {
       entries.put(
-          ClusterCatalog.keyOfShard(seats.length()),
+          ClusterCatalog.keyOfShard(assigned.length()),
           new ClusterCatalog.Stored(
-              CatalogEntry.EMPTY.with("seats", seats), new Revision(seats.length())));
+              CatalogEntry.EMPTY.with("seats", assigned), new Revision(assigned.length())));
     }
 
     assertThat(next(new ClusterCatalog(9, entries)))

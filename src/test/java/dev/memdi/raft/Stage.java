@@ -81,7 +81,7 @@ public final class Stage {
         raft.beatInterval(),
         raft.lease(),
         raft.suspectAfter(),
-        raft.canvassRetry(),
+        raft.electionRetry(),
         raft.clockDrift(),
         raft.leaseReads(),
         raft.batchBytes(),

@@ -51,11 +51,11 @@ class StoppedLeaderlessTest {
             Consistency.ONE,
             Siblings.HIDDEN,
             LeaderlessKeyspace.EVERYWHERE);
-    List<CreatedKeyspace.InitialVoter> founders =
+    List<CreatedKeyspace.InitialVoter> initialVoters =
         lives.stream().map(life -> new CreatedKeyspace.InitialVoter(life.id(), "any:1")).toList();
     CreatedKeyspaces created =
         new CreatedKeyspaces(
-            "a", Keyspaces.FIRST_CREATED + 1, List.of(new CreatedKeyspace(carts, founders)));
+            "a", Keyspaces.FIRST_CREATED + 1, List.of(new CreatedKeyspace(carts, initialVoters)));
     lives.forEach(life -> life.guardian().tell(new NodeGuardian.KeyspacesChanged(created)));
   }
 

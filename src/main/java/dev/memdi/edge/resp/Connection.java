@@ -135,11 +135,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf more = (ByteBuf) message;
     try {
-      inbox.take(more);
+      inbox.append(more);
     } finally {
       more.release();
     }
-    if (!inbox.takesMore(context.channel().isWritable())) {
+    if (!inbox.shouldRead(context.channel().isWritable())) {
       context.channel().config().setAutoRead(false);
     }
   }
@@ -166,7 +166,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
     boolean writable = context.channel().isWritable();
-    context.channel().config().setAutoRead(inbox.isClosed() || inbox.takesMore(writable));
+    context.channel().config().setAutoRead(inbox.isClosed() || inbox.shouldRead(writable));
     if (writable) {
       pushAnswers(context);
       advance(context);
@@ -255,7 +255,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     inbox.resume();
-    if (inbox.takesMoreAgain()) {
+    if (inbox.shouldResumeReading()) {
       context.channel().config().setAutoRead(true);
     }
     if (!inbox.isEmpty()

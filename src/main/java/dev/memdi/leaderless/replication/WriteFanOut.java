@@ -35,12 +35,12 @@ public final class WriteFanOut {
 
   private final Clock clock;
   private final Map<String, Map<Key, DotSet>> unsent = new TreeMap<>(); // by node
-  private final Set<String> asked = new TreeSet<>(); // without an answer
+  private final Set<String> unacknowledged = new TreeSet<>(); // without an answer
   private final Map<String, Long> lateAt = new TreeMap<>();
-  private DotSet question = DotSet.NONE; // what they were sent
-  private long askedAt;
+  private DotSet awaitedDots = DotSet.NONE; // what they were sent
+  private long awaitedSince;
   private long sentRestAt;
-  private boolean isAlone; // with some of the unsent writes
+  private boolean hasOnlyCopy; // with some of the unsent writes
 
   public WriteFanOut(LocalReplica replica, PartitionNodes nodes, Clock clock) {
     this.replica = replica;
@@ -57,7 +57,7 @@ public final class WriteFanOut {
    */
   public List<String> send(Map<Key, DotSet> written, int awaited) {
     boolean isQuiet = !isBehind() && clock.nanos() - sentRestAt >= SOON.toNanos();
-    isAlone = awaited == 0 && (isAlone || !written.isEmpty());
+    hasOnlyCopy = awaited == 0 && (hasOnlyCopy || !written.isEmpty());
     if (!written.isEmpty()) {
       for (String node : nodes.others()) {
         Map<Key, DotSet> waiting = unsent.computeIfAbsent(node, _ -> new LinkedHashMap<>());
@@ -75,10 +75,10 @@ public final class WriteFanOut {
       return sendRest();
     }
     List<String> now = first.subList(0, awaited);
-    if (asked.isEmpty() && !written.isEmpty()) {
-      asked.addAll(now);
-      question = written.values().iterator().next();
-      askedAt = clock.nanos();
+    if (unacknowledged.isEmpty() && !written.isEmpty()) {
+      unacknowledged.addAll(now);
+      awaitedDots = written.values().iterator().next();
+      awaitedSince = clock.nanos();
     }
     return now.stream().filter(this::send).toList();
   }
@@ -96,8 +96,8 @@ public final class WriteFanOut {
 
   /** Notes the version vector that a replica has acknowledged. */
   public void onAck(String node, DotSet taken) {
-    if (asked.contains(node) && taken.containsAll(question)) {
-      asked.remove(node);
+    if (unacknowledged.contains(node) && taken.containsAll(awaitedDots)) {
+      unacknowledged.remove(node);
     }
   }
 
@@ -105,10 +105,10 @@ public final class WriteFanOut {
   public List<String> sendRest() {
     long now = clock.nanos();
     sentRestAt = now;
-    isAlone = false;
-    if (now - askedAt >= LATER.toNanos()) {
-      asked.forEach(node -> lateAt.put(node, now));
-      asked.clear();
+    hasOnlyCopy = false;
+    if (now - awaitedSince >= LATER.toNanos()) {
+      unacknowledged.forEach(node -> lateAt.put(node, now));
+      unacknowledged.clear();
     }
     return new ArrayList<>(unsent.keySet()).stream().filter(this::send).toList();
   }
@@ -120,7 +120,7 @@ public final class WriteFanOut {
 
   /** The delay until {@link #sendRest} is due. */
   public Duration restAfter() {
-    return isAlone ? SOON : LATER;
+    return hasOnlyCopy ? SOON : LATER;
   }
 
   private boolean send(String node) {

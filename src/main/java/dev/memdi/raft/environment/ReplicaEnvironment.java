@@ -40,7 +40,7 @@ public record ReplicaEnvironment(
     Peer self,
     Clock clock,
     RandomGenerator random,
-    MessageSender post,
+    MessageSender sender,
     RaftSettings raft,
     LiveSettings settings,
     Keyspace keyspace,

@@ -66,11 +66,11 @@ class EventFormsTest {
   }
 
   /** Reports the length and the hash of what it stores. */
-  static final class Keeper extends AbstractPersistentActor {
+  static final class EventStore extends AbstractPersistentActor {
     private final ActorRef reader;
     private String all = "";
 
-    Keeper(ActorRef reader) {
+    EventStore(ActorRef reader) {
       this.reader = reader;
     }
 
@@ -138,9 +138,9 @@ class EventFormsTest {
   }
 
   private void expectKept(Object... events) throws Exception {
-    in((kit, keeper) -> {
+    in((kit, store) -> {
       for (Object event : events) {
-        keeper.tell(event, ActorRef.noSender());
+        store.tell(event, ActorRef.noSender());
         kit.expectMsg(PATIENCE, "kept");
       }
     });
@@ -148,14 +148,14 @@ class EventFormsTest {
     for (Object event : events) {
       all.append(text(event));
     }
-    in((kit, keeper) -> {
-      keeper.tell("?", ActorRef.noSender());
+    in((kit, store) -> {
+      store.tell("?", ActorRef.noSender());
       kit.expectMsg(PATIENCE, all.toString());
     });
   }
 
   private interface Scene {
-    void play(TestKit kit, ActorRef keeper);
+    void play(TestKit kit, ActorRef store);
   }
 
   /** Runs in an actor system of its own. */
@@ -177,7 +177,7 @@ class EventFormsTest {
     try {
       TestKit kit = new TestKit(system);
       ActorRef reader = kit.getRef();
-      scene.play(kit, system.actorOf(Props.create(Keeper.class, () -> new Keeper(reader))));
+      scene.play(kit, system.actorOf(Props.create(EventStore.class, () -> new EventStore(reader))));
     } finally {
       system.terminate();
       system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);

@@ -49,12 +49,12 @@ final class RequestParser {
   /**
    * @param longestBulk the longest word, in bytes
    * @param longestRequest the most bytes that all words of a request may have
-   * @param isStranger whether the client still has to sign in
+   * @param isUnauthenticated whether the client still has to sign in
    */
-  RequestParser(IntSupplier longestBulk, long longestRequest, BooleanSupplier isStranger) {
+  RequestParser(IntSupplier longestBulk, long longestRequest, BooleanSupplier isUnauthenticated) {
     this.longestBulk = longestBulk;
     this.longestRequest = longestRequest;
-    this.isUnauthenticated = isStranger;
+    this.isUnauthenticated = isUnauthenticated;
   }
 
   /** Removes the next request from {@code in}; null if it is incomplete. */

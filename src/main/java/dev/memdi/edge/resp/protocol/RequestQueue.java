@@ -40,16 +40,16 @@ public final class RequestQueue {
 
   /**
    * @param unparsedOfAll the unparsed bytes of all connections of the node
-   * @param isStranger whether the client still has to sign in. It then gets little memory: its
-   *     requests are short, and each is executed before the next is parsed.
+   * @param isUnauthenticated whether the client still has to sign in. It then gets little memory:
+   *     its requests are short, and each is executed before the next is parsed.
    */
   public RequestQueue(
       Supplier<Settings> live,
       AtomicLong unparsedOfAll,
       InputBudget budget,
-      BooleanSupplier isStranger) {
+      BooleanSupplier isUnauthenticated) {
     Settings settings = live.get();
-    this.isUnauthenticated = isStranger;
+    this.isUnauthenticated = isUnauthenticated;
     this.budget = budget.part();
     this.unparsedOfAll = unparsedOfAll;
     this.maxUnparsedOfAll = settings.limits().memory() / PART_OF_MEMORY;
@@ -57,13 +57,13 @@ public final class RequestQueue {
         new RequestParser(
             () -> Math.max(live.get().limits().value(), live.get().limits().key()),
             settings.limits().sessionPendingBytes(),
-            isStranger);
+            isUnauthenticated);
     this.maxWaiting = settings.node().resp().inFlightBytes();
     this.maxUnparsed = settings.limits().sessionPendingBytes();
   }
 
   /** Adds input; ignores it after a protocol error or after {@link #close}. */
-  public void take(ByteBuf more) {
+  public void append(ByteBuf more) {
     if (protocolError != null || closed) {
       return;
     }
@@ -168,14 +168,14 @@ public final class RequestQueue {
    * Whether to read more input. Some clients write all their requests before they read replies.
    * Their input is kept as bytes, up to a limit; otherwise both sides would wait forever.
    */
-  public boolean takesMore(boolean answersAreRead) {
-    return (answersAreRead || pausing)
+  public boolean shouldRead(boolean clientReadsReplies) {
+    return (clientReadsReplies || pausing)
         ? !behind && !isFull()
         : unread.length() < maxUnparsed && unparsedOfAll.get() < maxUnparsedOfAll;
   }
 
   /** Whether few enough requests wait to resume reading. */
-  public boolean takesMoreAgain() {
+  public boolean shouldResumeReading() {
     return !behind && hasRoom();
   }
 

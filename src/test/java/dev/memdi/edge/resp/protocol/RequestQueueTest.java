@@ -29,7 +29,7 @@ class RequestQueueTest {
   private RequestQueue uploading() {
     RequestQueue connection = connection();
     String begun = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000\r\n" + "v".repeat(60_000);
-    connection.take(Unpooled.copiedBuffer(begun, US_ASCII));
+    connection.append(Unpooled.copiedBuffer(begun, US_ASCII));
     return connection;
   }
 
@@ -39,10 +39,10 @@ class RequestQueueTest {
     assertThat(first.protocolError()).isEmpty();
 
     assertThat(uploading().protocolError()).get().asString().contains("too much memory");
-    inbox.take(pings(3));
+    inbox.append(pings(3));
     assertThat(inbox.protocolError()).as("small requests go on").isEmpty();
 
-    first.take(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
+    first.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
     first.removeFirst();
     RequestQueue later = uploading();
     assertThat(later.protocolError()).isEmpty();
@@ -58,26 +58,26 @@ class RequestQueueTest {
   @Test
   void slowReadersShareTheLimitForUnparsedInput() {
     RequestQueue other = connection();
-    inbox.take(pings(1000));
-    assertThat(other.takesMore(false)).isTrue();
+    inbox.append(pings(1000));
+    assertThat(other.shouldRead(false)).isTrue();
 
-    other.take(pings(1000));
+    other.append(pings(1000));
 
-    assertThat(inbox.takesMore(false)).isFalse();
-    assertThat(other.takesMore(false)).isFalse();
+    assertThat(inbox.shouldRead(false)).isFalse();
+    assertThat(other.shouldRead(false)).isFalse();
     other.close();
-    assertThat(inbox.takesMore(false)).isTrue();
+    assertThat(inbox.shouldRead(false)).isTrue();
   }
 
   @Test
   void inputAfterCloseIsReadAndDropped() {
-    inbox.take(pings(1000));
-    assertThat(inbox.takesMore(true)).isFalse();
+    inbox.append(pings(1000));
+    assertThat(inbox.shouldRead(true)).isFalse();
 
     inbox.close();
-    inbox.take(pings(1000));
+    inbox.append(pings(1000));
 
-    assertThat(inbox.takesMore(true)).isTrue();
+    assertThat(inbox.shouldRead(true)).isTrue();
     assertThat(ofAll).hasValue(0);
   }
 }
