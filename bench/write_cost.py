@@ -3,7 +3,7 @@
 
 Starts three nodes of this machine (or --nodes 1), warms them, and writes through the first one at each number
 of connections; prints writes per second, p50 and p99, and per write over all nodes: CPU time (user,
-system), without that of the JIT compilers, and switches of threads. With --threads also which threads (by
+system), without that of the JIT compilers, and context switches. With --threads also which threads (by
 name) that CPU time went to; with --read the same for linearizable reads; with --resp N by the Redis protocol,
 N requests in a pipeline. With --allocations also the bytes that are allocated for each, over all nodes, with
 the sites that most of them come from, by samples (JFR), which cost some CPU time. With --secure, all connections use

@@ -92,7 +92,7 @@ update_java
 echo second >"$root/fake java/build"
 update_java
 [ "$(cat "$cache")" = second ] || fail "the start cache is that of the Java before"
-[ "$(cat "$root/network")" != "$(readlink /proc/self/ns/net)" ] || fail "others reach the rehearsal"
+[ "$(cat "$root/network")" != "$(readlink /proc/self/ns/net)" ] || fail "others reach the training run"
 ! asked restart || fail "an update of Java restarts the node"
 
 say "upgrade while policy-rc.d forbids restarts, and the start cache fails"

@@ -2,7 +2,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -13,9 +12,10 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 
 /**
- * What the compression of cold segments costs those who write meanwhile: persistent actors that
- * each write the next event when the last one was forced, with compression on and off in turn. Run:
- * {@code java -cp "target/classes:target/lib/*" bench/journal/CompressionCost.java [directory]}.
+ * Measures how much the compression of cold segments slows concurrent writers: persistent actors
+ * that each write the next event when the last one was fsynced, with compression on and off in
+ * turn. Run: {@code java -cp "target/classes:target/lib/*" bench/journal/CompressionCost.java
+ * [directory]}.
  */
 final class CompressionCost {
   static final int WRITERS = 64;

@@ -10,9 +10,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /**
- * What the journal's files should be: mapped or written through a channel, preallocated or not.
- * Run: {@code java bench/journal/JournalFiles.java [directory]}. A group of n records of 150 bytes
- * stands for n writers that wait for one force.
+ * Compares kinds of journal files: mapped or written through a channel, preallocated or not. Run:
+ * {@code java bench/journal/JournalFiles.java [directory]}. A group of n records of 150 bytes
+ * stands for n writers that wait for one fsync.
  */
 final class JournalFiles {
   static final int RECORD = 150;
@@ -126,8 +126,13 @@ final class JournalFiles {
       public void append(ByteBuffer bytes) {
         long length = bytes.remaining();
         MemorySegment.copy(
-            MemorySegment.ofBuffer(bytes), ValueLayout.JAVA_BYTE, 0, memory,
-            ValueLayout.JAVA_BYTE, at, length);
+            MemorySegment.ofBuffer(bytes),
+            ValueLayout.JAVA_BYTE,
+            0,
+            memory,
+            ValueLayout.JAVA_BYTE,
+            at,
+            length);
         at += length;
       }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A removed node hands over its replicas before it leaves. */
+/** A removed node's replicas move to other nodes before it leaves. */
 @Tag("long")
 class RemovalIT {
   private static final int SHARDS = 3;

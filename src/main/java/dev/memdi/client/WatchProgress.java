@@ -25,7 +25,7 @@ public final class WatchProgress {
     return next.length;
   }
 
-  /** What to ask next. */
+  /** Returns the next request for the changes of a shard. */
   public ChangesQuestion question(int shard) {
     return next[shard];
   }

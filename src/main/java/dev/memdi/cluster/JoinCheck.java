@@ -36,7 +36,7 @@ public abstract class JoinCheck extends JoinConfigCompatChecker {
   /** How the two differ, if they do. The values are empty for releases that lack the key. */
   abstract Optional<String> difference(String there, String here);
 
-  /** What the operator of a rejected node should change. */
+  /** Returns advice for the operator of a rejected node. */
   abstract String advice(String cluster, String own);
 
   @Override

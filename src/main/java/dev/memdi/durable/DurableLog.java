@@ -29,8 +29,8 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * The event-sourced log of one replica, on any Pekko Persistence journal. When it starts, it folds
  * the stored events into a state and sends that to its owner once. The owner keeps the state from
  * then on, and this actor only writes: one batch at a time, in order, each confirmed when it is
- * durable. After a failed write, nobody knows what is on disk. So the log stops, and the owner
- * starts a new one.
+ * durable. After a failed write, the content of the disk is unknown. So the log stops, and the
+ * owner starts a new one.
  *
  * <p>Snapshots are written beside the events, which continue meanwhile. When the store has written
  * and verified a snapshot, the events and snapshots before it are deleted.

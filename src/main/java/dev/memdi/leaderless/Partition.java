@@ -278,7 +278,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
 
   /** Ends a step. The flush comes after the rest of the mailbox, so it covers many steps. */
   private Behavior<PartitionCommand> stepped() {
-    parts.table().endChanges(); // of pages
+    parts.table().endChanges(); // of the table's pages
     if (!flushing) {
       flushing = true;
       getContext().getSelf().tell(new Flush());

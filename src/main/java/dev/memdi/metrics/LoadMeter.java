@@ -13,8 +13,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Measures this node's load between two requests for it, so it costs nothing while nobody asks.
- * Thread-safe.
+ * Measures this node's load between two requests for it, so it costs nothing while there are none.
  */
 final class LoadMeter {
   /** Requests within this time get the same answer. */

@@ -26,8 +26,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Describes this node to other balancers. If this node leads the catalog's shard, it also asks all
- * nodes for their descriptions and writes what {@link BalancerOffice} decides, one write at a time.
+ * Assigns replicas to nodes. Every node runs this actor, but only the one on the catalog's leader
+ * plans. It asks all nodes for their {@link NodeDescription}, and writes the decisions of its
+ * {@link BalancerTerm} to the catalog, one at a time. The others only answer it.
  */
 public final class Balancer extends AbstractBehavior<Balancer.Command> {
   /** The balancer's name among its node's actors. */

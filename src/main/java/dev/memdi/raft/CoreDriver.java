@@ -410,7 +410,10 @@ final class CoreDriver {
                 request, core.logComplete(), addresses.locate(core.configuration())));
   }
 
-  /** There is work, so the leader sends heartbeats often. Passed on once for each heartbeat. */
+  /**
+   * Reports work to the heartbeat monitor, which then sends heartbeats often. Reports at most once
+   * between two heartbeats.
+   */
   void busy() {
     if (!reportedBusy) {
       reportedBusy = true;

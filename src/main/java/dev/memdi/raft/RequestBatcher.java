@@ -96,7 +96,7 @@ final class RequestBatcher {
         asked.rejectTo());
   }
 
-  /** A command of the store itself. */
+  /** Proposes a command of the store itself, such as an expiry. */
   void propose(Burst burst) {
     if (core().isLeader()) {
       writes.addOwn(burst);

@@ -82,7 +82,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** How long requests may arrive that were sent before the keyspace was dropped. */
+  /** How long the session of a dropped keyspace stays, to refuse late requests. */
   private static final Duration LINGERS = Duration.ofMinutes(1);
 
   private final Peer self;

@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * A committed log entry. Each command of its bursts takes one index, starting with {@code
  * firstIndex}. An entry without bursts, such as a term's first or a configuration, takes one index,
  * and {@code skipped} more. {@code stampMillis} is the shard time that the leader gave it. {@code
- * requesters} has the requester of each burst; it is empty where nobody waits for any of them, as
+ * requesters} has the requester of each burst; it is empty where no edge waits for any of them, as
  * on a follower.
  */
 public record CommittedEntry(

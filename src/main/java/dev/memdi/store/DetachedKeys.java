@@ -18,8 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes writes on a few keys that are in no shard, as a shard would. Nobody else sees what comes
- * of them.
+ * Executes writes on a few keys that are in no shard, as a shard would. Only the caller sees the
+ * results.
  */
 public final class DetachedKeys {
   private final Table table = new Table();

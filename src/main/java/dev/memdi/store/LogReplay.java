@@ -31,8 +31,8 @@ final class LogReplay {
   private LogReplay() {}
 
   /**
-   * Whether the entries take long, and nobody here waits for their answers. So it is after a
-   * restart, and on a follower that is far behind.
+   * Whether the entries take long to apply, and no requester waits for their answers here. That is
+   * the case after a restart, and on a follower that is far behind.
    */
   static boolean isFor(List<CommittedEntry> entries, int sliceBytes) {
     long bytes = 0;

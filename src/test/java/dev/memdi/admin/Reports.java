@@ -21,7 +21,7 @@ public final class Reports {
   private static final Keyspaces ONE = Keyspaces.single(2, Durability.MEMORY);
   static final ClusterSettings SETTINGS = settings(ONE);
 
-  /** The same with a third shard that a second keyspace has. */
+  /** The settings with a second keyspace, which has a third shard. */
   public static final ClusterSettings TWO_KEYSPACES =
       settings(
           new Keyspaces(

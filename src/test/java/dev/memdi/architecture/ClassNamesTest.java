@@ -19,7 +19,7 @@ class ClassNamesTest {
           Path.of("src", "test", "java"),
           Path.of("multi-jvm-tests", "java"));
 
-  /** Whoever reads or searches for a name should find one class. */
+  /** A search for a name should find one class. */
   @Test
   void noTwoClassesHaveTheSameName() throws IOException {
     List<Path> all = new ArrayList<>();

@@ -173,7 +173,7 @@ final class DeterminismRules {
                 && access.getTarget().getName().matches(methods));
   }
 
-  /** The same of a class or any that extends or implements it. */
+  /** Applies to a class or any that extends or implements it. */
   private static DescribedPredicate<JavaAccess<?>> methodOfAny(Class<?> owner, String methods) {
     return describe(
         owner.getName() + "+#" + methods,

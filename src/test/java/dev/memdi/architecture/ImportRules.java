@@ -18,7 +18,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.time.Duration;
 
 /**
- * Who may talk to whom: {@link PackageImports}'s table, and where each foreign library may appear.
+ * The allowed imports: {@link PackageImports}'s table, and where each foreign library may appear.
  */
 final class ImportRules {
   static final ArchRule EVERY_PACKAGE_HAS_A_ROW =

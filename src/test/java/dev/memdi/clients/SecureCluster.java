@@ -102,12 +102,12 @@ final class SecureCluster implements AutoCloseable {
     return certificates.file("ca.crt");
   }
 
-  /** The same for clients that want a file of Java's. */
+  /** The trust store, for clients that need a file. */
   Path trustStore() {
     return trustStore;
   }
 
-  /** The same for clients that want a context of Java's. */
+  /** For clients that need an SSL context. */
   SSLContext tls() {
     return certificates.client();
   }

@@ -78,7 +78,7 @@ class DataDirectoryPowerLossTest {
     }
   }
 
-  /** With a segment made in between, whose name is forced, and all names with it. */
+  /** A segment is created in between. The fsync of its name covers all other names too. */
   private static void start(Disk disk, KeyspaceLayout keyspaces) throws IOException {
     var directory = new DataDirectory(disk);
     assertThat(directory.claim("n1", keyspaces)).isEmpty();

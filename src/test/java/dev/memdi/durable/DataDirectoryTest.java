@@ -142,7 +142,7 @@ class DataDirectoryTest {
         .hasValue(parent + " has format 4; this version reads formats up to 3");
   }
 
-  /** Zeros are what some file systems leave of content that was never forced. */
+  /** Some file systems leave zeros in place of content that was never fsynced. */
   @ParameterizedTest
   @ValueSource(strings = {"", "\0\0\0\0\0\0\0\0"})
   void emptyFileAfterAPowerLossHasNoOwner(String left) throws IOException {

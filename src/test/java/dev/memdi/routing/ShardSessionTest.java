@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whom a session asks; of two nodes, on each of which the replicator is a probe. */
+/** Tests which node a session asks. There are two nodes, and each has a probe as its replicator. */
 class ShardSessionTest {
   // a session that knows nothing asks the first by name
   private static final OneNode HERE = new OneNode(new NodeId("b", 2));

@@ -42,7 +42,7 @@ final class Balancers {
 
   private static final Space CAPACITY = new Space(1L << 30, 0);
 
-  /** A balancer and what it knows of the catalog. */
+  /** A balancer and its cached catalog. */
   private static final class Balancer {
     final Cluster.Life life;
     final SimulatedBalancer plan;

@@ -51,7 +51,7 @@ final class CheckedCluster implements AutoCloseable {
     return world.node("n" + number);
   }
 
-  /** A further machine, with that directory and the name of that node. */
+  /** Adds a machine with that directory and the name of that node. */
   SimNode machineFor(String node, Directories.Image directory) {
     SimNode spare = cluster.addMachine("spare");
     directories.options(spare.name()).node = node;
@@ -63,7 +63,7 @@ final class CheckedCluster implements AutoCloseable {
     List.of(machines).forEach(cluster::start);
   }
 
-  /** An operator gives up what has happened since some snapshots. */
+  /** An operator returns to some snapshots, and accepts the loss of later writes. */
   void forgetHistory() {
     watchers.stopWatching();
   }

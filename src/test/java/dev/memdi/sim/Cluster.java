@@ -55,7 +55,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * other processes late, and at its own time.
  */
 final class Cluster {
-  /** One life of a node. */
+  /** One incarnation of a node. */
   record Life(
       SimNode machine,
       NodeId id,
@@ -77,7 +77,7 @@ final class Cluster {
     }
   }
 
-  /** Segments so small that they come and go. */
+  /** Tiny segments, so that they are often created and deleted. */
   private static final Config PEKKO =
       ConfigFactory.parseString(
           """
@@ -147,7 +147,7 @@ final class Cluster {
     return machine;
   }
 
-  /** Starts a life of a node: blank, and with an incarnation that no life had before. */
+  /** Starts a node blank, with a new incarnation. */
   void start(SimNode machine) {
     if (directories.isPresent() && !claim(directories.get(), machine)) {
       return;
@@ -421,7 +421,7 @@ final class Cluster {
     return changed;
   }
 
-  /** An operator wants this life out of every shard. */
+  /** An operator removes this incarnation from every shard. */
   void unwant(NodeId id) {
     unwanted.add(id);
     removalsSettledAt = Long.MAX_VALUE;
@@ -441,7 +441,7 @@ final class Cluster {
     }
   }
 
-  /** A connection closes although nobody died: a false alarm, which must do no harm. */
+  /** Closes a connection although no node has died. This false alarm must do no harm. */
   void hangUp(SimNode machine) {
     life(machine)
         .ifPresent(life -> {
@@ -491,9 +491,8 @@ final class Cluster {
   }
 
   /**
-   * Whether a node may die: where all is on disk, always; else without taking the majority of any
-   * shard's voters with it: in memory, what a majority forgets at once is gone, and no check could
-   * demand it back.
+   * Whether a node may die. On disk it always may. In memory, a majority of each shard's voters
+   * must remain, since data that a majority loses at once is gone.
    */
   boolean mayDie(SimNode machine) {
     for (int shard = 0; shard < shards(); shard++) {

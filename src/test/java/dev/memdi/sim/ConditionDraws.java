@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** Random operations that depend on what a key holds. */
+/** Random conditional operations. */
 final class ConditionDraws {
   private final RandomGenerator random;
-  private final Map<Key, Revision> revisions = new HashMap<>(); // as somebody saw them last
+  private final Map<Key, Revision> revisions = new HashMap<>(); // as a client last saw them
   private int serial;
 
   ConditionDraws(RandomGenerator random) {

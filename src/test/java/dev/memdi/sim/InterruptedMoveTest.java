@@ -95,7 +95,7 @@ class InterruptedMoveTest {
         .hasMessageContaining("the members come to rest");
   }
 
-  /** The giver restarts without its data, so that a copy is missing until the receiver is back. */
+  /** The source restarts without its data, so a replica is missing until the receiver is back. */
   private static void receiverDies(ScriptedRun it) {
     SortedSet<String> assigned = new TreeSet<>(it.cluster.voters(0));
     SimNode giver =

@@ -26,11 +26,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bugs that random runs would hardly meet. Each test arranges what one needs. */
+/** Bugs that random runs rarely find. Each test sets up the conditions for one of them. */
 class LeaderlessArrangedTest {
   private static final Key KEY = Key.utf8("counter");
 
-  /** A client replaces a value of a fast clock, at a node that does not have it. */
+  /** A client replaces a value that a node with a fast clock wrote, at a node that lacks it. */
   private static Set<String> readAfterFastClock(LeaderlessRules rules) {
     LeaderlessRun run = LeaderlessRun.of(2).rules(rules).checkedAtItsEnd();
     try (LeaderlessCluster cluster = new LeaderlessCluster(run)) {
@@ -153,7 +153,7 @@ class LeaderlessArrangedTest {
       SimNode reader = world.nodes().getFirst();
       world.run(Duration.ofSeconds(2));
       cluster.ask(reader, Operation.Set.of(KEY, Bytes.utf8("x")), Ack.ALL);
-      world.nodes().get(dead).kill(); // nobody has noticed
+      world.nodes().get(dead).kill(); // no node has noticed
       for (int i = 0; i < 10; i++) {
         long begin = world.nanos();
         assertThat(cluster.ask(reader, new Operation.Get(KEY), Ack.QUORUM))
@@ -229,7 +229,7 @@ class LeaderlessArrangedTest {
     }
   }
 
-  /** All messages are lost for a moment when so many bytes were sent. */
+  /** Drops all messages for a moment, once {@code bytes} bytes have been sent. */
   private static void loseMessagesAfter(long bytes, World world) {
     world.schedule(
         Duration.ofNanos(100_000),
@@ -243,7 +243,7 @@ class LeaderlessArrangedTest {
         });
   }
 
-  /** A node that has forgotten everything passes reads on as long as it can't ask a majority. */
+  /** A node that has lost its data forwards reads as long as it can't ask a majority. */
   @Test
   void largeAnswerArrivesAlthoughAPartOfItIsLost() {
     LeaderlessRun run = LeaderlessRun.of(1).rules(LeaderlessRun.SMALL_FRAMES).checkedAtItsEnd();

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Bugs that other databases without leaders have had, one at a time. Only what users notice is
- * checked, and only when all is over.
+ * Plants bugs that other leaderless databases have had, one at a time. Only effects that users see
+ * are checked, at the end of the run.
  */
 class LeaderlessBugsTest {
   private static final int SEEDS = 50;

@@ -31,11 +31,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What has to hold while everything goes wrong with the replicas of a partition, and afterwards.
- * The name of a check is in the message of its failure.
+ * The invariants of a partition's replicas, during faults and afterwards. A failure's message names
+ * its check.
  */
 final class LeaderlessChecks {
-  /** What a replica had at the last look: most steps change nothing. */
+  /** A replica's state at the last check. Most steps do not change it. */
   private record Checked(DotSet seen, KeyVersions versions) {}
 
   private final List<Key> keys =
@@ -53,7 +53,7 @@ final class LeaderlessChecks {
   private int quorumReads;
 
   /**
-   * @param checksEachStep false for only what users notice when all is over
+   * @param checksEachStep false to check only effects that users see, at the end
    * @param whenBroken ends the run
    */
   LeaderlessChecks(boolean checksEachStep, Consumer<Throwable> whenBroken) {
@@ -78,7 +78,7 @@ final class LeaderlessChecks {
     return catchingUp.isEmpty();
   }
 
-  /** What a quorum has may be lost only with a majority. */
+  /** A write that a quorum has may be lost only if a majority loses its data. */
   boolean othersRemember(SimNode machine) {
     DotSet[] others = {DotSet.NONE};
     states.forEach((node, state) -> {
@@ -207,7 +207,7 @@ final class LeaderlessChecks {
         .collect(Collectors.toSet());
   }
 
-  /** That of a counter. */
+  /** The value of a counter at a replica. */
   static long sum(PartitionState state, Key key) {
     return state.get(key).versions().stream()
         .flatMap(version -> version.counter().stream())
@@ -242,7 +242,7 @@ final class LeaderlessChecks {
     }
   }
 
-  /** What users are promised of a replica, when it has got everything. */
+  /** Checks the guarantees to users on a replica that has caught up. */
   void promisesAreKept(PartitionState state) {
     assertThat(state.versionVector().containsAll(acknowledged)).as("AcknowledgedIsHeld").isTrue();
     for (Key key : keys) {
@@ -261,7 +261,10 @@ final class LeaderlessChecks {
     }
   }
 
-  /** An acknowledged write shows, and not what it has replaced, whatever their stamps are. */
+  /**
+   * An acknowledged write is visible, and the writes that it replaced are not, whatever their
+   * stamps.
+   */
   private void lastIsNotReplaced(PartitionState state, Key key) {
     Optional<Dot> last =
         state.get(key).versions().stream()

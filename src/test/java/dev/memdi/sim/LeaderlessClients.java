@@ -26,13 +26,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Clients that read and write random keys at any node, and what they were told. */
+/** Clients that read and write random keys at any node, and record the responses. */
 final class LeaderlessClients {
   private static final List<Key> VALUES = List.of(Key.utf8("a"), Key.utf8("b"), Key.utf8("c"));
   private static final Key COUNTER = Key.utf8("counter");
-  private static final Key TOTAL = Key.utf8("total"); // nobody sets or deletes it
+  private static final Key TOTAL = Key.utf8("total"); // only incremented
 
-  /** Keys of which it is known at any time what a replica has to show. */
+  /** Keys whose expected value at a replica is known at any time. */
   static final List<Key> CHECKED =
       List.of(VALUES.get(0), VALUES.get(1), VALUES.get(2), COUNTER, TOTAL);
 
@@ -57,7 +57,7 @@ final class LeaderlessClients {
   private long least;
 
   /**
-   * @param safe what a write waits for, so that it survives all that happens
+   * @param safe the ack with which a write survives all faults of the run
    */
   LeaderlessClients(RandomGenerator random, LeaderlessChecks checks, Ack safe) {
     this.random = random;

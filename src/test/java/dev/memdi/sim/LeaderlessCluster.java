@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Simulated nodes with the replicas of one partition, clients, and everything that goes wrong. */
+/** Simulated nodes with the replicas of one partition, their clients, and faults. */
 final class LeaderlessCluster implements AutoCloseable {
   private static final int EXPECT = 3;
 
@@ -172,7 +172,7 @@ final class LeaderlessCluster implements AutoCloseable {
     spread();
   }
 
-  /** Runs everything, and throws what is broken. */
+  /** Runs the simulation, and throws any violation. */
   void run() {
     world.run(Duration.ofSeconds(1));
     for (int client = 0; client < 5; client++) {
@@ -251,7 +251,7 @@ final class LeaderlessCluster implements AutoCloseable {
     return results.stream().findFirst();
   }
 
-  /** The node forgets everything, and runs again. */
+  /** Restarts the node without its data. */
   void restart(SimNode machine) {
     machine.kill();
     start(machine);
@@ -268,7 +268,7 @@ final class LeaderlessCluster implements AutoCloseable {
 
   /**
    * The first and the last node don't reach each other, but both reach the one between. The cluster
-   * says of a node that it is unreachable if anybody finds it so.
+   * reports a node as unreachable if any node can't reach it.
    */
   void cutFirstFromLast() {
     List<SimNode> nodes = world.nodes();
@@ -284,7 +284,7 @@ final class LeaderlessCluster implements AutoCloseable {
     });
   }
 
-  /** The nodes of one side don't reach the others, and the cluster tells all nodes who it is. */
+  /** Splits the network, and reports the unreachable nodes to all nodes. */
   void split(Set<SimNode> side) {
     world.network().heal();
     world.network().split(side);
@@ -316,8 +316,8 @@ final class LeaderlessCluster implements AutoCloseable {
   }
 
   /**
-   * A minute after the trouble, the replicas are alike. Without requests, nobody sends anything,
-   * and nobody remembers writes for others.
+   * A minute after the last fault, the replicas are equal. Without requests, they send nothing and
+   * keep no writes for each other.
    */
   private void comeToRest() {
     long now = world.nodes().getFirst().clock().wallMillis();

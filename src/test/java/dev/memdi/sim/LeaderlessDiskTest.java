@@ -44,7 +44,7 @@ class LeaderlessDiskTest {
     }
   }
 
-  /** The same while the replicas move from node to node. */
+  /** Injects power losses and disk faults while the replicas move between nodes. */
   @ParameterizedTest(name = "seed {0}, {1}")
   @MethodSource("runs")
   void acknowledgedWritesSurviveMoves(long seed, Durability durability) {

@@ -19,11 +19,11 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 
-/** Where simulated partitions keep their data, and what goes wrong with it. */
+/** The storage of simulated partitions, and its faults. */
 record LeaderlessDisks(Durability durability) {
   static final LeaderlessDisks NONE = new LeaderlessDisks(Durability.MEMORY);
 
-  /** Segments and logs so small that they come and go. */
+  /** Tiny segments and logs, so that they are often created and deleted. */
   static final Config PEKKO =
       ConfigFactory.parseString(
           """
@@ -50,7 +50,7 @@ record LeaderlessDisks(Durability durability) {
         : Partition.create(parts);
   }
 
-  /** What a write waits for, so that it survives all that happens here. */
+  /** The ack with which a write survives all faults of this storage. */
   Ack quorum() {
     return durability == Durability.ASYNC ? Ack.DISK : Ack.QUORUM;
   }

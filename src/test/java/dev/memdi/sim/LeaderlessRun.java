@@ -8,11 +8,11 @@ import java.time.Duration;
 /**
  * A simulated run of the replicas of a partition.
  *
- * @param nodes the first three begin it, and the others join
+ * @param nodes the first three form the cluster, and the others join
  * @param copies how many nodes have a replica; they change all the time, unless all have one
  * @param trouble how long there are requests and faults
  * @param pause the longest time from one request of a client to the next
- * @param checksEachStep false for only what users notice when all is over
+ * @param checksEachStep false to check only effects that users see, at the end
  * @param disks where the replicas keep their data
  * @param collections whether clients change a hash as well
  */

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The replicas of a partition without a leader, while everything goes wrong. */
+/** Runs the replicas of a leaderless partition under random faults. */
 @Execution(ExecutionMode.CONCURRENT)
 class LeaderlessSimulationTest {
   private static final Key KEY = Key.utf8("a");

@@ -22,7 +22,7 @@ class ManyRestartsTest {
 
   /**
    * @param write the bytes on the network for one write that all replicas have
-   * @param context the length of what a client gets with a read
+   * @param context the length of the causal context that a read returns
    */
   private record Sizes(long write, int context) {}
 

@@ -114,7 +114,7 @@ class RebuiltCatalogTest {
       world.close();
     }
 
-    /** Two voters lose all that they have. Other machines take their names, or nobody does. */
+    /** Two voters lose all their data. Other machines may take their names. */
     void rebuildLost() {
       look();
       await("the catalog is known", () -> cluster.lives().size() == 5 && allKnow(""));

@@ -87,7 +87,7 @@ final class ScriptedRun {
     await("it comes to that", condition);
   }
 
-  /** Fails with {@code what} should happen if it does not. */
+  /** Runs until the condition holds. If it never does, fails with the description {@code what}. */
   void await(String what, BooleanSupplier condition) {
     assertThat(world.runUntil(condition, WITHIN)).as("%s%n%s", what, cluster.describe()).isTrue();
   }

@@ -194,7 +194,7 @@ final class SequencedCluster implements AutoCloseable {
     world.run(Duration.ofSeconds(1));
     sequencer.whenDecided(node -> {
       if (random.nextInt(30) == 0) {
-        stop(node); // nobody else knows of what was decided
+        stop(node); // no other node knows the decision
       }
     });
     clients.run();

@@ -69,7 +69,7 @@ class SequencedCollectionsTest {
     return new Element(Bytes.utf8(name), Bytes.utf8(value));
   }
 
-  /** Does something again and again, also while nobody answers. */
+  /** Repeats an action, even while no node answers. */
   private static void repeat(SequencedCluster cluster, int times, Consumer<Integer> request) {
     for (int i = 0; i < times; i++) {
       int number = i;

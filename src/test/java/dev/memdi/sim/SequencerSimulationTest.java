@@ -64,8 +64,8 @@ class SequencerSimulationTest {
   }
 
   /**
-   * A node takes a lock, which it can't tell others, and makes another write at once. Then it
-   * stops, and others want the lock.
+   * A node takes a lock, can't replicate it, and makes another write at once. Then it stops, and
+   * other nodes want the lock.
    */
   private static Verdict lockOfANodeThatStops(LeaderlessRules rules) {
     try (SequencedCluster cluster = new SequencedCluster(1, rules)) {

@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 /** One incarnation of a simulated node with a replica. */
 record SimReplica(
     NodeId id, ActorRef<PartitionCommand> partition, ActorRef<DigestReads.Command> reads) {
-  /** The transport drops what is larger. */
+  /** The transport drops larger messages. */
   private static final int LARGEST_FRAME = 256 << 10;
 
   private static final long ANSWER_BYTES = 700_000;

@@ -60,12 +60,15 @@ final class SimSequencer {
     this.random = world.random().split();
   }
 
-  /** What happens when it has accepted a node's writes, and the node does not know it yet. */
+  /**
+   * Sets a hook that runs after the sequencer accepts a node's writes, before the node learns of
+   * it.
+   */
   void whenDecided(Consumer<SimNode> action) {
     whenDecided = action;
   }
 
-  /** What happens when a node creates a secret, before it sends it to others. */
+  /** Sets a hook that runs when a node creates a secret, before it sends it to others. */
   void whenSecretIsDrawn(Consumer<SimNode> action) {
     whenSecretIsDrawn = action;
   }
@@ -93,7 +96,7 @@ final class SimSequencer {
     return Duration.ofNanos(100_000 + random.nextInt(2_000_000));
   }
 
-  /** How a node reaches it. */
+  /** Returns a node's access to this sequencer. */
   Sequencer from(SimNode node) {
     return new Sequencer() {
       @Override

@@ -216,7 +216,7 @@ final class Simulation implements AutoCloseable {
         });
   }
 
-  /** The disk of one node spoils what it holds, from time to time, and it comes back to that. */
+  /** From time to time, corrupts the disk of one node, which then restarts from it. */
   private void rot(SimNode node) {
     world.schedule(
         Duration.ofMillis(2_000 + world.random().nextInt(10_000)),

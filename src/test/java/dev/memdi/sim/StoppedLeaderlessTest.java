@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 
-/** A node stops in order, and forgets a keyspace in memory. */
+/** A node stops gracefully, and loses a keyspace in memory. */
 class StoppedLeaderlessTest {
   private static final Duration WITHIN = Duration.ofSeconds(30);
   private static final String LAST = "last";

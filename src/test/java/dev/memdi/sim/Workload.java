@@ -246,7 +246,7 @@ final class Workload {
     return revision == null ? Condition.ABSENT : new Condition.AtRevision(revision);
   }
 
-  /** Reads every key once, so that what was lost is missed. */
+  /** Reads every key once, so that the history shows lost writes. */
   List<Operation> finalReads() {
     return keys.stream().<Operation>map(Operation.Get::new).toList();
   }

@@ -19,8 +19,8 @@ class TableFootprintTest {
   private static final int SEED = 7;
 
   /**
-   * In a JVM of its own: what other tests let go of would count here. By default, a full collection
-   * may leave garbage in 5 % of the old generation, which would count as used.
+   * In a JVM of its own: memory that other tests release would count here. By default, a full
+   * collection may leave garbage in 5 % of the old generation, which would count as used.
    */
   @Test
   void isNearTheTruth() throws Exception {

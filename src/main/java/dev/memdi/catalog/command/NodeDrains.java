@@ -31,7 +31,7 @@ record NodeDrains(
     Clock clock,
     RepeatedCommands repeats) {
 
-  /** Less than what requests usually wait. */
+  /** How long a drain waits for the balancer's obstacles: less than a usual request timeout. */
   private static final Duration BALANCER_ANSWERS_IN = Duration.ofSeconds(3);
 
   /** Starts a drain. The answer lists the obstacles, if the balancer reports them in time. */

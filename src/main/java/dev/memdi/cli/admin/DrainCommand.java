@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class DrainCommand extends ClusterCommand {
 
-  /** The states in which the balancer has seen the drain. */
+  /** The states of the balancer that show that it has seen the drain. */
   private static final List<String> ANSWERS = List.of("moving", "blocked");
 
   private static final long BALANCER_ANSWERS_IN_NANOS = 10_000_000_000L;
@@ -64,7 +64,7 @@ public final class DrainCommand extends ClusterCommand {
     }
   }
 
-  /** The balancer may need longer than the node waits for it. */
+  /** Polls for the balancer's obstacles, since they may come after the node has answered. */
   private void printLateAnswer(NodeClient node) throws IOException, InterruptedException {
     long begun = System.nanoTime();
     while (System.nanoTime() - begun < BALANCER_ANSWERS_IN_NANOS) {

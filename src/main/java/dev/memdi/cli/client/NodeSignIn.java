@@ -24,7 +24,7 @@ public final class NodeSignIn {
           + " and even the secret (USER:SECRET@HOST), but then everyone on this machine"
           + " can read it in the list of processes.";
 
-  /** Signs in nobody. */
+  /** Sends no credentials. */
   static final NodeSignIn NONE = new NodeSignIn("");
 
   private static final String GENERATED = "[A-Za-z0-9._~+/-]+=*";

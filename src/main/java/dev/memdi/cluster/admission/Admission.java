@@ -219,7 +219,7 @@ final class Admission {
         : silent().isEmpty();
   }
 
-  /** The addresses that the directory has noted, and from which nobody has answered. */
+  /** The addresses that are recorded in the directory and have not answered. */
   NavigableSet<String> silent() {
     Identity own = decided.identity();
     NavigableSet<String> addresses = new TreeSet<>();

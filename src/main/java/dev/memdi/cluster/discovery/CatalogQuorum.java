@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * <p><b>Why two disjoint groups never both start.</b> Each could then elect a leader, and these
  * could commit different entries at the same index. Raft rules that out, also while voters change
- * and if a leader wrote down a change that nobody else has. The rule needs no other facts than an
+ * and if a leader wrote down a change that no other node has. The rule needs no other facts than an
  * election does: each log is read from the node's own disk when it starts, and the catalog's shard
  * acknowledges nothing that is not on disk. It asks for the last entry of a log and not for the
  * latest change of voters, since a change may be in the log of a leader that was replaced.

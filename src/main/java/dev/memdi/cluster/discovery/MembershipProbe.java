@@ -23,7 +23,7 @@ final class MembershipProbe {
   /**
    * The answer of a node.
    *
-   * @param isMember whether it is in a cluster, even if that lets nobody in at the moment
+   * @param isMember whether it is in a cluster, even if that admits no node at the moment
    */
   record Answer(Address node, boolean isMember) {}
 

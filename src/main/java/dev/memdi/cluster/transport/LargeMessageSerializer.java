@@ -22,7 +22,7 @@ import org.apache.pekko.serialization.Serializers;
  */
 public final class LargeMessageSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
-  /** The same on every node, so it must never change. */
+  /** Identifies this serializer on every node, so it must never change. */
   public static final int IDENTIFIER = 4101;
 
   private static final String MANIFEST = "p1";

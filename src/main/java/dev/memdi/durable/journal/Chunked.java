@@ -14,7 +14,7 @@ public record Chunked(Object head, Chunks chunks) {
     /** The chunk of that number, counted from 0; returns the same bytes at each call. */
     Bytes chunk(int number);
 
-    /** Releases what these chunks hold, if nobody reads all of them. */
+    /** Releases the resources of these chunks, if they are not read to the end. */
     default void release() {}
   }
 }

@@ -167,7 +167,7 @@ final class CommandPipeline {
       return;
     }
     Optional<Refusal> refusal = client.router().refuse(keyed.steps());
-    if (refusal.isPresent()) { // by itself, or the router would refuse the whole batch
+    if (refusal.isPresent()) { // checked here, or the router would refuse the whole batch
       waiting.add(() -> Reply.error(Errors.line(refusal.get())));
     } else {
       int number = batch.add(keyed.steps());

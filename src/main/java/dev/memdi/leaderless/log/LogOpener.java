@@ -112,8 +112,8 @@ public final class LogOpener extends AbstractBehavior<Object> {
   }
 
   /**
-   * Notes first whether the log will have all that others count on. The note is forced to disk, and
-   * with it what an earlier process may have left in the file system's memory.
+   * First records whether the log will have all writes that other replicas count on. The record is
+   * fsynced, and with it all that an earlier process has left in the page cache.
    */
   @SuppressWarnings("unchecked") // a class literal has no type arguments
   private Behavior<Object> recovered(DurableLog.Recovered<?> recovered) {

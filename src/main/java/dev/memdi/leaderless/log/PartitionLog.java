@@ -129,7 +129,7 @@ public final class PartitionLog {
       onDisk = DotSet.NONE;
       mayLack = true;
     }
-    mayLack |= !storage.isSync(); // confirmed changes that were not forced
+    mayLack |= !storage.isSync(); // confirmed changes that were not fsynced
   }
 
   private void lost() {
@@ -176,7 +176,7 @@ public final class PartitionLog {
     if (!toRecord.equals(complete)
         || (changes.isEmpty() && (saves || (forced && !onDisk.equals(state.versionVector()))))) {
       complete = toRecord;
-      changes.add(toRecord); // forces what is before it, too
+      changes.add(toRecord); // also fsyncs the earlier changes
     }
     if (!changes.isEmpty()) {
       write(new Batch(++ticket, changes, state.versionVector(), forced), saves);

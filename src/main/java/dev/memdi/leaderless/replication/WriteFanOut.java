@@ -35,12 +35,12 @@ public final class WriteFanOut {
 
   private final Clock clock;
   private final Map<String, Map<Key, DotSet>> unsent = new TreeMap<>(); // by node
-  private final Set<String> unacknowledged = new TreeSet<>(); // without an answer
+  private final Set<String> unacknowledged = new TreeSet<>(); // nodes that lack awaitedDots
   private final Map<String, Long> lateAt = new TreeMap<>();
-  private DotSet awaitedDots = DotSet.NONE; // what they were sent
+  private DotSet awaitedDots = DotSet.NONE; // a sample write, to time acks
   private long awaitedSince;
   private long sentRestAt;
-  private boolean hasOnlyCopy; // with some of the unsent writes
+  private boolean hasOnlyCopy; // some unsent writes have gone to no other replica
 
   public WriteFanOut(LocalReplica replica, PartitionNodes nodes, Clock clock) {
     this.replica = replica;
@@ -101,7 +101,7 @@ public final class WriteFanOut {
     }
   }
 
-  /** Sends the rest. Clients may still wait for those that were sent their writes before. */
+  /** Sends all unsent writes, and notes the replicas whose acknowledgement is late. */
   public List<String> sendRest() {
     long now = clock.nanos();
     sentRestAt = now;

@@ -211,7 +211,7 @@ public final class CatalogReplica {
         leaders);
   }
 
-  @SuppressWarnings("unchecked") // nobody sends it anything
+  @SuppressWarnings("unchecked") // it receives no messages
   private ActorRef<Void> spawnFollower() {
     int followed = generation;
 

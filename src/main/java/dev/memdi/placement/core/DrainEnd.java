@@ -17,9 +17,9 @@ record DrainEnd(Situation situation, List<Obstacle> obstacles) {
   private static final long RESTART_MILLIS = 2 * 60_000;
 
   /**
-   * The first such node of which the catalog does not know it yet.
+   * Returns the first such node that the catalog does not mark as drained yet.
    *
-   * @param obstacles all that should move and can't
+   * @param obstacles the replicas that should move and can't
    */
   static Optional<Drained> next(Situation situation, List<Obstacle> obstacles) {
     DrainEnd end = new DrainEnd(situation, obstacles);

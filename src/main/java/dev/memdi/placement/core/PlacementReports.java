@@ -44,8 +44,8 @@ public record PlacementReports(long since, SortedMap<String, Heard> nodes) {
   }
 
   /**
-   * The time of a node's last sign of life: a report, a join or a graceful stop. Other nodes'
-   * reports about it do not count.
+   * The time at which a node was last known to be alive: a report, a join or a graceful stop. Other
+   * nodes' reports about it do not count.
    */
   long lastSign(CatalogNode node) {
     Heard heard = nodes.get(node.name());

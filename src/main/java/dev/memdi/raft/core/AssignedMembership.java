@@ -26,11 +26,11 @@ import java.util.stream.Stream;
  *       catching up;
  *   <li>once every assigned node is a voter that answers, remove the other voters. An unassigned
  *       leader transfers its leadership first;
- *   <li>remove bars that are no longer needed.
+ *   <li>lift bars that are no longer needed. A bar keeps a removed incarnation from joining again.
  * </ol>
  *
- * So a dead voter goes before the promotion, when that needs the answers of fewer others, and a
- * living one after it.
+ * A dead voter is removed before the promotion, because the promotion then needs a smaller
+ * majority. A live voter is removed after it.
  */
 record AssignedMembership(
     RaftCore core, Role.Leader leader, long now, ClusterView view, SortedSet<String> assigned) {
@@ -53,8 +53,8 @@ record AssignedMembership(
   }
 
   /**
-   * One more voter than an odd number raises the majority. So all of them have to answer, or
-   * another learner has to follow at once.
+   * Adding a voter to an odd number of voters raises the majority. So all voters have to answer, or
+   * a second learner has to be ready for promotion.
    */
   private Optional<Action> promote() {
     List<Member> ready = members(false).filter(this::isReady).toList();
@@ -130,8 +130,8 @@ record AssignedMembership(
   }
 
   /**
-   * A busy machine may be silent for a second, and the shard needs that replica until it has
-   * another.
+   * A reachable member counts as dead only after a long silence. A busy machine may be silent for a
+   * second, and the shard still needs its replica.
    */
   private boolean isDead(Member member) {
     return view.reaches(member.id())

@@ -63,7 +63,7 @@ public record InitialState(
         .mayRollBackBootstrap(DurableState.of(created, core, core.log().baseIndex(), exposed));
   }
 
-  /** Whether the replica was its shard's only member, so that nobody else can lead. */
+  /** Whether the replica was its shard's only member, so that no other replica can lead. */
   public boolean isAlone() {
     return core.log().configuration().members().size() == 1 && core.mayCampaign();
   }

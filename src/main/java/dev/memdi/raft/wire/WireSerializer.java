@@ -28,7 +28,7 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
  */
 public final class WireSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
-  /** The same on every node, so it must never change. */
+  /** Identifies this serializer on every node, so it must never change. */
   public static final int IDENTIFIER = 4100;
 
   private final RequestCodec requests;

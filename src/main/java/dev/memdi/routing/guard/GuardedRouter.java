@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * A router that does only what its caller may do, within the limits of keys and values ({@link
  * SizeCheck}). Scans, counts and watches are narrowed to the keys that the caller may read.
  *
- * <p>It is no {@link dev.memdi.routing.ForwardingRouter}: a new method of {@link Router} must not
- * reach the node unchecked.
+ * <p>It does not extend {@link dev.memdi.routing.ForwardingRouter}: a new method of {@link Router}
+ * must not reach the node unchecked.
  */
 public final class GuardedRouter implements Router {
   private final Router router;

@@ -20,7 +20,11 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** The router of a leaderless keyspace. It answers single reads itself, and forwards the rest. */
+/**
+ * The router of a leaderless keyspace. It answers reads of single keys from the local replica, or
+ * passes them to {@link DigestReads}. All other requests go to a router that treats partitions like
+ * shards.
+ */
 public final class LeaderlessRouter extends ForwardingRouter {
   private final LeaderlessKeyspace settings;
   private final Router router;

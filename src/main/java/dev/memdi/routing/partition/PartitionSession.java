@@ -59,7 +59,7 @@ public final class PartitionSession {
         partition.tell(new Partition.Drop());
         return ShardSession.refusing(0, Refusal.Invalid.noKeyspace(keyspace));
       }
-      default -> {} // about shards
+      default -> {} // these concern only Raft shards
     }
     return Behaviors.same();
   }

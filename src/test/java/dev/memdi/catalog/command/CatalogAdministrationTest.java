@@ -95,7 +95,7 @@ class CatalogAdministrationTest {
     assertThat(answer).isCompletedExceptionally();
   }
 
-  /** Whoever waits for the end of a move has to see it begin. */
+  /** A client that waits for the end of a move has to see it begin. */
   @Test
   void aMoveIsListedAndCancelledAlsoWhereTheCacheLacksIt() {
     Administration late = administration(CatalogClients.AHEAD);

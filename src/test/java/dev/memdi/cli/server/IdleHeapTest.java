@@ -108,7 +108,7 @@ class IdleHeapTest {
     assertThat(said).contains("ratios 40 70, then 40 70").contains("less: true");
   }
 
-  /** Makes its heap large by what it lets go of, and then rests. */
+  /** Grows its heap with garbage, and then rests. */
   static final class Busy {
     public static void main(String[] args) {
       HotSpotDiagnosticMXBean jvm =

@@ -15,7 +15,7 @@ class SharedDiskTest {
     return !disk.forceNames().toCompletableFuture().isCompletedExceptionally();
   }
 
-  /** A force that may have lost what was named before it. */
+  /** An fsync that may have lost what was named before it. */
   private void aForceFails() {
     fragile.forcesFail = true;
     assertThat(forceSucceeds()).isFalse();

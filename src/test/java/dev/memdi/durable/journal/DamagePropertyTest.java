@@ -36,7 +36,7 @@ class DamagePropertyTest {
     String hit = files.get(random.nextInt(files.size()));
     byte[] bytes = damaged.bytes(hit);
     int at = random.nextInt(bytes.length);
-    // In the last file a stretch may take the last record and all that says it was forced: that
+    // In the last file a stretch may take the last record and all that marks it as synced: that
     // can't be told from a write that a crash cut short.
     int length = hit.equals(files.getLast()) ? 1 : random.nextInt(1, 600);
     for (int i = at; i < Math.min(bytes.length, at + length); i++) {

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A disk in memory that can fail and crash. At a crash each sector that was written since the last
- * force is as it was before or as it was written, by chance; so is the length. Of the changes of
- * names since they were forced, a random prefix is kept: also of a file whose content is lost.
+ * fsync is as it was before or as it was written, by chance; so is the length. Of the changes of
+ * names since they were fsynced, a random prefix is kept: also of a file whose content is lost.
  */
 public final class FragileDisk implements Disk {
   private static final int SECTOR = 512;
@@ -31,7 +31,7 @@ public final class FragileDisk implements Disk {
 
   private final Map<String, Content> names = new TreeMap<>();
 
-  /** As they were forced, and after each change since then. */
+  /** As they were fsynced, and after each change since then. */
   private final List<Map<String, Content>> earlierNames = new ArrayList<>(List.of(Map.of()));
 
   private final List<CompletableFuture<Void>> pending = new ArrayList<>();
@@ -101,7 +101,7 @@ public final class FragileDisk implements Disk {
     return content.current;
   }
 
-  /** Lets all forces that are under way complete. */
+  /** Lets all fsyncs that are under way complete. */
   void complete() {
     List<CompletableFuture<Void>> now = List.copyOf(pending);
     pending.clear();

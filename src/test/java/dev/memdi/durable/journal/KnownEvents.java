@@ -14,7 +14,7 @@ final class KnownEvents {
     }
   }
 
-  /** Confirmed as forced. */
+  /** Confirmed as fsynced. */
   final List<Event> sure = new ArrayList<>();
 
   /** Confirmed without: there, as long as nothing crashes or fails. */

@@ -34,8 +34,8 @@ import java.util.function.Consumer;
 
 /**
  * A whole keyspace in one map: three shards by a key's first byte (or its {hash tag}), revisions
- * per shard, conditions, times to live by a manual clock, and histories to watch. Outcomes that it
- * would never give by itself can be put in its mouth.
+ * per shard, conditions, TTLs by a manual clock, and histories to watch. Outcomes that it would
+ * never give by itself can be put in its mouth.
  */
 public final class InMemoryRouter implements Router {
   public static final int SHARDS = 3;

@@ -39,7 +39,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Conditional writes and transactions do what they do in a shard. */
+/** Conditional writes and transactions have the same effect as in a shard. */
 class DryRunTest {
   private static final long NOW = 1_000_000;
   private static final int SEEDS = 500;

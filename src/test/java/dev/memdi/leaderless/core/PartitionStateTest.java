@@ -22,7 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random writes, lost and late messages, and replicas that forget, against plain sets. */
+/**
+ * Compares random writes, lost and late messages, and replicas that lose their data with a model.
+ */
 class PartitionStateTest {
   private static final int SEEDS =
       Integer.getInteger("leaderless.seeds", TestProfile.count(40, 400));
@@ -180,7 +182,7 @@ class PartitionStateTest {
     assertThat(state.get(key).equals(TestValues.ABSENT)).isTrue();
   }
 
-  /** A quorum read has told one replica of a write that was lost with its node. */
+  /** A quorum read has brought one replica a write that was then lost with its node. */
   private static boolean converges(LeaderlessRules rules) {
     Key key = Key.utf8("k");
     PartitionState a = new PartitionState(1, () -> 700, new TreeKeyTable(), rules);

@@ -21,7 +21,9 @@ import org.apache.pekko.cluster.ddata.PNCounter;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.junit.jupiter.api.Test;
 
-/** The same is done to replicas of a partition and to the types of Pekko Distributed Data. */
+/**
+ * Applies the same operations to a partition's replicas and to the CRDTs of Pekko Distributed Data.
+ */
 class PekkoTypesTest {
   private static final int SEEDS = TestProfile.count(30, 300);
   private static final int COUNT = 3;

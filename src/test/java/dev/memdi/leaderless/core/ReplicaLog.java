@@ -39,7 +39,7 @@ public final class ReplicaLog {
       state.merge(page);
     }
 
-    /** All that the replica knows is on disk then. */
+    /** Afterwards, the replica's whole state is on disk. */
     public void store(StoredChange.Complete known) {
       if (begins) {
         stored.clear();
@@ -63,7 +63,7 @@ public final class ReplicaLog {
     return new Writer(empty, false);
   }
 
-  /** The replica has forgotten everything. The log does when it is written next. */
+  /** The replica has lost its state. The next write clears the log too. */
   public Writer reset(PartitionState empty) {
     return new Writer(empty, true);
   }

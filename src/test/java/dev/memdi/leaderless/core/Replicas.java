@@ -38,7 +38,7 @@ final class Replicas {
   private static final List<Key> KEYS =
       List.of(Key.utf8("a"), COUNTER, FIELD, OTHER_FIELD, COUNTER_FIELD);
 
-  /** Something that a replica will get, perhaps. */
+  /** A message that may reach a replica. */
   private record Message(int from, Runnable arrival) {}
 
   private final SplittableRandom random;
@@ -58,13 +58,13 @@ final class Replicas {
     }
   }
 
-  /** A replica that has forgotten everything goes on under its old name. */
+  /** A replica that has lost its data continues under its old name. */
   Replicas keepingWriters() {
     keepsWriters = true;
     return this;
   }
 
-  /** Counters rely on it that nothing of an ended process arrives after a later exchange. */
+  /** Counters require that no message of an ended process arrives after a later exchange. */
   private void restart(int replica) {
     network.removeIf(message -> message.from() == replica);
     writers++;
@@ -145,7 +145,7 @@ final class Replicas {
     tell(at, key, dot);
   }
 
-  /** By one write. A counter stays, and perhaps another field. */
+  /** Deletes fields with one write. A counter stays, and perhaps another field. */
   private void deleteFields(int at) {
     PartitionState replica = replicas[at];
     Set<Key> others = new TreeSet<>();
@@ -178,7 +178,7 @@ final class Replicas {
     network.add(new Message(from, () -> replicas[to].merge(put)));
   }
 
-  /** Sends what another replica lacked when it said that of itself. */
+  /** Sends the writes that another replica lacked according to its reported status. */
   private void repair(int from, int to, DotSet vector, int openHash) {
     Optional<Put> lacked = replicas[from].lackedBy(vector, openHash, 1 + random.nextInt(2));
     if (lacked.isPresent()) {

@@ -64,7 +64,7 @@ public final class WriteHistory {
     ofKey.add(new Write(dot, false, new ArrayList<>(), new ArrayList<>()));
   }
 
-  /** The increments that whoever has seen these writes counts: no later write has taken them. */
+  /** The increments that count for a replica with these writes: no later write has removed them. */
   public long sum(Key key, DotSet seen) {
     return writes.getOrDefault(key, List.of()).stream()
         .filter(write -> write.isCounted(seen))
@@ -94,7 +94,7 @@ public final class WriteHistory {
     return true;
   }
 
-  /** A later write that has replaced this one, for whoever has seen these writes. */
+  /** A later write that has replaced this one, for a replica with these writes. */
   public Optional<Dot> replacedBy(Key key, Dot dot, DotSet seen) {
     return writes.getOrDefault(key, List.of()).stream()
         .filter(write -> write.dot().equals(dot))
@@ -103,7 +103,7 @@ public final class WriteHistory {
         .findFirst();
   }
 
-  /** What is there of a key for whoever has seen these writes. */
+  /** The versions of a key that a replica with these writes holds. */
   public Set<Dot> visible(Key key, DotSet seen) {
     return writes.getOrDefault(key, List.of()).stream()
         .filter(write -> write.isVisible(seen))

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.junit.jupiter.api.Test;
 
-/** Whom {@link DigestReads} asks, and what becomes of reads if nobody can be asked. */
+/** The nodes that {@link DigestReads} asks, and the outcome of reads if none is reachable. */
 class DigestReadsOfNodesTest {
   private static final Key KEY = Key.utf8("k");
 
@@ -66,7 +66,7 @@ class DigestReadsOfNodesTest {
 
   private void set(Key key, Bytes value) {
     published.quorumChanged(new ReadQuorum(true, 0, 3, List.of("b", "c")));
-    published.current(); // somebody is interested
+    published.current(); // acts as a reader
     table.put(
         TableKeys.of(key), List.of(new Version(new Dot(1, 1), 1, Version.NO_DEADLINE, value)));
   }

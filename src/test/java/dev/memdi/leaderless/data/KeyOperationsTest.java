@@ -265,7 +265,7 @@ class KeyOperationsTest {
     assertThat(other.get(key).versions()).isEmpty();
   }
 
-  /** Another node gives the counter more time, and this one hears of that too late. */
+  /** Another node extends the counter's TTL, and this node learns of it too late. */
   @Test
   void replicasAgreeOnACounterThatHasExpiredAtSomeOfThem() {
     PartitionState other =
@@ -288,7 +288,7 @@ class KeyOperationsTest {
         .isEqualTo(VisibleVersions.of(state.get(key).versions(), now, false));
   }
 
-  /** Another node gives the counter more time before it hears of the deletion. */
+  /** Another node extends the counter's TTL before it learns of the deletion. */
   @Test
   void whatWasDeletedDoesNotComeBackWhenItsCounterHasExpired() {
     PartitionState other =
@@ -311,7 +311,7 @@ class KeyOperationsTest {
     assertThat(get("n")).isEqualTo("0");
   }
 
-  /** The same for a counter: an increment may come when the counter is gone at some node. */
+  /** An increment may arrive when the counter is already gone at some node. */
   @Test
   void whatWasAddedToAnExpiredCounterIsDeletedEverywhere() {
     PartitionState other =

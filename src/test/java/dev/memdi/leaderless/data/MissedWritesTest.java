@@ -62,7 +62,9 @@ class MissedWritesTest {
     others.onStatus("away", ofAway.ownStatus());
   }
 
-  /** Returns how often the nodes had to look after each other, which they do each 500 ms. */
+  /**
+   * Returns the number of anti-entropy rounds that were needed. Real nodes run one every 500 ms.
+   */
   private int repair() {
     others.onStatus("away", ofAway.ownStatus());
     int checks = 0;

@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What users are promised of several replicas. */
+/** The guarantees to users that involve several replicas. */
 class PromisesTest {
 
   private static final Key KEY = Key.utf8("k");
@@ -290,7 +290,9 @@ class PromisesTest {
 
   private static final int LARGEST_FRAME = 36 << 20; // memdi-pekko.conf
 
-  /** A larger message is dropped. Then nobody ever gets the key, nor what is sent with it. */
+  /**
+   * A larger message is dropped. No replica would ever get the key, or the others in the message.
+   */
   @Test
   void messagesFitIntoAFrame() {
     Node a = new Node(1, BESIDE);
@@ -321,7 +323,7 @@ class PromisesTest {
     assertThat(a.state.statesOf(keys).bytes()).isLessThan(LARGEST_FRAME);
   }
 
-  /** A third node is down, so that what was taken from the counter is remembered for long. */
+  /** A third node is down, so the removed part of the counter is kept for a long time. */
   @Test
   void deadlineOfAnEarlierCounterEndsNoLaterIncrement() {
     Node a = new Node(1, Siblings.HIDDEN);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Collections of which several replicas take changes at once. */
+/** Collections that several replicas change concurrently. */
 class ReplicatedCollectionsTest {
   private static final int SEEDS = TestProfile.count(20, 200);
   private static final int COUNT = 3;

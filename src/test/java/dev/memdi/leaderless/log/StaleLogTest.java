@@ -28,7 +28,7 @@ class StaleLogTest {
           true,
           () -> Long.MAX_VALUE);
 
-  /** Returns what the log says of itself, and then notes that it is complete. */
+  /** Returns the state that the log has recorded, and then marks the log as complete. */
   private static StoredChange.Complete run(ActorTestKit kit) {
     TestProbe<PartitionLogMessage> partition = kit.createTestProbe();
     TestProbe<DurableLog.Reply> replies = kit.createTestProbe();

@@ -129,7 +129,7 @@ class PartitionSerializerTest {
         try {
           serializer.fromBinary(damaged, serializer.manifest(message));
         } catch (MalformedBytesException | IllegalArgumentException e) {
-          // as it should be
+          // expected
         } catch (NotSerializableException e) {
           throw new AssertionError(e);
         }

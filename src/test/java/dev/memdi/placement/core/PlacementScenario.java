@@ -15,7 +15,7 @@ final class PlacementScenario {
     return cluster(seed, bug, nodes, zones, shards, size, onDisk, 0.375);
   }
 
-  /** The same, with nodes of which the data take the part {@code fill}. */
+  /** Returns this scenario with nodes whose data takes the fraction {@code fill}. */
   static PlacementSimulation cluster(
       long seed,
       PlacementBug bug,

@@ -109,7 +109,9 @@ class MembershipPlanTest {
     assertThat(next()).isEqualTo(change(new MembershipChange.Promote(Given.id("c2"))));
   }
 
-  /** Its replica may go by the identity of an earlier process than the one that was put down. */
+  /**
+   * Its replica may have the identity of an earlier process than the one that was marked as down.
+   */
   @Test
   void unwantedMemberThatLeftTheClusterIsRemoved() {
     seeing("a", "b");

@@ -15,7 +15,7 @@ public final class ActiveDiskFaults {
   private Duration mostDelay = Duration.ZERO;
   private Duration extraDelay = Duration.ZERO;
 
-  /** From now on it holds no more than this many bytes; what it holds already stays. */
+  /** Limits the disk to this many bytes. Existing data stays. */
   public void capacity(long bytes) {
     capacity = bytes;
   }

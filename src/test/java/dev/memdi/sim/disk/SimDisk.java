@@ -65,7 +65,7 @@ public final class SimDisk {
     opened = null;
   }
 
-  /** Somebody deletes all that is there. */
+  /** Deletes all files. */
   public void empty() {
     names.clear();
   }
@@ -103,10 +103,7 @@ public final class SimDisk {
     file(name).flip(bit);
   }
 
-  /**
-   * Bit rot: some bit turns in what was written to the file long ago. False if there is nothing
-   * old.
-   */
+  /** Bit rot: flips a bit in old data of the file. Returns false if the file has no old data. */
   public boolean rot(String name) {
     Sectors file = file(name);
     List<Integer> old = old(name);

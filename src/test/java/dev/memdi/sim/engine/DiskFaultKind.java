@@ -13,7 +13,7 @@ public enum DiskFaultKind {
   FORCE_FAILS,
   /** Writing fails on the node's disks. Degree: the chance. */
   WRITE_FAILS,
-  /** A bit turns in what the node wrote long ago. It stays so. Not in a plan unless asked for. */
+  /** A bit flips permanently in old data. A plan includes this fault only on request. */
   BIT_ROT,
   /** The node loses power: it is down, and started again at the end with what its disks kept. */
   POWER_LOSS,

@@ -8,8 +8,8 @@ import java.util.List;
  *
  * @param at when it begins, from the beginning of the script
  * @param lasting how long until it is healed
- * @param nodes names of those concerned (what they are in it is said at the kind); none when it is
- *     everywhere. A node may be {@link #TARGET}.
+ * @param nodes the affected nodes (the kind defines their roles); none when it is everywhere. A
+ *     node may be {@link #TARGET}.
  * @param degree how bad it is, in the unit of its kind; 0 where there are no degrees
  */
 public record Fault(

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What kinds of faults a script may have, and how many and how bad.
+ * The kinds, number and severity of the faults that a script may have.
  *
  * @param length of the script: when it is over everything is healed
  * @param kinds those that may occur, all equally likely

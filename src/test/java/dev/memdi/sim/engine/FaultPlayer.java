@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * sense when its time has come is skipped, and counted as such.
  */
 final class FaultPlayer<K extends Enum<K>, F extends TimedFault<K>> {
-  /** Does what a fault says. */
+  /** Injects faults. */
   interface Inflictor<F> {
     /** Returns the action that heals the fault, or null if the fault is impossible now. */
     @Nullable Runnable inflict(F fault);

@@ -64,9 +64,8 @@ final class HomeThread {
   }
 
   /**
-   * Whether the caller is on this thread. A future of another executor, a real timer, a thread of
-   * its own: what such a thread hands in comes at a moment that no seed decides. So it is not
-   * taken, and the run fails.
+   * Whether the caller is on this thread. Work from another thread, such as a real timer, arrives
+   * at a moment that no seed decides. So it is rejected, and the run fails.
    */
   boolean admits(String work) {
     if (Thread.currentThread() == thread) {

@@ -60,7 +60,9 @@ final class PluginDispatchers {
     return result;
   }
 
-  /** Over what is there, as the default dispatcher's settings stand in for all others'. */
+  /**
+   * Overrides a dispatcher's settings, since the default dispatcher's settings apply to all others.
+   */
   private static Config replaced(Config config, String dispatcher) {
     ConfigValue simulated = config.getValue(SIMULATED);
     return config.withValue(

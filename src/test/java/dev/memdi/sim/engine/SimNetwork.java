@@ -39,12 +39,12 @@ public final class SimNetwork {
 
   // ---- what links are like ----------------------------------------------------------------------
 
-  /** Sets what all links are like that have no profile of their own. */
+  /** Sets the profile of all links that have none of their own. */
   public void profile(LinkProfile profile) {
     links.profile(profile);
   }
 
-  /** Sets what one direction is like; null for the same as all others. */
+  /** Sets the profile of one direction; null for the default profile. */
   public void profile(SimNode from, SimNode to, @Nullable LinkProfile profile) {
     links.profile(from, to, profile);
   }

@@ -96,7 +96,7 @@ public final class SimNode {
   /**
    * Starts the process: a new actor system, which remembers nothing of the one before.
    *
-   * @param config what the application configures; the settings that make a simulation of it win
+   * @param config the application's settings; those of the simulation override them
    */
   public <T> ActorSystem<T> start(Behavior<T> guardian, Config config) {
     if (life != null) {
@@ -129,7 +129,7 @@ public final class SimNode {
     onKill.forEach(Runnable::run);
   }
 
-  /** Called after each kill, when its disks have lost what they do. */
+  /** Called after each kill, once the disks have lost their unsynced data. */
   public void onKill(Runnable action) {
     onKill.add(action);
   }

@@ -8,9 +8,7 @@ import dev.memdi.raft.core.StepResult;
 import dev.memdi.store.StateMachine;
 import java.util.List;
 
-/**
- * Something that always holds of a shard. Sees every step of every replica; throws what is broken.
- */
+/** An invariant of a shard. It sees every step of every replica, and throws on a violation. */
 public interface Invariant {
   /**
    * Called after each step of a replica. {@code replicas} has the latest state of all running ones.

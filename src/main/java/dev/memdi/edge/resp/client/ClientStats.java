@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** The flags and details of a client that {@code CLIENT LIST} shows. Thread-safe. */
 public final class ClientStats {
-  /** What Redis shows as the last command of a client that has sent no valid one. */
+  /** The last command that Redis shows for a client that has sent no valid one. */
   public static final String NO_COMMAND = "NULL";
 
   /** The flags of a client, in the order of {@code CLIENT LIST}. */

@@ -89,7 +89,7 @@ public final class CommandBatch {
   private int[] begins = new int[USUAL_COMMANDS]; // first step of each command
   private int commands;
   private int readSteps; // steps that only read
-  private Outcome[] outcomes = NO_OUTCOMES; // by step; the last change of waiting publishes them
+  private Outcome[] outcomes = NO_OUTCOMES; // by step; safe to read once waiting is 0
   private final AtomicInteger waiting = new AtomicInteger(1);
   private Runnable whenDone = () -> {};
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * connection's thread may use it, except for the methods that return sizes.
  */
 public final class RequestQueue {
-  /** The unparsed input of all connections may take this part of the data memory: a quarter. */
+  /** The unparsed input of all connections may take a quarter of the data memory. */
   private static final int PART_OF_MEMORY = 4;
 
   private final RequestParser parser;
@@ -33,7 +33,7 @@ public final class RequestQueue {
   private final AtomicLong unparsed = new AtomicLong();
 
   private final BooleanSupplier isUnauthenticated;
-  private boolean pausing; // until the last request is executed, which may sign the client in
+  private boolean pausing; // parsing waits for a request that may sign the client in
   private boolean behind; // the unparsed bytes may contain complete requests
   private @Nullable String protocolError;
   private boolean closed;

@@ -88,7 +88,7 @@ class WatchStreamTest {
 
     int changes = 1000;
     for (int i = 0; i < changes; i++) {
-      router.set("a", Integer.toString(i)); // wakes whoever waits for shard 1
+      router.set("a", Integer.toString(i)); // wakes any poll that waits for shard 1
     }
     EventStreamReader reader = reader(chunks);
     for (int i = 0; i < changes; i++) {
@@ -96,7 +96,7 @@ class WatchStreamTest {
     }
 
     // each shard once at first, then shard 1 for the first change, for all others, and for more;
-    // whoever had pulled ahead of its reader would have been woken by every one of them
+    // a stream that had pulled ahead of its reader would have been woken by every one of them
     assertThat(router.asked()).isLessThan(10);
     chunks.cancel();
   }

@@ -72,7 +72,7 @@ final class AssignedCluster {
       learn(assignment, target);
     }
 
-    /** What it knows is on disk from now on. In memory, nothing is. */
+    /** Makes the replica's state durable, if it has a disk. */
     private void store() {
       if (durability == Durability.MEMORY || full.contains(name)) {
         return;
@@ -292,7 +292,7 @@ final class AssignedCluster {
     start(name);
   }
 
-  /** From now on, nothing more gets on the disks of these nodes. */
+  /** From now on, the disks of these nodes accept no writes. */
   void disksAreFull(String... names) {
     full.addAll(List.of(names));
   }
@@ -419,7 +419,7 @@ final class AssignedCluster {
     return acknowledged;
   }
 
-  /** A replica forgets everything. The next one does not before this one has it again. */
+  /** A replica loses its data. No other replica does until this one has caught up. */
   private void crash(Node node) {
     crashed = crashed.filter(name -> !isWhole(name));
     if (crashed.isPresent()

@@ -90,7 +90,7 @@ class PageDigestTest {
     assertThat(outline.join(List.of(), first)).contains(first);
   }
 
-  /** An outline that comes twice is answered twice, and the replica may have changed meanwhile. */
+  /** A digest that arrives twice is answered twice, and the replica may have changed meanwhile. */
   @Test
   void restThatWasWantedBeforeTheReplicaChangedIsNotTaken() {
     for (int key = 0; key < 3; key++) {
@@ -103,7 +103,7 @@ class PageDigestTest {
     assertThat(outline.join(known, rest)).as("it would delete the last key").isEmpty();
   }
 
-  /** What was taken from a counter is all that differs. */
+  /** The replicas differ only in the removed part of a counter. */
   @Test
   void counterEntriesWithOtherCancellationsDiffer() {
     Dot dot = new Dot(7, 1_000);

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** A table as simple as can be. */
+/** The simplest possible table. */
 public final class TreeKeyTable implements KeyTable {
   private final TreeMap<Key, List<Version>> keys = new TreeMap<>();
 

@@ -50,7 +50,7 @@ class DotSetTest {
     }
   }
 
-  /** Sets are walked in steps that grow where the other one has no writers. */
+  /** Set operations skip ahead in growing steps where the other set has no writers. */
   @Test
   void setsOfManyWritersBehaveLikePlainOnes() {
     SplittableRandom random = new SplittableRandom(2);

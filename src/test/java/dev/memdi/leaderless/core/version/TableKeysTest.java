@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class TableKeysTest {
   private final SplittableRandom random = new SplittableRandom(1);
 
-  /** Few different bytes, so that keys begin alike. */
+  /** Few different bytes, so that keys share prefixes. */
   private Bytes bytes() {
     byte[] bytes = new byte[random.nextInt(100) == 0 ? 300 : random.nextInt(5)];
     for (int i = 0; i < bytes.length; i++) {
