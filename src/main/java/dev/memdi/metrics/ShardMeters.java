@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import java.util.List;
 import java.util.function.Predicate;
@@ -82,13 +83,18 @@ final class ShardMeters {
     FunctionCounter.builder("memdi.raft.lost.writes", replica, r -> r.losses().lost())
         .tags(tags)
         .register(registry);
-    elections = registry.counter("memdi.raft.elections", tags);
-    leadershipChanges = registry.counter("memdi.raft.leadership.changes", tags);
-    lossyElections = registry.counter("memdi.raft.lossy.elections", tags);
-    proposals = registry.counter("memdi.raft.proposals", tags);
-    snapshotsInstalled = registry.counter("memdi.raft.snapshots.installed", tags);
-    readsByLease = registry.counter("memdi.raft.reads", tags.and("by", "lease"));
-    readsByIndex = registry.counter("memdi.raft.reads", tags.and("by", "index"));
+    elections = counter(registry, "memdi.raft.elections", tags);
+    leadershipChanges = counter(registry, "memdi.raft.leadership.changes", tags);
+    lossyElections = counter(registry, "memdi.raft.lossy.elections", tags);
+    proposals = counter(registry, "memdi.raft.proposals", tags);
+    snapshotsInstalled = counter(registry, "memdi.raft.snapshots.installed", tags);
+    readsByLease = counter(registry, "memdi.raft.reads", tags.and("by", "lease"));
+    readsByIndex = counter(registry, "memdi.raft.reads", tags.and("by", "index"));
+  }
+
+  /** Takes an Iterable, since the Micrometer of Spring Boot 3 has no method for {@link Tags}. */
+  private static Counter counter(MeterRegistry registry, String name, Iterable<Tag> tags) {
+    return registry.counter(name, tags);
   }
 
   /** Removes all metrics of a shard that was dropped. */
