@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Runs a program of this machine to its end. */
 final class TestCommand {
@@ -18,6 +20,9 @@ final class TestCommand {
 
   static String run(ProcessBuilder builder) throws IOException, InterruptedException {
     Process process = builder.redirectErrorStream(true).start();
+    // Reading blocks, and can't be interrupted. Killing a program that hangs keeps its output.
+    CompletableFuture.delayedExecutor(5, TimeUnit.MINUTES)
+        .execute(process.toHandle()::destroyForcibly);
     try {
       process.getOutputStream().close();
       String output = new String(process.getInputStream().readAllBytes(), UTF_8);
