@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -19,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Downloads one snapshot of a shard. It finds the leader, opens the snapshot there, and fetches
@@ -43,7 +45,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
   private record Rejected(RejectedBurst rejected) implements Command {}
 
-  private record NextPage(Consumer<ShardCopy.Next> whenDone) implements Command {}
+  private record NextPage() implements Command {}
 
   private record Close() implements Command {}
 
@@ -53,14 +55,47 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
   private record Idle() implements Command {}
 
+  /** The edge's request for a page. It is shared, since the edge may ask after the actor's end. */
+  private static final class Demand {
+    private final AtomicReference<@Nullable Consumer<ShardCopy.Next>> waiting =
+        new AtomicReference<>();
+    private volatile ShardCopy.Next.@Nullable Lost lost;
+
+    void set(Consumer<ShardCopy.Next> whenDone) {
+      waiting.set(whenDone);
+      ShardCopy.Next.Lost end = lost;
+      if (end != null) {
+        answer(end);
+      }
+    }
+
+    boolean isSet() {
+      return waiting.get() != null;
+    }
+
+    void answer(ShardCopy.Next next) {
+      Consumer<ShardCopy.Next> whenDone = waiting.getAndSet(null);
+      if (whenDone != null) {
+        whenDone.accept(next);
+      }
+    }
+
+    /** Fails the present request and all later ones. */
+    void end(String why) {
+      ShardCopy.Next.Lost end = new ShardCopy.Next.Lost(why);
+      lost = end;
+      answer(end);
+    }
+  }
+
   private final int shard;
   private final ReplicaRefs refs;
   private final Deque<Peer> candidates;
   private final TimerScheduler<Command> timers;
   private final ActorRef<SnapshotExporter.Reply> repliesTo;
   private final ActorRef<RejectedBurst> rejectionsTo;
+  private final Demand demand = new Demand();
   private Optional<Consumer<ShardCopy.Opening>> opening;
-  private Optional<Consumer<ShardCopy.Next>> wanted = Optional.empty();
   private Optional<ActorRef<SnapshotExporter.Command>> reader = Optional.empty();
   private long from;
   private int attempts;
@@ -105,8 +140,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       case Reply(SnapshotExporter.Opened opened) -> opened(opened);
       case Reply(SnapshotExporter.Page piece) -> arrived(piece);
       case Rejected(RejectedBurst rejected) -> rejected(rejected.reason());
-      case NextPage(Consumer<ShardCopy.Next> whenDone) -> {
-        wanted = Optional.of(whenDone);
+      case NextPage() -> {
         timers.cancel(Idle.class);
         timers.startTimerWithFixedDelay(Retry.class, new Retry(), RETRY, RETRY);
         attempts = 0;
@@ -126,13 +160,18 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
         }
         yield this;
       }
-      case Close(), Idle() -> {
-        reader.ifPresent(open -> open.tell(new SnapshotExporter.Close()));
-        wanted.ifPresent(
-            whenDone -> whenDone.accept(new ShardCopy.Next.Lost("the snapshot was closed")));
-        yield Behaviors.stopped();
-      }
+      case Close() -> close("the snapshot was closed");
+      case Idle() ->
+          close(
+              "the snapshot was released, since it was not read for %d seconds"
+                  .formatted(IDLE.toSeconds()));
     };
+  }
+
+  private Behavior<Command> close(String why) {
+    demand.end(why);
+    reader.ifPresent(open -> open.tell(new SnapshotExporter.Close()));
+    return Behaviors.stopped();
   }
 
   private void ask() {
@@ -158,7 +197,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
     return this;
   }
 
-  private static ShardCopy handle(long revision, ActorRef<Command> pull) {
+  private ShardCopy handle(long revision, ActorRef<Command> pull) {
     return new ShardCopy() {
       @Override
       public long revision() {
@@ -167,7 +206,8 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
       @Override
       public void next(Consumer<ShardCopy.Next> whenDone) {
-        pull.tell(new NextPage(whenDone));
+        demand.set(whenDone);
+        pull.tell(new NextPage());
       }
 
       @Override
@@ -201,14 +241,12 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
   }
 
   private Behavior<Command> arrived(SnapshotExporter.Page piece) {
-    if (piece.from() != from || wanted.isEmpty()) {
+    if (piece.from() != from || !demand.isSet()) {
       return this; // the answer to a retry
     }
-    Consumer<ShardCopy.Next> whenDone = wanted.get();
-    wanted = Optional.empty();
     from = piece.next();
     awaitDemand();
-    whenDone.accept(new ShardCopy.Next.Page(piece.entries(), piece.collections(), piece.last()));
+    demand.answer(new ShardCopy.Next.Page(piece.entries(), piece.collections(), piece.last()));
     return this;
   }
 
@@ -225,11 +263,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
                 new Refusal.Unavailable(
                     "no leader of shard %d answered within %d seconds"
                         .formatted(shard, RETRY.multipliedBy(MOST_ATTEMPTS).toSeconds())))));
-    wanted.ifPresent(whenDone ->
-        whenDone.accept(
-            new ShardCopy.Next.Lost(
-                "the replica of shard %d that held the snapshot does not answer"
-                    .formatted(shard))));
+    demand.end("the replica of shard %d that held the snapshot does not answer".formatted(shard));
     return Behaviors.stopped();
   }
 }

@@ -163,4 +163,14 @@ class SnapshotDownloadTest {
     copy.close();
     assertThat(pages.receiveMessage()).isInstanceOf(ShardCopy.Next.Lost.class);
   }
+
+  /** A backup that pauses for long finds its download stopped. It must not wait for ever. */
+  @Test
+  void pageThatIsWantedAfterTheDownloadHasStoppedIsLost() {
+    ShardCopy copy = opened();
+    copy.close();
+    reader.expectMessage(new SnapshotExporter.Close());
+    copy.next(pages.getRef()::tell);
+    assertThat(pages.receiveMessage()).isInstanceOf(ShardCopy.Next.Lost.class);
+  }
 }
