@@ -1,0 +1,133 @@
+package dev.memdi.edge.grpc.call;
+
+import dev.memdi.access.Caller;
+import dev.memdi.admin.GuardedAdministration;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.config.Limits;
+import dev.memdi.config.LiveSettings;
+import dev.memdi.config.RequestDefaults;
+import dev.memdi.routing.Administration;
+import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.Routers;
+import dev.memdi.routing.guard.GuardedRouter;
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the handler of a call gets. Its routers and its administration check the caller's rights.
+ *
+ * @param loop the event loop of the call's connection
+ * @param executor for work that would hold up an event loop, such as converting a large answer
+ */
+public record GrpcCall(
+    Caller caller,
+    Routers routers,
+    Administration administration,
+    LiveSettings settings,
+    MeterRegistry meters,
+    ScheduledExecutorService loop,
+    Executor executor,
+    @Nullable Deadline deadline) {
+  private static final Duration LEAST_PATIENCE = Duration.ofSeconds(5);
+  private static final long LONGEST_MARGIN_MILLIS = 250;
+
+  public Limits limits() {
+    return settings.get().limits();
+  }
+
+  /** The router of a keyspace, or of the default keyspace if the name is empty. */
+  public GuardedRouter router(String keyspace) {
+    return (GuardedRouter)
+        (keyspace.isEmpty()
+            ? routers.byDefault()
+            : routers
+                .named(keyspace)
+                .orElseThrow(() -> CallFailure.of(Refusal.Invalid.noKeyspace(keyspace))));
+  }
+
+  /**
+   * The timeout of a request. It ends a little before the call's deadline, so that the client still
+   * learns whether the request was refused.
+   */
+  public Duration timeout() {
+    if (deadline == null) {
+      return settings.get().requests().timeout();
+    }
+    long left = beforeTheEnd(deadline.timeRemaining(TimeUnit.MILLISECONDS));
+    return Duration.ofMillis(Math.clamp(left, 1, RequestDefaults.LONGEST.toMillis()));
+  }
+
+  private static long beforeTheEnd(long millis) {
+    return millis - Math.min(millis / 5, LONGEST_MARGIN_MILLIS);
+  }
+
+  /** How long an administrative answer may take. A short default timeout does not apply to it. */
+  public Duration patience() {
+    Duration timeout = timeout();
+    return deadline == null && timeout.compareTo(LEAST_PATIENCE) < 0 ? LEAST_PATIENCE : timeout;
+  }
+
+  /** Submits an operation. The result fails with a {@link CallFailure} unless it was done. */
+  public CompletionStage<Outcome.Done> submit(
+      Router router, Operation operation, Ack ack, Consistency read) {
+    CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
+    router.submit(
+        new Request(operation, ack, read, timeout()),
+        outcome -> {
+          switch (outcome) {
+            case Outcome.Done d -> done.complete(d);
+            case Outcome.Refused r -> done.completeExceptionally(CallFailure.of(r.refusal()));
+            case Outcome.Unknown u -> done.completeExceptionally(CallFailure.of(u));
+          }
+        });
+    return done;
+  }
+
+  /** Waits for an answer that changes nothing. If it is late or fails, the call is UNAVAILABLE. */
+  public <T> CompletionStage<T> query(CompletionStage<T> answer) {
+    return await(answer, why -> CallFailure.refused(Status.Code.UNAVAILABLE, why));
+  }
+
+  /** Executes an operator's command. If its verdict is late, the outcome is unknown. */
+  public CompletionStage<Verdict.Accepted> execute(AdminCommand command) {
+    Duration within = Duration.ofMillis(beforeTheEnd(patience().toMillis()));
+    return await(administration.within(within).execute(command), CallFailure::unknown)
+        .thenApply(CallFailure::throwUnlessAccepted);
+  }
+
+  private <T> CompletionStage<T> await(
+      CompletionStage<T> answer, Function<String, CallFailure> late) {
+    long millis = patience().toMillis();
+    return answer
+        .thenApply(same -> same) // a copy, so that the timeout does not complete the original
+        .toCompletableFuture()
+        .orTimeout(millis, TimeUnit.MILLISECONDS)
+        .exceptionally(failure -> {
+          throw switch (Optional.ofNullable(failure.getCause()).orElse(failure)) {
+            case CallFailure known -> known;
+            case GuardedAdministration.DeniedException denied -> CallFailure.of(denied.refusal());
+            case TimeoutException _ ->
+                late.apply("the cluster did not answer within " + millis + "ms");
+            case Throwable other -> late.apply("the cluster did not answer: " + other.getMessage());
+          };
+        });
+  }
+}
