@@ -1,12 +1,7 @@
 package dev.memdi.edge.http.watch;
 
-import dev.memdi.access.Caller;
 import dev.memdi.access.Need;
-import dev.memdi.access.Prefixes;
-import dev.memdi.access.User;
-import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Keyspace;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
@@ -14,6 +9,7 @@ import dev.memdi.edge.http.route.ShutdownSignal;
 import dev.memdi.edge.http.server.RequestPipeline;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
+import dev.memdi.routing.watch.WatchPermit;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -60,9 +56,9 @@ public final class WatchRoute {
     Router router = context.router();
     // GuardedServices has only guarded routers
     context.rejectIf(((GuardedRouter) router).refuseAll(prefix));
-    ReadableKeys readable =
-        new ReadableKeys(context.node().caller(), router.keyspace().name(), prefix);
-    Keyspace keyspace = router.keyspace();
+    WatchPermit permit =
+        new WatchPermit(
+            context.node().caller(), context.node().routers(), router.keyspace(), prefix);
     ShutdownSignal client = new ShutdownSignal();
     List<ShutdownSignal> endings = List.of(context.backend().ending(), client);
     WatchStream watch =
@@ -72,50 +68,10 @@ public final class WatchRoute {
             from,
             heartbeat,
             watching::addAndGet,
-            () -> readable.areTheSame() && isThere(context, keyspace),
+            () -> permit.hasSameRights() && permit.hasKeyspace(),
             endings);
     return CompletableFuture.completedFuture(
         Responses.stream(ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), Source.fromGraph(watch))
             .addAttribute(RequestPipeline.CLIENT, client));
-  }
-
-  /** Whether the keyspace was not dropped, even if there is another one of its name. */
-  private static boolean isThere(RequestContext context, Keyspace keyspace) {
-    return context.node().routers().of(keyspace.first()).isPresent();
-  }
-
-  /** The keys below a prefix that a caller may read, as they were when a watch began. */
-  private static final class ReadableKeys {
-    private final Caller caller;
-    private final String keyspace;
-    private final Bytes prefix;
-    private final Prefixes first;
-    private volatile User last;
-
-    ReadableKeys(Caller caller, String keyspace, Bytes prefix) {
-      this.caller = caller;
-      this.keyspace = keyspace;
-      this.prefix = prefix;
-      this.last = caller.user();
-      this.first = of(last);
-    }
-
-    private Prefixes of(User user) {
-      return user.grants().keys(Verb.READ, keyspace).within(prefix);
-    }
-
-    /** Whether the caller may still read the same keys. */
-    @SuppressWarnings("ReferenceEquality") // fast, and a needless comparison does no harm
-    boolean areTheSame() {
-      User now = caller.user();
-      if (now == last) {
-        return true;
-      }
-      if (!of(now).equals(first)) {
-        return false;
-      }
-      last = now;
-      return true;
-    }
   }
 }

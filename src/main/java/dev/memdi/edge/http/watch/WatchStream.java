@@ -5,10 +5,9 @@ import dev.memdi.api.Changes;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.ShutdownSignal;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.watch.ChangeFeed;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -24,12 +23,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Streams the changes of all shards as server-sent events, until the client or the server ends, or
- * until the client's user may read more or fewer of the keys. It requests a shard's next page only
- * when the client takes bytes and no page of that shard is waiting. So a slow client holds at most
- * one page per shard in memory; the rest stays in the shards' histories.
- *
- * <p>A watch from the present first asks every shard for its current revision. Until then there is
- * no token to resume from, so no change is sent.
+ * until the client's user may read more or fewer of the keys. It asks for changes only while the
+ * client takes bytes.
  */
 final class WatchStream extends GraphStage<SourceShape<ByteString>> {
   private static final int FRAMES_CHARS = 16 * 1024;
@@ -67,19 +62,13 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
     begin(); // rejects an invalid token before the response starts
   }
 
-  private WatchPositions begin() {
-    int shards = router.shards();
-    return switch (from) {
-      case "" -> WatchPositions.present(shards);
-      case "start" -> WatchPositions.start(shards);
-      default ->
-          WatchPositions.parse(from, shards)
-              .orElseThrow(() ->
-                  Rejection.invalid(
-                      "'%s' is not a position to watch from: use 'start' or the ID of an event"
-                              .formatted(from)
-                          + " of this keyspace"));
-    };
+  private ChangeFeed begin() {
+    return ChangeFeed.of(router, prefix, from)
+        .orElseThrow(() ->
+            Rejection.invalid(
+                "'%s' is not a position to watch from: use 'start' or the ID of an event"
+                        .formatted(from)
+                    + " of this keyspace"));
   }
 
   @Override
@@ -94,15 +83,11 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
 
   /** The stream of one watch; runs on one thread at a time. */
   final class Logic extends TimerGraphStageLogic {
-    private final WatchPositions positions = begin();
-    private final Deque<Integer> idle = new ArrayDeque<>();
-    private final Deque<WatchPage> pages = new ArrayDeque<>();
+    private final ChangeFeed feed = begin();
     private final AsyncCallback<Changes> arrived = createAsyncCallback(this::arrived);
     private final AsyncCallback<Done> end = createAsyncCallback(done -> completeStage());
     private final List<Runnable> over = new ArrayList<>();
     private boolean opened;
-    private boolean tokenSent;
-    private boolean unsentPosition;
 
     Logic() {
       super(shape);
@@ -111,7 +96,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
           new AbstractOutHandler() {
             @Override
             public void onPull() {
-              ask();
+              feed.ask(arrived::invoke);
               send();
             }
           });
@@ -120,10 +105,6 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
     @Override
     public void preStart() {
       watching.accept(1);
-      unsentPosition = positions.known();
-      for (int shard = 0; shard < positions.shards(); shard++) {
-        idle.add(shard);
-      }
       scheduleWithFixedDelay("beat", heartbeat, heartbeat);
       for (ShutdownSignal ending : endings) {
         over.add(ending.whenTriggered(() -> end.invoke(Done.getInstance())));
@@ -147,30 +128,10 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
       }
     }
 
-    /** Requests changes from the shards that have no open request and no waiting page. */
-    private void ask() {
-      for (int left = idle.size(); left > 0; left--) {
-        int shard = idle.remove();
-        if (positions.known() || positions.of(shard) == 0) {
-          router.changes(
-              shard, prefix, positions.of(shard), changes -> arrived.invoke(changes.ofValues()));
-        } else {
-          idle.add(shard); // its changes would have no resume token yet
-        }
-      }
-    }
-
     private void arrived(Changes changes) {
-      int shard = changes.shard();
-      WatchPage page = new WatchPage(changes, router.keyspace().first() + shard);
-      if (positions.of(shard) == 0 || page.isDone()) {
-        unsentPosition |= positions.advance(shard, page.end());
-        idle.add(shard);
-      } else {
-        pages.add(page);
-      }
+      feed.arrived(changes);
       if (isAvailable(out)) {
-        ask();
+        feed.ask(arrived::invoke);
         send();
       }
     }
@@ -181,19 +142,16 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
         completeStage();
         return;
       }
-      boolean tokenDue = !tokenSent && positions.known(); // a resume needs one
-      if (opened && pages.isEmpty() && !tokenDue) {
+      if (opened && !feed.hasNext() && !feed.isFirstTokenDue()) {
         return;
       }
       StringBuilder frames = new StringBuilder();
-      while (!pages.isEmpty() && frames.length() < FRAMES_CHARS) {
-        WatchPage page = pages.element();
-        page.writeNext(positions, frames);
-        unsentPosition = false;
-        tokenSent = true;
-        if (page.isDone()) {
-          unsentPosition |= positions.advance(page.shard(), page.end());
-          idle.add(pages.remove().shard());
+      while (feed.hasNext() && frames.length() < FRAMES_CHARS) {
+        switch (feed.next()) {
+          case ChangeFeed.Changed(int shard, long revision, var events, String token) ->
+              EventStream.change(frames, token, shard, revision, events);
+          case ChangeFeed.Missed(Changes.Gap gap, String token) ->
+              EventStream.gap(frames, token, gap.shard(), gap.from(), gap.to());
         }
       }
       push(frames);
@@ -210,68 +168,10 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
         EventStream.opening(whole);
       }
       whole.append(frames);
-      if (unsentPosition && positions.known()) {
-        unsentPosition = false;
-        tokenSent = true;
-        EventStream.position(whole, positions.token());
-      }
+      feed.newToken().ifPresent(token -> EventStream.position(whole, token));
       if (!whole.isEmpty()) {
         push(out, ByteString.fromString(whole.toString()));
       }
-    }
-  }
-
-  /**
-   * Writes a page of one shard's history as events, one for each revision. All changes of a
-   * revision (a batch) are in the same event, so a client sees them together, and a resume never
-   * divides them.
-   */
-  private static final class WatchPage {
-    private final Changes changes;
-    private final int number;
-    private boolean gapSent;
-    private int sent;
-
-    /** {@code number} is the shard's number in the cluster. */
-    WatchPage(Changes changes, int number) {
-      this.changes = changes;
-      this.number = number;
-      this.gapSent = !changes.gap();
-    }
-
-    int shard() {
-      return changes.shard();
-    }
-
-    /** The revision after this page. */
-    long end() {
-      return changes.next();
-    }
-
-    boolean isDone() {
-      return gapSent && sent == changes.events().size();
-    }
-
-    /**
-     * Writes the next event and advances {@code positions}. A resume from the event's token
-     * continues exactly after it.
-     */
-    void writeNext(WatchPositions positions, StringBuilder out) {
-      if (!gapSent) {
-        gapSent = true;
-        long asked = positions.of(changes.shard());
-        positions.move(changes.shard(), changes.from());
-        EventStream.gap(out, positions.token(), number, asked, changes.from());
-        return;
-      }
-      long revision = changes.events().get(sent).revision().index();
-      List<Changes.Event> together = new ArrayList<>(1);
-      while (sent < changes.events().size()
-          && changes.events().get(sent).revision().index() == revision) {
-        together.add(changes.events().get(sent++));
-      }
-      positions.advance(changes.shard(), isDone() ? changes.next() : revision + 1);
-      EventStream.change(out, positions.token(), number, revision, together);
     }
   }
 }

@@ -1,4 +1,4 @@
-package dev.memdi.edge.http.watch;
+package dev.memdi.routing.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,51 @@
+package dev.memdi.routing.watch;
+
+import dev.memdi.access.Caller;
+import dev.memdi.access.Prefixes;
+import dev.memdi.access.User;
+import dev.memdi.access.Verb;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Keyspace;
+import dev.memdi.routing.Routers;
+
+/** Remembers the keyspace of a watch, and the keys that its caller could read when it began. */
+public final class WatchPermit {
+  private final Caller caller;
+  private final Routers routers;
+  private final Keyspace keyspace;
+  private final Bytes prefix;
+  private final Prefixes first;
+  private volatile User last;
+
+  public WatchPermit(Caller caller, Routers routers, Keyspace keyspace, Bytes prefix) {
+    this.caller = caller;
+    this.routers = routers;
+    this.keyspace = keyspace;
+    this.prefix = prefix;
+    this.last = caller.user();
+    this.first = readable(last);
+  }
+
+  private Prefixes readable(User user) {
+    return user.grants().keys(Verb.READ, keyspace.name()).within(prefix);
+  }
+
+  /** Whether the caller may still read the same keys. */
+  @SuppressWarnings("ReferenceEquality") // fast, and a needless comparison does no harm
+  public boolean hasSameRights() {
+    User now = caller.user();
+    if (now == last) {
+      return true;
+    }
+    if (!readable(now).equals(first)) {
+      return false;
+    }
+    last = now;
+    return true;
+  }
+
+  /** Whether the keyspace was not dropped, even if there is another one of its name. */
+  public boolean hasKeyspace() {
+    return routers.of(keyspace.first()).isPresent();
+  }
+}
