@@ -103,6 +103,10 @@ public sealed interface Refusal {
 
   /** No leader could execute the operation in time, and it was never sent. */
   record Unavailable(String why) implements Refusal {
+    /** For a read that only this node may answer. */
+    public static final Unavailable NO_REPLICA =
+        new Unavailable("this node has no replica of the shard, or is still receiving it");
+
     @Override
     public String message() {
       return why;

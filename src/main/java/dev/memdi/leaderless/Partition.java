@@ -53,6 +53,9 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   /** {@code whenDone} runs on this actor's thread. */
   public record Submit(Request request, Consumer<Outcome> whenDone) implements Local {}
 
+  /** A read with {@code read=one} that is refused where {@link Submit} would forward it. */
+  public record ReadHere(Request request, Consumer<Outcome> whenDone) implements Local {}
+
   /**
    * Asks for a snapshot of all keys. There is none while the replica catches up. {@code whenDone}
    * runs on this actor's thread.
@@ -174,6 +177,8 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     switch (command) {
       case Submit(Request request, Consumer<Outcome> whenDone) ->
           coordinator.submit(request, whenDone);
+      case ReadHere(Request request, Consumer<Outcome> whenDone) ->
+          coordinator.readHere(request, whenDone);
       case OpenSnapshot(Consumer<Optional<PartitionSnapshot>> whenDone) ->
           whenDone.accept(
               others.isComplete()

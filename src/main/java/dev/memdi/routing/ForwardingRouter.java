@@ -8,6 +8,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
@@ -35,6 +36,12 @@ public abstract class ForwardingRouter implements Router {
   @Override
   public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
     delegate().submit(shard, request, whenDone);
+  }
+
+  @Override
+  public void readOwnReplica(
+      int shard, Operation.Read read, Duration timeout, Consumer<Outcome> whenDone) {
+    delegate().readOwnReplica(shard, read, timeout, whenDone);
   }
 
   @Override

@@ -41,6 +41,15 @@ public interface Router {
     submit(request, whenDone);
   }
 
+  /**
+   * Reads the replica of {@code shard} on this node, which may be stale. It never asks another
+   * node, and refuses with {@link Refusal.Unavailable#NO_REPLICA} if there is no such replica.
+   */
+  default void readOwnReplica(
+      int shard, Operation.Read read, Duration timeout, Consumer<Outcome> whenDone) {
+    whenDone.accept(new Outcome.Refused(Refusal.Unavailable.NO_REPLICA));
+  }
+
   /** Direct reads of single keys from one state of a shard on this node. */
   interface Glance {
     /** Returns null if this node can't answer; use {@link #submit} then. */

@@ -113,6 +113,23 @@ public final class ShardRouter implements Router {
     }
   }
 
+  @Override
+  public void readOwnReplica(
+      int shard, Operation.Read read, Duration timeout, Consumer<Outcome> whenDone) {
+    Optional<Refusal> refusal =
+        FeatureCheck.ofKeyspace(
+            keyspace, new Request(read, keyspace.ack(), Consistency.LOCAL, timeout));
+    Outcome direct =
+        refusal.isPresent()
+            ? new Outcome.Refused(refusal.get())
+            : reads.get(shard).read(read, Consistency.LOCAL);
+    if (direct != null) {
+      whenDone.accept(direct);
+    } else {
+      sessions.get(shard).tell(new ShardSession.ReadOwnReplica(read, timeout, whenDone));
+    }
+  }
+
   private void send(int shard, Request request, Consumer<Outcome> whenDone) {
     Outcome direct =
         request.operation() instanceof Operation.Read read

@@ -8,6 +8,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
+import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -47,6 +48,10 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   /** An operation on keys of this shard; {@code whenDone} runs on this actor's thread. */
   public record Submit(Request request, Consumer<Outcome> whenDone) implements Command {}
+
+  /** See {@link Router#readOwnReplica}. */
+  public record ReadOwnReplica(Operation.Read read, Duration timeout, Consumer<Outcome> whenDone)
+      implements Command {}
 
   /** See {@link Router#changes}. */
   public record Poll(Bytes prefix, long from, Consumer<Changes> whenDone) implements Command {}
@@ -158,6 +163,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       case Rejected rejected -> rejected(rejected.rejected());
       case LeaderChanged changed -> leaderChanged(changed.change());
       case ViewChanged changed -> search.viewChanged(changed.view());
+      case ReadOwnReplica read -> readOwnReplica(read);
       case Poll poll -> spawn(changesQuery(poll));
       case OpenSnapshot open ->
           spawn(SnapshotDownload.create(shard, refs, search.possibleLeaders(), open.whenDone()));
@@ -186,6 +192,14 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     if (!ticking) {
       ticking = true;
       timers.startTimerWithFixedDelay(Tick.class, new Tick(), TICK, TICK);
+    }
+  }
+
+  private void readOwnReplica(ReadOwnReplica read) {
+    if (search.hasReplica()) {
+      spawn(OwnReplicaRead.create(read, refs.replicator(self)));
+    } else {
+      read.whenDone().accept(new Outcome.Refused(Refusal.Unavailable.NO_REPLICA));
     }
   }
 
@@ -280,6 +294,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       return Behaviors.receiveMessage(command -> {
         switch (command) {
           case Submit submit -> submit.whenDone().accept(new Outcome.Refused(refusal));
+          case ReadOwnReplica read -> read.whenDone().accept(new Outcome.Refused(refusal));
           case Poll poll ->
               poll.whenDone()
                   .accept(new Changes(shard, poll.from(), poll.from(), false, List.of()));

@@ -97,6 +97,15 @@ public final class Coordinator {
     }
   }
 
+  /** Executes a read of one replica on this node, or refuses it. */
+  public void readHere(Request request, Consumer<Outcome> whenDone) {
+    if (others.isComplete()) {
+      submit(request, whenDone);
+    } else {
+      whenDone.accept(new Outcome.Refused(Refusal.Unavailable.NO_REPLICA));
+    }
+  }
+
   private CoordinatedRequest classify(Request request, Consumer<Outcome> whenDone) {
     return new CoordinatedRequest(request, RequestKind.of(request), deadline(request), whenDone);
   }

@@ -131,6 +131,16 @@ public final class GuardedRouter implements Router {
     submit((part, whenPartDone) -> router.submit(shard, part, whenPartDone), request, whenDone);
   }
 
+  @Override
+  public void readOwnReplica(
+      int shard, Operation.Read read, Duration timeout, Consumer<Outcome> whenDone) {
+    submit(
+        (part, whenPartDone) ->
+            router.readOwnReplica(shard, (Operation.Read) part.operation(), timeout, whenPartDone),
+        new Request(read, keyspace().ack(), Consistency.LOCAL, timeout),
+        whenDone);
+  }
+
   private void submit(
       BiConsumer<Request, Consumer<Outcome>> execution,
       Request request,

@@ -1,7 +1,10 @@
 package dev.memdi.routing.partition;
 
+import dev.memdi.api.Ack;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PartitionSnapshot;
@@ -50,6 +53,10 @@ public final class PartitionSession {
     switch (command) {
       case ShardSession.Submit submit ->
           partition.tell(new Partition.Submit(submit.request(), submit.whenDone()));
+      case ShardSession.ReadOwnReplica(var read, Duration timeout, var whenDone) ->
+          partition.tell(
+              new Partition.ReadHere(
+                  new Request(read, Ack.ONE, Consistency.ONE, timeout), whenDone));
       case ShardSession.Poll poll -> poll(poll);
       case ShardSession.OpenSnapshot(Consumer<ShardCopy.Opening> whenDone) ->
           partition.tell(new Partition.OpenSnapshot(copy -> whenDone.accept(opening(copy))));
