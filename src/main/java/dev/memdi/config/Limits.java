@@ -14,6 +14,7 @@ public record Limits(
       "is less than the largest write (memdi.limits.value, and up to 1KiB for the key), which would"
           + " always be refused";
 
+  private static final int DEFAULT_PAGE = 100;
   private static final int USUAL_KEY = 1024;
   private static final int LARGEST_KEY = 64 * 1024;
   private static final String LARGEST_FRAME =
@@ -75,6 +76,11 @@ public record Limits(
    */
   public long beside(long configured, int shards, int part) {
     return Math.min(configured, memory / part / shards);
+  }
+
+  /** The most entries in a page whose request has no limit. */
+  public int defaultPage() {
+    return Math.min(DEFAULT_PAGE, scan);
   }
 
   /** The size of the largest value with a key of usual length. Every queue must hold that. */

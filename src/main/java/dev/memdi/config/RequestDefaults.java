@@ -10,6 +10,9 @@ public record RequestDefaults(Duration timeout, Ack ack, Consistency read) {
   /** The longest timeout that a client can request. */
   public static final Duration LONGEST = Duration.ofMinutes(1);
 
+  /** The longest TTL: a century, so that deadlines in milliseconds can't overflow. */
+  public static final Duration LONGEST_TTL = Duration.ofDays(36_500);
+
   /** Returns the defaults for a keyspace, which has its own ack and consistency. */
   public RequestDefaults in(Keyspace keyspace) {
     return new RequestDefaults(timeout, keyspace.ack(), keyspace.read());

@@ -23,8 +23,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Route that lists keys in order, page by page, or counts them. */
 public final class ScanRoutes {
-  private static final int STANDARD_LIMIT = 100;
-
   /** The values of the parameter {@code show}. */
   private enum Show {
     /** Keys with their values; no hashes and sets. */
@@ -74,7 +72,7 @@ public final class ScanRoutes {
   /** The number of entries that a page may have. */
   static int limit(RequestContext context) {
     int most = context.limits().scan();
-    long limit = context.integer("limit").orElse((long) Math.min(STANDARD_LIMIT, most));
+    long limit = context.integer("limit").orElse((long) context.limits().defaultPage());
     if (limit < 1 || limit > most) {
       throw Rejection.invalid("limit: %d is not from 1 to %d".formatted(limit, most));
     }

@@ -37,9 +37,6 @@ public final class RequestContext {
   private static final Duration LEAST_PATIENCE = Duration.ofSeconds(5);
   private static final Duration LONGEST_MARGIN = Duration.ofSeconds(1);
 
-  /** A century, so that deadlines in milliseconds can't overflow. */
-  private static final Duration LONGEST_DURATION = Duration.ofDays(36_500);
-
   private final HttpRequest request;
   private final RequestTarget target;
   private final PathVariables path;
@@ -208,7 +205,8 @@ public final class RequestContext {
   private static Duration duration(String name, String text) {
     return Durations.parse(text)
         .map(duration -> duration.truncatedTo(ChronoUnit.MILLIS))
-        .filter(duration -> duration.isPositive() && duration.compareTo(LONGEST_DURATION) <= 0)
+        .filter(duration ->
+            duration.isPositive() && duration.compareTo(RequestDefaults.LONGEST_TTL) <= 0)
         .orElseThrow(() ->
             Rejection.invalid(
                 "%s: '%s' is not a duration of at least 1ms with a unit, such as 250ms, 30s or 1h30m"

@@ -1,0 +1,45 @@
+package dev.memdi.edge.grpc.data;
+
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.edge.grpc.call.CallFailure;
+import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The response to an operation. One object is both the router's callback and the result of the
+ * call, so the most frequent calls build no chain of stages.
+ */
+final class PendingResponse<R> extends CompletableFuture<R> implements Consumer<Outcome> {
+  private final Function<Outcome.Done, R> message;
+
+  PendingResponse(Function<Outcome.Done, R> message) {
+    this.message = message;
+  }
+
+  @Override
+  public void accept(Outcome outcome) {
+    switch (outcome) {
+      case Outcome.Done done -> {
+        try {
+          complete(message.apply(done));
+        } catch (RuntimeException bug) { // must not reach the actor that answers
+          completeExceptionally(bug);
+        }
+      }
+      case Outcome.Refused(Refusal refusal) -> completeExceptionally(failure(refusal));
+      case Outcome.Unknown unknown -> completeExceptionally(CallFailure.of(unknown));
+    }
+  }
+
+  /** A missing replica is not UNAVAILABLE, since repeating the call at this node does not help. */
+  private static CallFailure failure(Refusal refusal) {
+    return refusal.equals(Refusal.Unavailable.NO_REPLICA)
+        ? CallFailure.refused(
+            Status.Code.FAILED_PRECONDITION,
+            refusal.message() + ": call a node that has one, or use the service KeyValue")
+        : CallFailure.of(refusal);
+  }
+}
