@@ -1,0 +1,185 @@
+package dev.memdi.access;
+
+import dev.memdi.api.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies the caller of each request of a connection. Without an {@code Authorization} header,
+ * the caller is the user in the client's certificate, or else anonymous. Earlier requests do not
+ * count: a proxy may send those of many clients on one connection.
+ *
+ * @param <T> the node as one caller may use it
+ */
+public final class HeaderSignIn<T> {
+  private final Access access;
+  private final Origin origin;
+  private final Optional<String> certifiedUser;
+  private final Executor executor;
+  private final Edge<T> edge;
+  private volatile @Nullable CompletableFuture<T> anonymous;
+  private volatile @Nullable Known<T> last;
+
+  /** What an edge makes of a caller, and its errors for a failed sign-in. */
+  public record Edge<T>(
+      Function<Caller, T> guarded,
+      Function<String, RuntimeException> rejected,
+      Function<String, RuntimeException> busy) {}
+
+  /**
+   * @param certifiedUser the user in the client's certificate
+   * @param executor goes on with requests whose secret took long to check
+   */
+  public HeaderSignIn(
+      Access access,
+      Origin origin,
+      Optional<String> certifiedUser,
+      Executor executor,
+      Edge<T> edge) {
+    this.access = access;
+    this.origin = origin;
+    this.certifiedUser = certifiedUser;
+    this.executor = executor;
+    this.edge = edge;
+  }
+
+  /**
+   * A caller that needs no further check.
+   *
+   * @param user its user when it signed in. When the list of users changes, it may be another
+   *     object, and the secret may no longer be valid.
+   */
+  private record Known<T>(Bytes header, Caller caller, User user, CompletableFuture<T> node) {
+    @SuppressWarnings("ReferenceEquality") // fast, and a needless sign-in does no harm
+    boolean has(String other) {
+      return MessageDigest.isEqual(header.array(), Bytes.utf8(other).array())
+          && caller.user() == user;
+    }
+  }
+
+  /** The node for the request's caller. Throws the edge's error, or fails with it. */
+  public CompletionStage<T> nodeFor(Optional<String> header) {
+    if (header.isEmpty()) {
+      return anonymous();
+    }
+    Known<T> known = last;
+    if (known != null && known.has(header.get())) {
+      return known.node();
+    }
+    return nobodySignsIn() ? anonymous() : signIn(header.get());
+  }
+
+  /**
+   * Without users, the header is meant for another party, such as a proxy in front of this node.
+   */
+  private boolean nobodySignsIn() {
+    return access.users().isEmpty() && access.anonymous(origin).user().grants().isUnlimited();
+  }
+
+  /** The node for requests without a secret. */
+  public CompletionStage<T> anonymous() {
+    CompletableFuture<T> known = anonymous;
+    if (known == null) {
+      Caller caller = access.callerOf(origin, certifiedUser);
+      known = CompletableFuture.completedFuture(edge.guarded().apply(caller));
+      anonymous = known;
+    }
+    return known;
+  }
+
+  private CompletionStage<T> signIn(String header) {
+    Credentials credentials =
+        Credentials.parse(header)
+            .orElseThrow(
+                () -> edge.rejected().apply("the Authorization header has no valid format"));
+    CompletableFuture<SignIn> answer = credentials.signIn(access, origin).toCompletableFuture();
+    return answer.isDone()
+        ? answer.thenApply(result -> accepted(header, result))
+        : answer.thenApplyAsync(result -> accepted(header, result), executor);
+  }
+
+  private T accepted(String header, SignIn result) {
+    return switch (result) {
+      case SignIn.Accepted(Caller caller) -> {
+        T guarded = edge.guarded().apply(caller);
+        Known<T> known =
+            new Known<>(
+                Bytes.utf8(header),
+                caller,
+                caller.user(),
+                CompletableFuture.completedFuture(guarded));
+        last = known.user().isAnonymous() ? null : known; // the user may just have been removed
+        yield guarded;
+      }
+      case SignIn.Rejected(String why) -> throw edge.rejected().apply(why);
+      case SignIn.Busy(String why) -> throw edge.busy().apply(why);
+    };
+  }
+
+  /**
+   * The secret in an {@code Authorization} header: with a user's name (Basic, RFC 7617), or alone
+   * (Bearer, RFC 6750). It is not a record, so that no log can show the secret.
+   */
+  private static final class Credentials {
+    private static final Pattern HEADER =
+        Pattern.compile("(Basic|Bearer) +([A-Za-z0-9._~+/-]+=*)", Pattern.CASE_INSENSITIVE);
+
+    private final Optional<String> user;
+    private final Bytes secret;
+
+    private Credentials(Optional<String> user, Bytes secret) {
+      this.user = user;
+      this.secret = secret;
+    }
+
+    /** Parses the value of the header; empty if it has another format. */
+    static Optional<Credentials> parse(String header) {
+      Matcher matcher = HEADER.matcher(header);
+      if (!matcher.matches()) {
+        return Optional.empty();
+      }
+      String token = matcher.group(2);
+      return matcher.group(1).equalsIgnoreCase("Basic")
+          ? basic(token)
+          : Optional.of(new Credentials(Optional.empty(), Bytes.utf8(token)));
+    }
+
+    /**
+     * A name has no colon, but a secret may have some. Both are UTF-8, as the node asks for; some
+     * clients send Latin-1 all the same.
+     */
+    private static Optional<Credentials> basic(String token) {
+      byte[] bytes;
+      try {
+        bytes = Base64.getDecoder().decode(token);
+      } catch (IllegalArgumentException e) {
+        return Optional.empty();
+      }
+      String text = new String(bytes, StandardCharsets.UTF_8);
+      boolean isUtf8 = Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);
+      String pair = isUtf8 ? text : new String(bytes, StandardCharsets.ISO_8859_1);
+      int colon = pair.indexOf(':');
+      return colon < 0
+          ? Optional.empty()
+          : Optional.of(
+              new Credentials(
+                  Optional.of(pair.substring(0, colon)), Bytes.utf8(pair.substring(colon + 1))));
+    }
+
+    CompletionStage<SignIn> signIn(Access access, Origin origin) {
+      return user.isPresent()
+          ? access.signIn(origin, user.get(), secret)
+          : access.signIn(origin, secret);
+    }
+  }
+}
