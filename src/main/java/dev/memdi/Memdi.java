@@ -10,6 +10,7 @@ import dev.memdi.cluster.Members;
 import dev.memdi.cluster.NodeRole;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.grpc.GrpcEdge;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.resp.RespEdge;
 import dev.memdi.link.LoopExecutor;
@@ -24,6 +25,7 @@ import dev.memdi.node.partition.LeaderlessMeters;
 import dev.memdi.node.parts.SystemClock;
 import dev.memdi.node.readiness.ReadinessMonitor;
 import dev.memdi.node.readiness.ReadinessWait;
+import dev.memdi.node.startup.GrpcLibraries;
 import dev.memdi.node.startup.NodeAccess;
 import dev.memdi.node.startup.NodeConfig;
 import dev.memdi.node.storage.DataClaim;
@@ -174,6 +176,7 @@ public final class Memdi implements Extension {
       Memdi memdi = id.apply(system);
       memdi.serveHttp();
       memdi.serveResp();
+      memdi.serveGrpc();
       return memdi;
     } catch (RuntimeException e) {
       system.terminate();
@@ -223,6 +226,28 @@ public final class Memdi implements Extension {
                 .toCompletableFuture()
                 .join())
         : Optional.empty();
+  }
+
+  /**
+   * Serves gRPC, in the same way as {@link #serveHttp}.
+   *
+   * @throws CannotStartException names the libraries that the application has to add
+   */
+  public Optional<InetSocketAddress> serveGrpc() {
+    if (!settings.node().grpc().enabled()) {
+      return Optional.empty();
+    }
+    GrpcLibraries.require(Memdi.class.getClassLoader());
+    NodeAccess.check(OpenPorts.grpc(settings.node()), access, settings);
+    return Optional.of(
+        GrpcEdge.serve(
+            system,
+            LoopExecutor.threadsOf(system).toCompletableFuture().join(),
+            live,
+            routers,
+            administration,
+            access,
+            meters));
   }
 
   /**

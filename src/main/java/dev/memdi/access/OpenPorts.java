@@ -21,7 +21,9 @@ public record OpenPorts(List<String> settings) {
   /** May ask for the address of a host name, so don't call it for each request. */
   public static OpenPorts of(NodeSettings node) {
     return new OpenPorts(
-        Stream.concat(http(node).settings().stream(), resp(node).settings().stream()).toList());
+        Stream.of(http(node), resp(node), grpc(node))
+            .flatMap(each -> each.settings.stream())
+            .toList());
   }
 
   public static OpenPorts http(NodeSettings node) {
@@ -30,6 +32,10 @@ public record OpenPorts(List<String> settings) {
 
   public static OpenPorts resp(NodeSettings node) {
     return of("memdi.node.resp.host", node.resp().enabled(), node.resp().host());
+  }
+
+  public static OpenPorts grpc(NodeSettings node) {
+    return of("memdi.node.grpc.host", node.grpc().enabled(), node.grpc().host());
   }
 
   private static OpenPorts of(String key, boolean enabled, String host) {

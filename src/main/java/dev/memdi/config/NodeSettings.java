@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param warmUp the length of the training run before a server starts
  */
 public record NodeSettings(
-    String name, String zone, Storage storage, Http http, Resp resp, Duration warmUp) {
+    String name, String zone, Storage storage, Http http, Resp resp, Grpc grpc, Duration warmUp) {
   private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(1);
   private static final Duration LONGEST_SLOW_READER = Duration.ofDays(1);
   private static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
@@ -130,6 +130,21 @@ public record NodeSettings(
     }
   }
 
+  /**
+   * The settings of gRPC. Port 0 is any free port.
+   *
+   * @param maxCalls the calls that one connection may have open
+   */
+  public record Grpc(boolean enabled, String host, int port, int maxClients, int maxCalls) {
+    void check(Problems problems) {
+      problems.expect(
+          !host.isBlank(), "memdi.node.grpc.host", host, "must be the address to listen on");
+      problems.expectPort("memdi.node.grpc.port", port);
+      problems.expectCount("memdi.node.grpc.max-clients", maxClients);
+      problems.expectCount("memdi.node.grpc.max-calls", maxCalls);
+    }
+  }
+
   static NodeSettings read(ConfigReader reader, ClusterSettings cluster) {
     String name = reader.text("memdi.node.name");
     return new NodeSettings(
@@ -156,6 +171,12 @@ public record NodeSettings(
             reader.bytes("memdi.node.resp.in-flight-bytes"),
             reader.duration("memdi.node.resp.slow-reader"),
             reader.text("memdi.node.resp.notify-keyspace-events")),
+        new Grpc(
+            reader.flag("memdi.node.grpc.enabled"),
+            reader.text("memdi.node.grpc.host"),
+            reader.integer("memdi.node.grpc.port"),
+            reader.integer("memdi.node.grpc.max-clients"),
+            reader.integer("memdi.node.grpc.max-calls")),
         reader.duration("memdi.node.warm-up"));
   }
 
@@ -193,5 +214,6 @@ public record NodeSettings(
         "must be from 0 to 60 seconds");
     http.check(problems);
     resp.check(problems, limits, cluster);
+    grpc.check(problems);
   }
 }

@@ -4,6 +4,7 @@ import dev.memdi.config.TlsSettings;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.ImmediateExecutor;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -33,6 +34,16 @@ public final class ClientTls {
    * @param refusal what to answer if the client does not use TLS, but must
    */
   public void begin(Channel channel, String refusal, Consumer<Channel> opened) {
+    begin(channel, List.of(), refusal, opened);
+  }
+
+  /**
+   * Begins a connection whose client may choose its protocol in the handshake (ALPN).
+   *
+   * @param protocols the names that the server offers, such as {@code h2}
+   */
+  public void begin(
+      Channel channel, List<String> protocols, String refusal, Consumer<Channel> opened) {
     if (certificates.isEmpty()) {
       opened.accept(channel);
       return;
@@ -43,6 +54,7 @@ public final class ClientTls {
         .addLast(
             new TlsDetector(
                 certificates.get().current().clients(),
+                protocols,
                 handshakes,
                 settings.nodeName(),
                 plainToo ? Optional.empty() : Optional.of(refusal),

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ final class TlsDetector extends ByteToMessageDecoder {
   private static final int LINGER_MILLIS = 500;
 
   private final SslContext context;
+  private final List<String> protocols;
   private final Executor handshakes;
   private final String nodeName;
   private final Optional<String> refusal;
@@ -52,11 +54,13 @@ final class TlsDetector extends ByteToMessageDecoder {
    */
   TlsDetector(
       SslContext context,
+      List<String> protocols,
       Executor handshakes,
       String nodeName,
       Optional<String> refusal,
       Consumer<Channel> opened) {
     this.context = context;
+    this.protocols = protocols;
     this.handshakes = handshakes;
     this.nodeName = nodeName;
     this.refusal = refusal;
@@ -117,6 +121,11 @@ final class TlsDetector extends ByteToMessageDecoder {
       in.skipBytes(in.readableBytes());
     } else if (in.getByte(in.readerIndex()) == HANDSHAKE) {
       SslHandler tls = context.newHandler(here.alloc(), handshakes);
+      if (!protocols.isEmpty()) {
+        SSLParameters parameters = tls.engine().getSSLParameters();
+        parameters.setApplicationProtocols(protocols.toArray(String[]::new));
+        tls.engine().setSSLParameters(parameters);
+      }
       tls.setCloseNotifyFlushTimeoutMillis(CLOSES_WITHIN_MILLIS);
       here.pipeline()
           .addLast(tls, new ClientHandshake(nodeName, reads, opened))

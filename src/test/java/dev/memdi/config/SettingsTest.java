@@ -68,6 +68,7 @@ class SettingsTest {
                         1 << 20,
                         Duration.ofMinutes(1),
                         ""),
+                    new NodeSettings.Grpc(false, "127.0.0.1", 50051, 10_000, 1024),
                     Duration.ZERO),
                 settings.node()),
         () ->

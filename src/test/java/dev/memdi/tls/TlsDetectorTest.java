@@ -34,6 +34,7 @@ class TlsDetectorTest {
         .addLast(
             new TlsDetector(
                 Certificates.read(settings, InstantSource.system()).current().clients(),
+                List.of(),
                 slowTasks::add,
                 settings.tls().nodeName(),
                 refusal,

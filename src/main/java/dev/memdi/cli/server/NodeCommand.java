@@ -84,6 +84,12 @@ public final class NodeCommand implements Callable<Integer> {
   private Optional<String> resp = Optional.empty();
 
   @Option(
+      names = "--grpc",
+      paramLabel = "HOST:PORT",
+      description = "Listen address for gRPC (memdi.node.grpc.host, port).")
+  private Optional<String> grpc = Optional.empty();
+
+  @Option(
       names = "--cluster",
       paramLabel = "HOST:PORT",
       description = "Address at which other nodes connect to this one (memdi.cluster.host, port).")
@@ -213,6 +219,10 @@ public final class NodeCommand implements Callable<Integer> {
     resp.ifPresent(text -> {
       flags.address("memdi.node.resp", text, "--resp", spec);
       flags.with("memdi.node.resp.enabled", true, "--resp");
+    });
+    grpc.ifPresent(text -> {
+      flags.address("memdi.node.grpc", text, "--grpc", spec);
+      flags.with("memdi.node.grpc.enabled", true, "--grpc");
     });
     cluster.ifPresent(text -> flags.address("memdi.cluster", text, "--cluster", spec));
     if (!seeds.isEmpty()) {

@@ -89,6 +89,10 @@ public final class PreflightChecks {
     if (resp.enabled()) {
       checkPort(resp.host(), resp.port(), "memdi.node.resp, --resp");
     }
+    NodeSettings.Grpc grpc = settings.node().grpc();
+    if (grpc.enabled()) {
+      checkPort(grpc.host(), grpc.port(), "memdi.node.grpc, --grpc");
+    }
     int port = bound("port").map(Integer::parseInt).orElse(settings.cluster().port());
     checkPort(clusterHost(), port, "memdi.cluster, --cluster");
   }

@@ -1,0 +1,113 @@
+package dev.memdi.edge.grpc.server;
+
+import dev.memdi.access.HeaderSignIn;
+import dev.memdi.access.Origin;
+import dev.memdi.edge.grpc.call.CallFailure;
+import dev.memdi.tls.ClientTls;
+import io.grpc.Attributes;
+import io.grpc.Status;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** A client's connection with its open calls. It is used only on its event loop. */
+final class GrpcConnection {
+  static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("memdi-connection");
+
+  private final EventLoop loop;
+  private final HeaderSignIn<GrpcBackend.Guarded> callers;
+  private final BooleanSupplier draining;
+  private final Set<ServedCall<?, ?>> calls = new HashSet<>();
+  private long unsent; // bytes of responses
+  private boolean checkScheduled;
+  private boolean ended;
+
+  GrpcConnection(Channel channel, GrpcBackend backend, BooleanSupplier draining) {
+    this.loop = channel.eventLoop();
+    this.draining = draining;
+    String address =
+        channel.remoteAddress() instanceof InetSocketAddress client && !client.isUnresolved()
+            ? client.getAddress().getHostAddress()
+            : "unknown";
+    this.callers =
+        new HeaderSignIn<>(
+            backend.access(),
+            new Origin("grpc", address),
+            ClientTls.userOf(channel),
+            loop,
+            new HeaderSignIn.Edge<>(
+                backend::guardedFor,
+                GrpcConnection::unauthenticated,
+                why -> CallFailure.refused(Status.Code.RESOURCE_EXHAUSTED, why)));
+  }
+
+  static CallFailure unauthenticated(String why) {
+    return CallFailure.refused(
+        Status.Code.UNAUTHENTICATED,
+        why
+            + ": sign in with the header 'authorization: Basic' and USER:SECRET in base64, or with"
+            + " 'authorization: Bearer SECRET' for a generated secret");
+  }
+
+  EventLoop loop() {
+    return loop;
+  }
+
+  HeaderSignIn<GrpcBackend.Guarded> callers() {
+    return callers;
+  }
+
+  boolean isDraining() {
+    return draining.getAsBoolean();
+  }
+
+  /** Whether the node has stopped executing calls. */
+  boolean hasEnded() {
+    return ended;
+  }
+
+  long unsent() {
+    return unsent;
+  }
+
+  void addUnsent(long bytes) {
+    unsent += bytes;
+  }
+
+  void add(ServedCall<?, ?> call) {
+    calls.add(call);
+    scheduleCheck();
+  }
+
+  void remove(ServedCall<?, ?> call) {
+    calls.remove(call);
+  }
+
+  /** One timer serves all calls, and a connection without calls has none. */
+  private void scheduleCheck() {
+    if (!checkScheduled && !calls.isEmpty()) {
+      checkScheduled = true;
+      Runnable tick =
+          () -> {
+            checkScheduled = false;
+            check();
+            scheduleCheck();
+          };
+      var _ = loop.schedule(tick, 1, TimeUnit.SECONDS);
+    }
+  }
+
+  void check() {
+    List.copyOf(calls).forEach(ServedCall::check);
+  }
+
+  void endCalls() {
+    ended = true;
+    List.copyOf(calls).forEach(ServedCall::endForShutdown);
+  }
+}

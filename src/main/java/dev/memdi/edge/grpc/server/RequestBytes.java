@@ -1,0 +1,78 @@
+package dev.memdi.edge.grpc.server;
+
+import dev.memdi.api.Refusal;
+import dev.memdi.edge.grpc.call.CallFailure;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Counts the bytes of a call's requests while they arrive. It limits them for the call, and for all
+ * calls together: a thousand unfinished messages could otherwise fill the heap.
+ */
+final class RequestBytes extends ServerStreamTracer {
+  static final Context.Key<RequestBytes> KEY = Context.key("memdi-request-bytes");
+
+  /** Bytes go on arriving until the status of a refused call is sent. This many are tolerated. */
+  private static final long OVERDRAFT = 16 << 20;
+
+  private final GrpcBackend backend;
+  private final AtomicLong ofAllCalls;
+  private Consumer<CallFailure> refuse = _ -> {};
+  private long bytes;
+  private boolean released;
+
+  private RequestBytes(GrpcBackend backend, AtomicLong ofAllCalls) {
+    this.backend = backend;
+    this.ofAllCalls = ofAllCalls;
+  }
+
+  static Factory factory(GrpcBackend backend) {
+    AtomicLong ofAllCalls = new AtomicLong();
+    return new Factory() {
+      @Override
+      public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+        return new RequestBytes(backend, ofAllCalls);
+      }
+    };
+  }
+
+  @Override
+  public Context filterContext(Context context) {
+    return context.withValue(KEY, this);
+  }
+
+  void whenTooMany(Consumer<CallFailure> refuse) {
+    this.refuse = refuse;
+  }
+
+  @Override
+  public void inboundWireSize(long more) {
+    if (released) {
+      return;
+    }
+    bytes += more;
+    long over = ofAllCalls.addAndGet(more) - backend.requestMemory();
+    if (bytes > backend.largestMessage()) {
+      refuse.accept(
+          CallFailure.refused(
+              Status.Code.RESOURCE_EXHAUSTED,
+              "the request is over the limit of %d bytes (memdi.limits.session-pending-bytes)"
+                  .formatted(backend.largestMessage())));
+    } else if (over > 0) {
+      refuse.accept(CallFailure.of(new Refusal.Busy("the memory for requests")));
+    }
+    if (over > OVERDRAFT) { // the client does not read its status: gRPC resets the stream
+      throw Status.RESOURCE_EXHAUSTED.asRuntimeException();
+    }
+  }
+
+  void release() {
+    released = true;
+    ofAllCalls.addAndGet(-bytes);
+    bytes = 0;
+  }
+}

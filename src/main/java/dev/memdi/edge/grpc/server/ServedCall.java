@@ -1,0 +1,354 @@
+package dev.memdi.edge.grpc.server;
+
+import com.google.protobuf.MessageLite;
+import dev.memdi.access.AuditLog;
+import dev.memdi.access.Caller;
+import dev.memdi.access.Need;
+import dev.memdi.access.User;
+import dev.memdi.api.Refusal;
+import dev.memdi.edge.grpc.call.CallFailure;
+import dev.memdi.edge.grpc.call.GrpcCall;
+import dev.memdi.edge.grpc.call.ResponseSource;
+import dev.memdi.edge.grpc.call.Rpc;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The life of one call: sign-in, the check of its right, its request, its handler and its status.
+ * All of it runs on the event loop of the connection.
+ */
+final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
+  private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
+  private static final Metadata.Key<String> AUTHORIZATION =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+  private static final int ARRIVES_WITHIN_SECONDS = 60;
+  private static final int MOST_WAITING_REQUESTS = 1000;
+
+  private final ServedMethod<Q, R> method;
+  private final Rpc<Q, R> rpc;
+  private final GrpcBackend backend;
+  private final ServerCall<byte[], R> call;
+  private final GrpcConnection connection;
+  private final RequestBytes bytes = Objects.requireNonNull(RequestBytes.KEY.get());
+  private final @Nullable Deadline deadline = Context.current().getDeadline();
+  private final long began = System.nanoTime();
+  private final Queue<byte[]> requests = new ArrayDeque<>(1);
+  private GrpcBackend.@Nullable Guarded node;
+  private @Nullable ResponseSource<R> source;
+  private long unsent;
+  private boolean received; // the client has sent everything
+  private boolean executing; // a unary handler has begun, and not answered
+  private boolean asking; // the source has not answered
+  private boolean sentHeaders;
+  private boolean ended; // the status is decided
+  private boolean closed; // gRPC has sent everything, or given up
+
+  ServedCall(ServedMethod<Q, R> method, GrpcBackend backend, ServerCall<byte[], R> call) {
+    this.method = method;
+    this.rpc = method.rpc();
+    this.backend = backend;
+    this.call = call;
+    this.connection = Objects.requireNonNull(call.getAttributes().get(GrpcConnection.KEY));
+  }
+
+  ServedCall<Q, R> start(Metadata headers) {
+    connection.add(this);
+    bytes.whenTooMany(this::fail);
+    call.request(Integer.MAX_VALUE); // bytes that waited in the transport would not be counted
+    attempt(() ->
+        when(
+            signIn(headers),
+            guarded -> {
+              node = guarded;
+              requireRight(guarded.caller());
+              proceed();
+            }));
+    return this;
+  }
+
+  private CompletionStage<GrpcBackend.Guarded> signIn(Metadata headers) {
+    Iterable<String> given = rpc.needs() == Need.NOTHING ? null : headers.getAll(AUTHORIZATION);
+    return connection
+        .callers()
+        .nodeFor(Optional.ofNullable(given).map(all -> String.join(",", all)));
+  }
+
+  private void requireRight(Caller caller) {
+    User user = caller.user();
+    if (user.grants().isUnlimited() || rpc.needs().isMetBy(user)) {
+      return;
+    }
+    if (!user.isAnonymous()) {
+      backend.access().audit().record(caller, "request", rpc.name(), AuditLog.Outcome.DENIED);
+    }
+    throw CallFailure.of(
+        rpc.needs()
+            .verb()
+            .map(verb -> user.denied(verb, ""))
+            .orElseGet(() -> Refusal.Invalid.denied("this is for users")));
+  }
+
+  @Override
+  public void onMessage(byte[] request) {
+    attempt(() -> {
+      int most = rpc.handler() instanceof Rpc.Dialogue ? MOST_WAITING_REQUESTS : 1;
+      if (requests.size() == most) {
+        throw CallFailure.invalid("the call has too many request messages: it takes " + most);
+      }
+      requests.add(request);
+      proceed();
+    });
+  }
+
+  @Override
+  public void onHalfClose() {
+    received = true;
+    attempt(this::proceed);
+  }
+
+  /** A handler begins only after the whole request, so that no later input can fail its call. */
+  private void proceed() {
+    if (node == null) {
+      return;
+    }
+    switch (rpc.handler()) {
+      case Rpc.Dialogue<Q, R> dialogue -> {
+        while (!requests.isEmpty()) {
+          respond(dialogue.answer().apply(method.parse(requests.remove())));
+        }
+        if (received) {
+          end(Status.OK, new Metadata());
+        }
+      }
+      case Rpc.Unary<Q, R> unary when received -> execute(unary, context(node), request());
+      case Rpc.Streaming<Q, R> streaming when received -> {
+        source = streaming.open().apply(context(node), request());
+        pull();
+      }
+      default -> {}
+    }
+  }
+
+  private Q request() {
+    if (requests.isEmpty()) {
+      throw CallFailure.invalid("the call has no complete request message");
+    }
+    if (connection.hasEnded()) {
+      throw stopping();
+    }
+    return method.parse(requests.remove());
+  }
+
+  private GrpcCall context(GrpcBackend.Guarded guarded) {
+    return new GrpcCall(
+        guarded.caller(),
+        guarded.routers(),
+        guarded.administration(),
+        backend.settings(),
+        backend.meters(),
+        connection.loop(),
+        backend.executor(),
+        deadline);
+  }
+
+  private void execute(Rpc.Unary<Q, R> unary, GrpcCall context, Q request) {
+    CompletionStage<R> answer = unary.answer().apply(context, request);
+    executing = true;
+    var _ =
+        answer.whenComplete((response, failure) ->
+            onLoop(() -> {
+              executing = false;
+              releaseIfOver();
+              settle(
+                  response,
+                  failure,
+                  done -> {
+                    respond(done);
+                    end(Status.OK, new Metadata());
+                  });
+            }));
+  }
+
+  /**
+   * Sends a response that can't wait for its reader. That of a write is small, and never refused.
+   */
+  private void respond(R response) {
+    boolean mayBeDone = rpc.needs() == Need.WRITE || rpc.needs() == Need.OPERATE;
+    if (!mayBeDone && connection.unsent() > backend.largestMessage()) {
+      throw CallFailure.of(
+          new Refusal.Busy("the memory for the unread responses of this connection"));
+    }
+    int size = ((MessageLite) response).getSerializedSize();
+    unsent += size;
+    connection.addUnsent(size);
+    send(response);
+  }
+
+  private void send(R response) {
+    if (!sentHeaders) {
+      sentHeaders = true;
+      call.sendHeaders(new Metadata());
+    }
+    call.sendMessage(response);
+  }
+
+  @Override
+  public void onReady() {
+    attempt(this::pull);
+  }
+
+  private void pull() {
+    if (source == null || asking || !call.isReady()) {
+      return;
+    }
+    requireStreamMayGoOn();
+    asking = true;
+    // in a task of its own, or a source that always has a response would never leave the loop
+    var _ =
+        source
+            .next()
+            .whenCompleteAsync(
+                (next, failure) -> settle(next, failure, this::pulled), connection.loop());
+  }
+
+  private void pulled(Optional<R> next) {
+    asking = false;
+    requireStreamMayGoOn();
+    next.ifPresentOrElse(this::send, () -> end(Status.OK, new Metadata()));
+    pull();
+  }
+
+  private void requireStreamMayGoOn() {
+    requireRight(Objects.requireNonNull(node).caller());
+    if (connection.isDraining()) {
+      throw stopping();
+    }
+  }
+
+  /** Ends a stream that may not go on, and a call whose request does not arrive. */
+  void check() {
+    attempt(() -> {
+      if (source != null || (node != null && rpc.handler() instanceof Rpc.Dialogue)) {
+        requireStreamMayGoOn();
+      } else if (!received
+          && TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began) >= ARRIVES_WITHIN_SECONDS) {
+        throw CallFailure.refused(
+            Status.Code.DEADLINE_EXCEEDED,
+            "the request did not arrive within " + ARRIVES_WITHIN_SECONDS + "s");
+      }
+    });
+  }
+
+  void endForShutdown() {
+    fail(
+        executing
+            ? CallFailure.unknown("the node stopped before it knew the outcome")
+            : stopping());
+  }
+
+  private static CallFailure stopping() {
+    return CallFailure.refused(Status.Code.UNAVAILABLE, "the node is stopping: ask another one");
+  }
+
+  private <T> void when(CompletionStage<T> stage, Consumer<T> then) {
+    var _ = stage.whenComplete((value, failure) -> onLoop(() -> settle(value, failure, then)));
+  }
+
+  private void onLoop(Runnable work) {
+    if (connection.loop().inEventLoop()) {
+      work.run();
+    } else {
+      connection.loop().execute(work);
+    }
+  }
+
+  private <T> void settle(T value, @Nullable Throwable failure, Consumer<T> then) {
+    if (failure == null) {
+      attempt(() -> then.accept(value));
+    } else {
+      fail(failure);
+    }
+  }
+
+  /** Runs {@code step} unless the call has ended. An exception ends the call. */
+  private void attempt(Runnable step) {
+    try {
+      if (!ended) {
+        step.run();
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  private void fail(Throwable thrown) {
+    if (ended) {
+      return;
+    }
+    Throwable cause =
+        thrown instanceof CompletionException && thrown.getCause() != null
+            ? thrown.getCause()
+            : thrown;
+    if (!(cause instanceof CallFailure failure)) {
+      LOG.error("{} failed with an internal error", rpc.name(), cause);
+      fail(CallFailure.unknown("an internal error; see the log of the node for details"));
+    } else if (failure.status().getCode() == Status.Code.PERMISSION_DENIED
+        && node != null
+        && node.caller().user().isAnonymous()) {
+      fail(GrpcConnection.unauthenticated(String.valueOf(failure.getMessage())));
+    } else {
+      end(failure.status(), failure.trailers());
+    }
+  }
+
+  private void end(Status status, Metadata trailers) {
+    if (ended) {
+      return;
+    }
+    ended = true;
+    requests.clear();
+    method.record(status.getCode(), System.nanoTime() - began);
+    if (!closed) {
+      call.close(status, trailers);
+    }
+    if (source != null) {
+      source.close();
+      source = null;
+    }
+  }
+
+  @Override
+  public void onComplete() {
+    onCancel();
+  }
+
+  @Override
+  public void onCancel() {
+    closed = true;
+    connection.remove(this);
+    connection.addUnsent(-unsent);
+    releaseIfOver();
+    end(Status.CANCELLED, new Metadata());
+  }
+
+  /** The request of a cancelled call takes memory until its handler is done. */
+  private void releaseIfOver() {
+    if (closed && !executing) {
+      bytes.release();
+    }
+  }
+}
