@@ -2309,6 +2309,7 @@ components:
               http: {type: [string, 'null']}
               state: {type: string}
               reachable: {type: boolean}
+              holdsData: {type: boolean, description: False for a node without data; missing otherwise}
         shards:
           type: array
           items: {$ref: '#/components/schemas/Shard'}
@@ -2472,6 +2473,7 @@ components:
               disk: {$ref: '#/components/schemas/Space'}
               holds: {type: integer, description: How many shards have a replica there}
               leads: {type: integer, description: How many shards it leads}
+              holdsData: {type: boolean, description: False for a node without data; missing otherwise}
               drained:
                 type: boolean
                 description: >-

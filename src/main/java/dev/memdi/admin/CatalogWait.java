@@ -2,6 +2,7 @@ package dev.memdi.admin;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.NodeId;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -29,11 +30,11 @@ final class CatalogWait {
   }
 
   /** Whether a node that lacks nothing else still has to wait. */
-  boolean isWaiting(ClusterView view) {
+  boolean isWaiting(NodeId self, ClusterView view) {
     if (!isOver) {
       long now = clock.nanos();
       since = OptionalLong.of(since.orElse(now));
-      boolean mayBeSpare = view.nodes().size() > replicas;
+      boolean mayBeSpare = view.isWithoutData(self) || view.holders().nodes().size() > replicas;
       isOver =
           (board.hasCatalog() && (mayBeSpare || board.votesInCatalog()))
               || hasNodeWithoutCatalog(view)

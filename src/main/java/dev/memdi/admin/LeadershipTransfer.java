@@ -16,6 +16,10 @@ final class LeadershipTransfer {
 
   static Verdict start(
       int shard, NodeId target, ClusterView view, ClusterReport report, NodeRefs refs) {
+    if (view.isWithoutData(target)) {
+      return new Verdict.Impossible(
+          target.name() + " can't lead, because its memdi.node.holds-data is off");
+    }
     Optional<ClusterReport.Found> leader = report.leader(shard);
     Optional<ClusterView.Node> leaderNode = leader.flatMap(found -> view.node(found.node()));
     if (leader.isEmpty() || leaderNode.isEmpty()) {

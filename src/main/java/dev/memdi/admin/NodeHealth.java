@@ -81,7 +81,7 @@ final class NodeHealth {
       return unready(board.node(), REMOVED);
     }
     Status.Node node = judged(view, count);
-    return node.ready() && catalogWait.isWaiting(view)
+    return node.ready() && catalogWait.isWaiting(self, view)
         ? unready(node, "waiting for the catalog")
         : node;
   }
@@ -127,6 +127,7 @@ final class NodeHealth {
    */
   boolean mayDependOnOthers(ClusterView view) {
     return view.nodes().size() > settings.replicas()
+        || view.isWithoutData(self)
         || settings.keyspaces().inOrder().size() > 1
         || isIncomplete(view);
   }
@@ -183,7 +184,13 @@ final class NodeHealth {
     List<Status.Member> members =
         view.nodes().stream()
             .map(n ->
-                new Status.Member(n.id(), n.address(), n.http(), state(n, unwanted), n.reachable()))
+                new Status.Member(
+                    n.id(),
+                    n.address(),
+                    n.http(),
+                    state(n, unwanted),
+                    n.reachable(),
+                    n.holdsData()))
             .toList();
     return new Status.Cluster(members, clusterReport.allShards());
   }

@@ -139,7 +139,9 @@ public final class Readiness {
         .map(ClusterReport.Found::replica)
         .filter(leader -> !ClusterReport.has(leader, node.id()))
         .filter(leader ->
-            leader.peers().stream().filter(Status.Peer::voter).count() >= settings.replicas())
+            view.isWithoutData(node.id())
+                || leader.peers().stream().filter(Status.Peer::voter).count()
+                    >= settings.replicas())
         .isPresent();
   }
 
@@ -178,9 +180,12 @@ public final class Readiness {
     boolean initialised =
         !replica.peers().isEmpty()
             || clusterReport.flatMap(f -> f.leader(replica.shard())).isPresent();
-    int missing = settings.expect() - Math.max(1, view.nodes().size());
+    boolean isWithoutData = view.isWithoutData(node.id());
+    int missing =
+        settings.expect() - Math.max(isWithoutData ? 0 : 1, view.holders().nodes().size());
     return missing <= 0 || initialised
-        ? "waiting for shard %d to add this node".formatted(replica.shard())
+        ? (isWithoutData ? "shard %d has no leader" : "waiting for shard %d to add this node")
+            .formatted(replica.shard())
         : "waiting for %d more node%s (expect=%d)"
             .formatted(missing, missing == 1 ? "" : "s", settings.expect());
   }

@@ -103,8 +103,11 @@ final class RemovalPlan {
   }
 
   private Optional<String> whyNeeded(NodeId node, ClusterView view, ClusterReport clusterReport) {
+    if (view.isWithoutData(node)) {
+      return Optional.empty();
+    }
     boolean last =
-        view.nodes().stream()
+        view.holders().nodes().stream()
             .noneMatch(
                 n -> !n.id().equals(node) && view.reaches(n.id()) && !unwanted.contains(n.id()));
     if (last) {

@@ -28,6 +28,7 @@ public record ClusterPlacement(
    * @param leads how many shards it leads
    * @param drained whether it was draining, and nothing more can move away; this includes its
    *     replica of the cluster's catalog, which {@code holds} does not count
+   * @param holdsData false if it never gets a replica
    */
   public record Node(
       String name,
@@ -39,7 +40,23 @@ public record ClusterPlacement(
       Space disk,
       int holds,
       int leads,
-      boolean drained) {
+      boolean drained,
+      boolean holdsData) {
+    /** A node that holds data. */
+    public Node(
+        String name,
+        String zone,
+        String state,
+        Optional<Long> since,
+        boolean reachable,
+        Space memory,
+        Space disk,
+        int holds,
+        int leads,
+        boolean drained) {
+      this(name, zone, state, since, reachable, memory, disk, holds, leads, drained, true);
+    }
+
     /** A node that is not drained. */
     public Node(
         String name,

@@ -27,6 +27,7 @@ public record ClusterView(List<Node> nodes) {
    * @param stopping whether it is leaving because it is stopped in order; other nodes may have
    *     marked it as down instead
    * @param level its feature level, such as {@link #COLLECTIONS}
+   * @param holdsData false if it serves requests, but never has a replica
    */
   public record Node(
       NodeId id,
@@ -37,7 +38,8 @@ public record ClusterView(List<Node> nodes) {
       boolean leaving,
       Optional<Long> memory,
       boolean stopping,
-      int level) {
+      int level,
+      boolean holdsData) {
     /** The lowest level of a node that can hold collections. */
     public static final int COLLECTIONS = 1;
 
@@ -65,8 +67,25 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that reports the identity of its data directory to others. */
     public static final int HANDSHAKES = 3;
 
+    /** The lowest level of a node that gives no replicas to nodes without data. */
+    public static final int WITHOUT_DATA = 3;
+
     /** The level of this version. */
     public static final int LATEST = FINDINGS;
+
+    /** A node that holds data. */
+    public Node(
+        NodeId id,
+        String address,
+        Optional<String> http,
+        Optional<String> resp,
+        boolean reachable,
+        boolean leaving,
+        Optional<Long> memory,
+        boolean stopping,
+        int level) {
+      this(id, address, http, resp, reachable, leaving, memory, stopping, level, true);
+    }
 
     /** A node of the first versions. */
     public Node(
@@ -109,6 +128,18 @@ public record ClusterView(List<Node> nodes) {
         NodeId id, String address, Optional<String> http, boolean reachable, boolean leaving) {
       this(id, address, http, Optional.empty(), reachable, leaving);
     }
+  }
+
+  /** This view with only the nodes that may hold replicas. */
+  public ClusterView holders() {
+    return nodes.stream().allMatch(Node::holdsData)
+        ? this
+        : new ClusterView(nodes.stream().filter(Node::holdsData).toList());
+  }
+
+  /** Whether that process is in this view, and never holds a replica. */
+  public boolean isWithoutData(NodeId id) {
+    return node(id).filter(node -> !node.holdsData()).isPresent();
   }
 
   public Optional<Node> node(NodeId id) {

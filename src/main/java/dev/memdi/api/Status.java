@@ -142,7 +142,18 @@ public final class Status {
    * known.
    */
   public record Member(
-      NodeId id, String address, Optional<String> http, String state, boolean reachable) {}
+      NodeId id,
+      String address,
+      Optional<String> http,
+      String state,
+      boolean reachable,
+      boolean holdsData) {
+    /** A node that holds data. */
+    public Member(
+        NodeId id, String address, Optional<String> http, String state, boolean reachable) {
+      this(id, address, http, state, reachable, true);
+    }
+  }
 
   /** A shard as its leader reports it; {@code leader} is empty if there is none. */
   public record Shard(

@@ -63,13 +63,20 @@ final class CatalogReconciler {
       CatalogEntry before = catalog.entry(key);
       boolean wasIn = NodeEntries.isIn(before);
       boolean isLatest = view.named(id.name()).filter(node::equals).isPresent();
-      if (isLatest && !node.leaving() && !(wasIn && NodeEntries.isSameIncarnation(before, id))) {
+      // Such a node stops. Its entry stays, so that it is awaited or replaced like a dead node.
+      boolean isUnfit = !node.holdsData() && NodeEntries.mayHaveReplicas(before);
+      if (isLatest
+          && !isUnfit
+          && !node.leaving()
+          && !(wasIn && NodeEntries.isSameIncarnation(before, id))) {
         String action = wasIn ? "restart" : "join";
         return Optional.of(
             recorded(
                 catalog,
                 key,
-                NodeEntries.joined(before, id, epochMillis),
+                node.holdsData()
+                    ? NodeEntries.joined(before, id, epochMillis)
+                    : NodeEntries.joinedWithoutData(id, epochMillis),
                 new ClusterOperation(Revision.NONE, epochMillis, recorder, "", action, id.name())));
       }
     }

@@ -118,7 +118,8 @@ public final class Members {
                       isLeaving(member.status()),
                       role.memory(),
                       isStopping(member.status()),
-                      role.level())));
+                      role.level(),
+                      role.holdsData())));
     }
     Set<String> alive =
         nodes.stream()

@@ -23,23 +23,38 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   memdi/&lt;incarnation, 16 hex digits&gt;/&lt;name&gt;/&lt;host:port of HTTP, or nothing&gt;
  *     /&lt;host:port for Redis clients, or nothing&gt;/&lt;bytes that its data may take&gt;/&lt;level&gt;
+ *     /&lt;no-data, if it holds none&gt;
  * </pre>
  *
- * Name and addresses are percent-encoded. The last three fields may be missing. Later versions may
+ * Name and addresses are percent-encoded. The last four fields may be missing. Later versions may
  * add fields, which are ignored.
  *
  * @param http {@code host:port} of its HTTP edge, if other nodes can use it
  * @param resp {@code host:port} for Redis clients, if it is enabled and known
  * @param memory the bytes that its data may take; earlier versions have no limit
  * @param level see {@link ClusterView.Node}; only published together with {@code memory}
+ * @param holdsData false is only published together with {@code level}
  */
 public record NodeRole(
-    NodeId id, Optional<String> http, Optional<String> resp, Optional<Long> memory, int level) {
+    NodeId id,
+    Optional<String> http,
+    Optional<String> resp,
+    Optional<Long> memory,
+    int level,
+    boolean holdsData) {
+  private static final String NO_DATA = "no-data";
   private static final Pattern ENCODED =
       Pattern.compile(
-          "memdi/([0-9a-f]{16})/([^/]+)/([^/]*)(?:/([^/]*)(?:/([^/]*)(?:/([^/]*)(?:/.*)?)?)?)?");
+          "memdi/([0-9a-f]{16})/([^/]+)/([^/]*)(?:/([^/]*)(?:/([^/]*)(?:/([^/]*)"
+              + "(?:/([^/]*)(?:/.*)?)?)?)?)?");
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
   private static final List<String> EVERYWHERE = List.of("0.0.0.0", "::", "[::]");
+
+  /** A node that holds data. */
+  public NodeRole(
+      NodeId id, Optional<String> http, Optional<String> resp, Optional<Long> memory, int level) {
+    this(id, http, resp, memory, level, true);
+  }
 
   /**
    * A node with these settings. An edge that listens on all interfaces has the node's host. The
@@ -56,7 +71,8 @@ public record NodeRole(
             ? resp.advertised().or(() -> reached(resp.host(), resp.port(), settings))
             : Optional.empty(),
         Optional.of(settings.limits().memory()),
-        ClusterView.Node.LATEST);
+        ClusterView.Node.LATEST,
+        settings.node().holdsData());
   }
 
   /** The role of a member. Empty if the member is no memdi node. */
@@ -83,7 +99,8 @@ public record NodeRole(
               address(matcher.group(3)),
               address(matcher.group(4)),
               number(matcher.group(5)),
-              (int) Math.min(number(matcher.group(6)).orElse(0L), Integer.MAX_VALUE)));
+              (int) Math.min(number(matcher.group(6)).orElse(0L), Integer.MAX_VALUE),
+              !NO_DATA.equals(matcher.group(7))));
     } catch (IllegalArgumentException e) { // a percent sign without its digits
       return Optional.empty();
     }
@@ -103,12 +120,13 @@ public record NodeRole(
 
   /** The value for {@code pekko.cluster.roles}. */
   public String encode() {
-    return "memdi/%016x/%s/%s/%s%s"
+    return "memdi/%016x/%s/%s/%s%s%s"
         .formatted(
             id.incarnation(),
             URLEncoder.encode(id.name(), UTF_8),
             URLEncoder.encode(http.orElse(""), UTF_8),
             URLEncoder.encode(resp.orElse(""), UTF_8),
-            memory.map(bytes -> "/" + bytes + (level == 0 ? "" : "/" + level)).orElse(""));
+            memory.map(bytes -> "/" + bytes + (level == 0 ? "" : "/" + level)).orElse(""),
+            holdsData ? "" : "/" + NO_DATA);
   }
 }

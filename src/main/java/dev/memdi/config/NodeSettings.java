@@ -10,10 +10,18 @@ import java.util.regex.Pattern;
  *
  * @param name unique in the cluster, and the same when the node restarts
  * @param zone the node's failure domain, such as a rack; empty if that is not known
+ * @param holdsData false if the node serves requests, but never has a replica
  * @param warmUp the length of the training run before a server starts
  */
 public record NodeSettings(
-    String name, String zone, Storage storage, Http http, Resp resp, Grpc grpc, Duration warmUp) {
+    String name,
+    String zone,
+    boolean holdsData,
+    Storage storage,
+    Http http,
+    Resp resp,
+    Grpc grpc,
+    Duration warmUp) {
   private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(1);
   private static final Duration LONGEST_SLOW_READER = Duration.ofDays(1);
   private static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
@@ -150,6 +158,7 @@ public record NodeSettings(
     return new NodeSettings(
         name.isEmpty() ? new Address(cluster.host(), cluster.port()).toString() : name,
         reader.text("memdi.node.zone"),
+        reader.flag("memdi.node.holds-data"),
         new Storage(
             reader.text("memdi.node.data"),
             reader.text("memdi.node.journal"),
@@ -180,6 +189,14 @@ public record NodeSettings(
         reader.duration("memdi.node.warm-up"));
   }
 
+  /** Seeds decide whether a new cluster starts, so they have to be nodes that hold data. */
+  private static boolean joinsOthers(ClusterSettings cluster) {
+    return !cluster.discovery().joins()
+        || cluster.discovery().findsOthers()
+        || !(cluster.seeds().isEmpty()
+            || cluster.seeds().contains(new Address(cluster.host(), cluster.port())));
+  }
+
   void check(Problems problems, ClusterSettings cluster, Limits limits) {
     String derived = new Address(cluster.host(), 0).toString();
     problems.expect(
@@ -201,7 +218,7 @@ public record NodeSettings(
         zone,
         "must be at most 63 letters, digits and . _ -");
     problems.expect(
-        !cluster.areOnDisk() || !storage.isEmbedded() || !storage.data.isBlank(),
+        !holdsData || !cluster.areOnDisk() || !storage.isEmbedded() || !storage.data.isBlank(),
         "memdi.node.data",
         storage.data,
         "must be the directory for this node's data, because memdi.cluster.durability or that of a"
@@ -212,6 +229,12 @@ public record NodeSettings(
         "memdi.node.warm-up",
         warmUp,
         "must be from 0 to 60 seconds");
+    problems.expect(
+        holdsData || joinsOthers(cluster),
+        "memdi.node.holds-data",
+        "off",
+        "needs a cluster to join: set memdi.cluster.seeds to nodes that hold data, without this node",
+        "memdi.cluster.seeds");
     http.check(problems);
     resp.check(problems, limits, cluster);
     grpc.check(problems);

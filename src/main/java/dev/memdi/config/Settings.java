@@ -57,6 +57,11 @@ public record Settings(
     return warnings;
   }
 
+  /** Whether this node stores anything on disk. */
+  public boolean storesOnDisk() {
+    return node.holdsData() && cluster.areOnDisk();
+  }
+
   /** Adds the defaults. The keyspaces are numbered sections then. */
   static Config whole(Config config) {
     try {

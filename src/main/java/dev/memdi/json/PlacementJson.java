@@ -33,7 +33,8 @@ public record PlacementJson(
       Space disk,
       int holds,
       int leads,
-      @OmitIfEmpty Optional<Boolean> drained) {
+      @OmitIfEmpty Optional<Boolean> drained,
+      @OmitIfEmpty Optional<Boolean> holdsData) {
     static Node of(ClusterPlacement.Node node) {
       return new Node(
           node.name(),
@@ -45,7 +46,8 @@ public record PlacementJson(
           node.disk(),
           node.holds(),
           node.leads(),
-          node.state().equals("draining") ? Optional.of(node.drained()) : Optional.empty());
+          node.state().equals("draining") ? Optional.of(node.drained()) : Optional.empty(),
+          node.holdsData() ? Optional.empty() : Optional.of(false));
     }
   }
 

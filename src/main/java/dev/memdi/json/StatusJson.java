@@ -92,11 +92,18 @@ public final class StatusJson {
       String address,
       Optional<String> http,
       String state,
-      boolean reachable) {
+      boolean reachable,
+      @OmitIfEmpty Optional<Boolean> holdsData) {
     static Member of(Status.Member node) {
       NodeId id = node.id();
       return new Member(
-          id.name(), hex(id), node.address(), node.http(), node.state(), node.reachable());
+          id.name(),
+          hex(id),
+          node.address(),
+          node.http(),
+          node.state(),
+          node.reachable(),
+          node.holdsData() ? Optional.empty() : Optional.of(false));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.memdi.leaderless;
 
+import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
@@ -17,6 +18,7 @@ import dev.memdi.leaderless.core.replication.TargetAssignment;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.KeyOperations;
+import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PartitionSnapshot;
 import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.log.PartitionLogMessage;
@@ -35,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -69,6 +72,9 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   /** Only for partitions that are not on every node. */
   public record AssignmentChanged(PartitionAssignment assignment, TargetAssignment target)
       implements Local {}
+
+  /** A long poll for changes. Only for a {@link RemotePartition}: a replica has its own history. */
+  public record Poll(PartitionHistory.Question question) implements PartitionCommand {}
 
   /** The keyspace was dropped: the partition frees its data, and stops. */
   public record Drop() implements Local {}
@@ -263,8 +269,26 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       case PartitionMessage.Slice slice ->
           nodes.onSlice(slice).ifPresent(getContext().getSelf()::tell);
       case PartitionMessage.SliceAck ack -> nodes.onSliceAck(ack);
+      case PartitionMessage.WatchRequest watch -> watch(watch);
+      case PartitionMessage.WatchResponse _ -> {} // for an earlier process, which held no data
     }
     return stepped();
+  }
+
+  private void watch(PartitionMessage.WatchRequest watch) {
+    ActorRef<PartitionCommand> self = getContext().getSelf();
+    Consumer<Changes> answer =
+        changes ->
+            nodes.send(
+                watch.from(),
+                new PartitionMessage.WatchResponse(replica.name(), watch.number(), changes));
+    parts
+        .listener()
+        .watched(
+            new PartitionHistory.Question(
+                watch.prefix(),
+                watch.position(),
+                changes -> self.tell(new Resume(() -> answer.accept(changes)))));
   }
 
   private void onStatus(PartitionMessage.Report report) {

@@ -53,17 +53,19 @@ final class ClusterAdapter implements MembershipActions {
   private final NodeId self;
   private final Clock clock;
   private final ClusterSettings settings;
+  private final boolean holdsData;
   private final LinkRegistry linkRegistry = new LinkRegistry();
   private final PekkoMembership membership;
   private final CompletableFuture<Done> started = new CompletableFuture<>();
   private volatile Consumer<ClusterView> admitted = _ -> {}; // no view comes before follow
   private volatile ClusterView latest = ClusterView.EMPTY;
 
-  ClusterAdapter(ActorSystem<?> system, NodeId self, Clock clock, ClusterSettings settings) {
+  ClusterAdapter(ActorSystem<?> system, NodeId self, Clock clock, Settings settings) {
     this.system = system;
     this.self = self;
     this.clock = clock;
-    this.settings = settings;
+    this.settings = settings.cluster();
+    this.holdsData = settings.node().holdsData();
     this.membership = new PekkoMembership(system);
   }
 
@@ -187,7 +189,8 @@ final class ClusterAdapter implements MembershipActions {
     }
     NodeSource source = discovery.dns().<NodeSource>map(this::dns).orElseGet(this::registries);
     system.systemActorOf(
-        Discovery.create(clock, source, settings.expect(), discovery.othersLost(), memory),
+        Discovery.create(
+            clock, source, settings.expect(), discovery.othersLost(), holdsData, memory),
         Discovery.NAME,
         Props.empty());
   }

@@ -149,6 +149,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final ActorRef<Broadcaster.Command> broadcaster;
   private final LeaderDirectory leaders;
   private final Consumer<ClusterView> limits;
+  private final WithoutDataCheck withoutData;
 
   private ClusterView view = ClusterView.EMPTY;
   private AssignmentsChanged assignments =
@@ -164,6 +165,11 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private NodeGuardian(ActorContext<Command> context, NodeParts parts) {
     super(context);
     this.limits = parts::limitsFollow;
+    this.withoutData =
+        new WithoutDataCheck(
+            parts.self().id().name(),
+            parts.settings().node().holdsData(),
+            parts.membership()::stopAsUnfit);
 
     this.leaders = new LeaderDirectory(parts.settings().cluster().keyspaces().shards());
     MessageSender sender =
@@ -248,6 +254,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     switch (command) {
       case ViewChanged changed -> {
         view = changed.view();
+        withoutData.viewChanged(view);
         leaders.viewChanged(view);
         catalog.ifPresent(present -> present.viewChanged(view));
         limits.accept(view);
@@ -286,6 +293,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       case CatalogEvent(CatalogReplica.Event event) -> {
         catalog.ifPresent(present -> present.on(event, this::announce));
         if (event instanceof CatalogReplica.Followed followed) {
+          withoutData.catalogChanged(followed.catalog());
           leaderless.catalogChanged(followed.catalog());
         }
       }

@@ -48,7 +48,7 @@ public record NodeStart(
   public NodeGuardian.Sessions start(
       SafetyRules safety, StoreRules storeRules, KeyspaceRecords keyspaceRecords) {
     SystemClock clock = new SystemClock();
-    ClusterAdapter cluster = new ClusterAdapter(system, self.id(), clock, settings.cluster());
+    ClusterAdapter cluster = new ClusterAdapter(system, self.id(), clock, settings);
     ActorRef<AdmissionController.Command> admission =
         cluster.startAdmission(identity(), board.findings());
     Optional<CatalogFiles> catalog = CatalogFiles.of(system, settings);
@@ -101,6 +101,7 @@ public record NodeStart(
         settings.cluster().discovery().clusterName(),
         settings.cluster().expect(),
         settings.node().storage().restored(),
+        settings.node().holdsData(),
         IdentityOnDisk.of(system, settings));
   }
 

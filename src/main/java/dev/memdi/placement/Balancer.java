@@ -174,7 +174,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
       plan(); // without the answers of silent nodes
     }
     awaited.clear();
-    for (ClusterView.Node node : view.nodes()) {
+    for (ClusterView.Node node : view.holders().nodes()) {
       String name = node.id().name();
       if (node.reachable() && !name.equals(parts.self())) {
         awaited.add(name);

@@ -164,7 +164,7 @@ final class PlacementEntries {
     catalog
         .nodes()
         .forEach((name, entry) -> {
-          if (!NodeEntries.isGone(entry)) {
+          if (NodeEntries.isHolder(entry)) {
             nodes.add(
                 new CatalogNode(
                     name,

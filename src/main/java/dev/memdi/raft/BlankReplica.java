@@ -185,7 +185,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     }
     ShardBootstrap.Reaction proposal =
         mayBootstrap
-            ? bootstrap.prepare(replica.view(), replica.environment.cluster().expect())
+            ? bootstrap.prepare(replica.view().holders(), replica.environment.cluster().expect())
             : ShardBootstrap.Reaction.nothing(bootstrap);
     if (reports.isEmpty() && proposal.sends().isEmpty()) {
       rest();
@@ -201,7 +201,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     Peer process = replica.environment.self();
     return log.isEmpty() && isFirstOfProcess()
         ? List.of()
-        : replica.view().nodes().stream()
+        : replica.view().holders().nodes().stream()
             .filter(ClusterView.Node::reachable)
             .map(node -> new Peer(node.id(), node.address()))
             .filter(peer -> !peer.equals(process))
@@ -240,7 +240,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
   /** Whether that is another node, and no node in view comes before it. */
   private boolean isFirstOther(Peer proposer) {
     return !proposer.equals(replica.environment.self())
-        && replica.view().nodes().stream()
+        && replica.view().holders().nodes().stream()
             .allMatch(node -> node.id().compareTo(proposer.id()) >= 0);
   }
 

@@ -157,9 +157,22 @@ public final class ShardReplica {
           context.setLoggerName(ShardReplica.class);
           ReplicaContext replica =
               new ReplicaContext(context, timers, environment, shard, stores, reads, edge);
+          if (!environment
+              .rules()
+              .mayHoldReplica(environment.settings().get().node().holdsData())) {
+            return withoutData(replica);
+          }
           return environment.log().isPresent()
               ? RecoveringReplica.begin(replica)
               : new BlankReplica(replica, Optional.empty(), true);
         }));
+  }
+
+  /** Takes part in no bootstrap, and accepts no invitation. */
+  private static Behavior<Command> withoutData(ReplicaContext replica) {
+    replica.environment.listener().blank(replica.shard);
+    replica.environment.use().left(replica.shard);
+    return Behaviors.receiveMessage(command ->
+        command instanceof AtAnyTime asked ? replica.holdsNothing(asked) : Behaviors.same());
   }
 }

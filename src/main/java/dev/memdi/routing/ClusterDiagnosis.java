@@ -103,7 +103,12 @@ public final class ClusterDiagnosis {
                 .toList());
     this.availability = new KeyspaceAvailability(evidence.keyspaces(), evidence.leaderless());
     for (Status.Member node : cluster.nodes()) {
-      if (node.reachable() && evidence.answers().test(node.id())) {
+      boolean answers = node.reachable() && evidence.answers().test(node.id());
+      if (!node.holdsData()) {
+        if (!answers && !node.state().equals("leaving")) {
+          warnings.add(node.id().name() + ", a node without data, does not answer");
+        }
+      } else if (answers) {
         answering.add(node.id().name());
       } else if (!node.state().equals("leaving")) {
         silent.add(node.id().name());
@@ -133,9 +138,11 @@ public final class ClusterDiagnosis {
   private String summary() {
     if (problems.isEmpty()) {
       int count = Math.min(replicas, answering.size());
+      long withoutData = cluster.nodes().stream().filter(node -> !node.holdsData()).count();
       return "All is well: %s, %s; every shard has a leader and %s."
           .formatted(
-              counted(cluster.nodes().size(), "node"),
+              counted(cluster.nodes().size(), "node")
+                  + (withoutData == 0 ? "" : " (%d without data)".formatted(withoutData)),
               counted(cluster.shards().size(), "shard"),
               count == 1 ? "1 replica" : count + " replicas");
     }

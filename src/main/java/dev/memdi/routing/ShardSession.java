@@ -162,7 +162,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       case Answered answered -> pending.answered(answered.answers(), clock.nanos());
       case Rejected rejected -> rejected(rejected.rejected());
       case LeaderChanged changed -> leaderChanged(changed.change());
-      case ViewChanged changed -> search.viewChanged(changed.view());
+      case ViewChanged changed -> search.viewChanged(changed.view().holders());
       case ReadOwnReplica read -> readOwnReplica(read);
       case Poll poll -> spawn(changesQuery(poll));
       case OpenSnapshot open ->

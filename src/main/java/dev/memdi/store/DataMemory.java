@@ -73,7 +73,7 @@ public final class DataMemory {
   public void viewChanged(ClusterView view) {
     boolean known = view.nodes().stream().allMatch(node -> node.memory().isPresent());
     limits =
-        view.nodes().stream()
+        view.holders().nodes().stream()
             .map(node -> new Limit(node.id().name(), node.memory().orElse(Long.MAX_VALUE)))
             .toList();
     smallest = known ? limits.stream().mapToLong(Limit::bytes).reduce(limit, Math::min) : -1;

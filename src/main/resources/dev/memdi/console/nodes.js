@@ -29,7 +29,7 @@ const show = list(byId('nodes'), ({ node }) => {
   );
   return {
     root,
-    update({ colour, isOwn, address, reachable, state: word, load, leads }) {
+    update({ colour, isOwn, address, reachable, state: word, load, leads, holdsData = true }) {
       root.style.setProperty('--own', `var(--node-${colour})`);
       root.className = reachable ? '' : 'away';
       say(note, isOwn ? 'this node' : address);
@@ -40,7 +40,10 @@ const show = list(byId('nodes'), ({ node }) => {
       const p99 = rates?.latencyMillis.p99;
       say(cells.p99, p99 ? millis(p99) : NOTHING);
       say(cells.cpu, rates ? rates.processors.toFixed(2) : NOTHING);
-      fill(cells.data, load?.memory);
+      fill(cells.data, holdsData ? load?.memory : undefined);
+      if (!holdsData) {
+        say(cells.data.firstChild, 'no data');
+      }
       fill(cells.heap, rates?.heap);
       say(cells.leads, leads);
     },

@@ -13,7 +13,9 @@ import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.Departures;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.TestCatalogs;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,34 @@ class CatalogReconcilerTest {
   @Test
   void nothingIsWrittenWhileTheCatalogIsRight() {
     assertThat(next(withOperations(CatalogReconciler.MOST_OPERATIONS))).isEmpty();
+  }
+
+  @Test
+  void nodeWithReplicasIsRecordedAsWithoutDataOnlyAfterItsDrain() {
+    ClusterView view =
+        new ClusterView(
+            List.of(
+                new ClusterView.Node(
+                    new NodeId("a", 2),
+                    "a:1",
+                    Optional.empty(),
+                    Optional.empty(),
+                    true,
+                    false,
+                    Optional.empty(),
+                    false,
+                    ClusterView.Node.LATEST,
+                    false)));
+    ClusterCatalog holds = withOperations(0);
+    assertThat(CatalogReconciler.joined(holds, view, "b", 0)).isEmpty();
+
+    CatalogEntry entry = NodeEntries.drained(NodeEntries.draining(holds.node("a"), 0));
+    ClusterCatalog drained = TestCatalogs.of(9, Map.of(ClusterCatalog.keyOfNode("a"), entry));
+    Operation.Write join = CatalogReconciler.joined(drained, view, "b", 0).orElseThrow();
+    ClusterCatalog after = TestCatalogs.after(drained, join).orElseThrow();
+    assertThat(NodeEntries.holdsData(after.node("a"))).isFalse();
+    assertThat(after.draining()).isEmpty();
+    assertThat(after.size()).isZero();
   }
 
   /** Or a later node of that name would get its replicas. */

@@ -120,6 +120,15 @@ class NodeRoleTest {
   }
 
   @Test
+  void reportsThatItHoldsNoData() {
+    NodeRole role =
+        new NodeRole(
+            new NodeId("a", 1), Optional.empty(), Optional.empty(), Optional.of(5L), 3, false);
+    assertThat(role.encode()).isEqualTo("memdi/0000000000000001/a///5/3/no-data");
+    assertThat(NodeRole.decode(role.encode() + "/more")).contains(role);
+  }
+
+  @Test
   void tellsWhatItUnderstands() {
     NodeRole role =
         new NodeRole(new NodeId("a", 1), Optional.empty(), Optional.empty(), Optional.of(5L), 7);

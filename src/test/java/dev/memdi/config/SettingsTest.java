@@ -55,6 +55,7 @@ class SettingsTest {
                 new NodeSettings(
                     "127.0.0.1:25521",
                     "",
+                    true,
                     new NodeSettings.Storage("", "memdi-journal", "memdi-snapshot-store", false),
                     new NodeSettings.Http(true, "127.0.0.1", 3001, List.of()),
                     new NodeSettings.Resp(
@@ -200,6 +201,7 @@ class SettingsTest {
               memdi.node.name = null         | memdi.node.name: expected a string, got nothing
               memdi.node.name = "a b"        | memdi.node.name = "a b": must be 1 to 255 letters, digits and . _ : @ [ ] - (node.conf: 1)
               memdi.node.zone = "a b"        | memdi.node.zone = "a b": must be at most 63 letters, digits and . _ - (node.conf: 1)
+              memdi.node.holds-data = off    | memdi.node.holds-data = "off": needs a cluster to join: set memdi.cluster.seeds to nodes that hold data, without this node (node.conf: 1)
               memdi.node.http.enabled = 3    | memdi.node.http.enabled: expected on or off, got 3 (node.conf: 1)
               memdi.node.http.port = -1      | memdi.node.http.port = -1: must be a port from 0 (any free one) to 65535 (node.conf: 1)
               memdi.node.http.allowed-hosts = ["a:1"] | memdi.node.http.allowed-hosts = ["a:1"]: must be a list of host names, without scheme and port, as in [ "kv.example.com" ] (node.conf: 1)

@@ -90,11 +90,13 @@ final class Cluster {
 
   private final World world;
   private final Scenario scenario;
+  private final Config config;
   private final Settings settings;
   private final Watchers watchers;
   private final boolean hasCatalog;
   private final Optional<Directories> directories;
   private final TreeMap<NodeId, SimNode> machines = new TreeMap<>();
+  private final TreeMap<String, Boolean> withoutData = new TreeMap<>(); // and whether others know
   private final TreeSet<NodeId> ofEarlierRelease = new TreeSet<>();
   private final TreeMap<String, CatalogFiles> catalogFiles = new TreeMap<>();
   private final TreeMap<String, Life> lives = new TreeMap<>();
@@ -132,8 +134,8 @@ final class Cluster {
     this.incarnations = directories.map(Directories::firstIncarnation).orElse(0L);
     this.world = world;
     this.scenario = scenario;
-    this.settings =
-        SimConfig.read(others.withFallback(scenario.config(world.random())), Settings::from);
+    this.config = others.withFallback(scenario.config(world.random()));
+    this.settings = SimConfig.read(config, Settings::from);
     this.watchers = watchers;
     this.hasCatalog = hasCatalog;
     for (int i = 1; i <= scenario.nodes(); i++) {
@@ -145,6 +147,23 @@ final class Cluster {
     SimNode machine = world.addNode(name);
     machine.onKill(() -> life(machine).ifPresent(this::died));
     return machine;
+  }
+
+  /**
+   * Adds a machine whose node holds no data.
+   *
+   * @param isKnown false if the other nodes take it for one that does, as earlier releases would
+   */
+  SimNode addWithoutData(String name, boolean isKnown) {
+    withoutData.put(name, isKnown);
+    return addMachine(name);
+  }
+
+  private Settings settingsOf(String node) {
+    String off = "memdi { node.holds-data = off, cluster.seeds = [\"n1:1\"] }";
+    return withoutData.containsKey(node)
+        ? SimConfig.read(ConfigFactory.parseString(off).withFallback(config), Settings::from)
+        : settings;
   }
 
   /** Starts a node blank, with a new incarnation. */
@@ -164,7 +183,7 @@ final class Cluster {
     NodeParts parts =
         new NodeParts(
             new Peer(id, address),
-            LiveSettings.fixed(settings),
+            LiveSettings.fixed(settingsOf(name)),
             clock,
             machine.random(),
             scenario.bug().rules(),
@@ -181,7 +200,9 @@ final class Cluster {
             KeyspaceRecords.NONE,
             /* orderlyStart= */ hasCatalog, // otherwise all initial voters compete, which is harder
             hasCatalog,
-            scenario.isOnDisk() ? Optional.of(catalogFiles(machine.name())) : Optional.empty(),
+            scenario.isOnDisk() && !withoutData.containsKey(name)
+                ? Optional.of(catalogFiles(machine.name()))
+                : Optional.empty(),
             scenario.bug().generations(),
             Optional.empty());
     machine.start(
@@ -356,7 +377,8 @@ final class Cluster {
               false,
               Optional.of(Long.MAX_VALUE),
               false,
-              ofEarlierRelease.contains(id) ? 0 : ClusterView.Node.LATEST));
+              ofEarlierRelease.contains(id) ? 0 : ClusterView.Node.LATEST,
+              !withoutData.getOrDefault(id.name(), false)));
     });
     return new ClusterView(nodes);
   }

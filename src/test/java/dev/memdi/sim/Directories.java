@@ -179,6 +179,7 @@ final class Directories {
                 given.clusterName,
                 expect,
                 given.restored,
+                true,
                 open.get(machine.name())),
             new SimClock(machine),
             rules,

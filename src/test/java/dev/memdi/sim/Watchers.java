@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Checks every invariant after each step of each replica, and keeps the latest state of each
@@ -87,6 +88,10 @@ final class Watchers implements Invariant.Replicas {
   /** For a run that loses committed entries on purpose, which the other invariants forbid. */
   void checkOnly(Invariant invariant) {
     invariants = List.of(invariant);
+  }
+
+  void checkAlso(Invariant invariant) {
+    invariants = Stream.concat(invariants.stream(), Stream.of(invariant)).toList();
   }
 
   /** For one life of a node. */

@@ -293,7 +293,12 @@ public final class CatalogAdministration implements CommandExecutor {
             .map(node ->
                 node.state().equals("up") && NodeEntries.isLeaving(cached.node(node.id().name()))
                     ? new Status.Member(
-                        node.id(), node.address(), node.http(), "removing", node.reachable())
+                        node.id(),
+                        node.address(),
+                        node.http(),
+                        "removing",
+                        node.reachable(),
+                        node.holdsData())
                     : node)
             .toList(),
         cluster.shards());

@@ -263,7 +263,7 @@ final class KeyspacePlan {
   private List<CreatedKeyspace.InitialVoter> initialVoters(Status.Cluster cluster, int expect) {
     List<Status.Member> others =
         cluster.nodes().stream()
-            .filter(node -> node.reachable() && node.state().equals("up"))
+            .filter(node -> node.holdsData() && node.reachable() && node.state().equals("up"))
             .sorted(
                 Comparator.<Status.Member>comparingLong(node -> replicas(cluster, node.id()))
                     .thenComparing(Status.Member::id))

@@ -61,6 +61,9 @@ record NodeDrains(
 
   private CompletionStage<Verdict> drain(
       String node, ClusterCatalog catalog, Status.Cluster state) {
+    if (!NodeEntries.holdsData(catalog.node(node))) {
+      return impossible(node + " has nothing to drain, because its memdi.node.holds-data is off");
+    }
     long replicas = new NodeHoldings(node, catalog, state).replicas();
     String message =
         replicas == 0

@@ -42,12 +42,12 @@ final class NodeHoldings {
             .nodes()); // no node reports this shard
     Map<String, CatalogEntry> entries = catalog.nodes();
     entries.forEach((name, entry) -> {
-      if (!NodeEntries.isGone(entry)) {
+      if (NodeEntries.isHolder(entry)) {
         receivers.add(name);
       }
     });
     cluster.nodes().stream()
-        .filter(member -> member.state().equals("up"))
+        .filter(member -> member.holdsData() && member.state().equals("up"))
         .forEach(member -> receivers.add(member.id().name())); // it may have just joined
     receivers.removeIf(name ->
         name.equals(node)

@@ -75,7 +75,8 @@ final class PlacementView {
             cluster.shards().stream()
                 .filter(shard -> leader(shard).equals(Optional.of(name)))
                 .count(),
-        NodeEntries.isDrained(entry));
+        NodeEntries.isDrained(entry),
+        NodeEntries.holdsData(entry));
   }
 
   private ClusterPlacement.Shard shard(Status.Shard shard) {

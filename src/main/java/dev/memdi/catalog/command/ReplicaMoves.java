@@ -69,6 +69,9 @@ final class ReplicaMoves {
     if (receiver.isEmpty()) {
       return Plan.notFound("there is no node " + to);
     }
+    if (!receiver.get().holdsData()) {
+      return Plan.impossible(to + " gets no replicas, because its memdi.node.holds-data is off");
+    }
     SortedSet<String> voters = voters(cluster.shard(number));
     Optional<ReplicaMove> open =
         open(catalog, cluster).stream().filter(move -> move.shard() == number).findFirst();

@@ -176,7 +176,8 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
 
   /** The number of nodes in the cluster. */
   public int size() {
-    return (int) nodes().values().stream().filter(NodeEntries::isIn).count();
+    return (int)
+        nodes().values().stream().filter(NodeEntries::isIn).filter(NodeEntries::holdsData).count();
   }
 
   /** The entry with that key; an empty one if there is none. */

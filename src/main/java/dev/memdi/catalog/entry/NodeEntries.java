@@ -17,7 +17,7 @@ import dev.memdi.catalog.entry.Departures.Departure;
  * </pre>
  *
  * <p>{@code silent=…} is the time since which the balancer has had no report of a node, although
- * nothing proves that its process has ended.
+ * nothing proves that its process has ended. {@code data=no} marks a node without data.
  */
 public final class NodeEntries {
   private static final String STATE = "state";
@@ -28,6 +28,8 @@ public final class NodeEntries {
   private static final String YES = "yes";
   private static final String SILENT = "silent";
   private static final String INCARNATION = "incarnation";
+  private static final String DATA = "data";
+  private static final String NO = "no";
   private static final String IN = "in";
   private static final String RESTARTING = "restarting";
   private static final String DOWN = "down";
@@ -42,8 +44,14 @@ public final class NodeEntries {
     return entry
         .without(AWAY)
         .without(SILENT)
+        .without(DATA)
         .with(INCARNATION, incarnation(node))
         .with(SINCE, Long.toString(epochMillis));
+  }
+
+  /** The entry of a node without data that is in the cluster. An earlier drain is over. */
+  public static CatalogEntry joinedWithoutData(NodeId node, long epochMillis) {
+    return joined(CatalogEntry.EMPTY, node, epochMillis).with(DATA, NO);
   }
 
   /** The entry of a node that is not in the cluster. */
@@ -135,6 +143,21 @@ public final class NodeEntries {
   /** Whether the node has left, and was not stopped. */
   private static boolean isDown(CatalogEntry node) {
     return node.field(isDraining(node) ? AWAY : STATE).equals(DOWN);
+  }
+
+  /** False if the node has joined with {@code memdi.node.holds-data = off}. */
+  public static boolean holdsData(CatalogEntry node) {
+    return !node.field(DATA).equals(NO);
+  }
+
+  /** Whether the node may be assigned replicas, now or when it is back. */
+  public static boolean isHolder(CatalogEntry node) {
+    return holdsData(node) && !isGone(node);
+  }
+
+  /** Whether shards or partitions may count on the node, so that it must come back with data. */
+  public static boolean mayHaveReplicas(CatalogEntry node) {
+    return !node.fields().isEmpty() && isHolder(node) && (!isDrained(node) || isLeaving(node));
   }
 
   public static boolean isGone(CatalogEntry node) {

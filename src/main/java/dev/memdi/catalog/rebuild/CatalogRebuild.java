@@ -216,7 +216,7 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
       return fail("the catalog was just rebuilt by another command");
     }
     states.values().removeIf(node -> !hasPromised(node));
-    if (states.size() < around.expect()
+    if (RebuildPlan.holders(around.view(), states.values()) < around.expect()
         || !RebuildPlan.isMajority(around.view(), states.navigableKeySet())) {
       return fail("not enough nodes answer, or another command rebuilds the catalog: try again");
     }
@@ -245,6 +245,7 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
     }
     List<CreatedKeyspace.InitialVoter> initialVoters =
         answering().stream()
+            .filter(ClusterView.Node::holdsData)
             .limit(around.expect())
             .map(node -> new CreatedKeyspace.InitialVoter(node.id(), node.address()))
             .toList();

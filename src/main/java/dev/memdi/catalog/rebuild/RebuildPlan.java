@@ -55,17 +55,24 @@ record RebuildPlan(int generation, GenerationMessage.State source) {
                   .formatted(String.join(", ", silent(view, states)))
               + " those that are gone for good");
     }
-    return states.size() < expect
+    long holders = holders(view, states);
+    return holders < expect
         ? Optional.of(
             "%d nodes have to answer (memdi.cluster.expect), not %d: start others in place of those"
-                    .formatted(expect, states.size())
+                    .formatted(expect, holders)
                 + " that are lost")
         : Optional.empty();
   }
 
-  /** Whether these are more than half of the nodes. Two majorities have a node in common. */
+  /** The number of these nodes that can be voters of the catalog. */
+  static long holders(ClusterView view, Collection<GenerationMessage.State> states) {
+    return states.stream().filter(state -> !view.isWithoutData(state.node())).count();
+  }
+
+  /** Whether these are more than half of the nodes with data. Two majorities share a node. */
   static boolean isMajority(ClusterView view, Collection<NodeId> nodes) {
-    return names(nodes).size() > names(ids(view)).size() / 2;
+    return names(nodes.stream().filter(node -> !view.isWithoutData(node)).toList()).size()
+        > names(ids(view)).size() / 2;
   }
 
   static List<String> silent(ClusterView view, Collection<GenerationMessage.State> states) {
@@ -75,7 +82,7 @@ record RebuildPlan(int generation, GenerationMessage.State source) {
   }
 
   private static List<NodeId> ids(ClusterView view) {
-    return view.nodes().stream().map(ClusterView.Node::id).toList();
+    return view.holders().nodes().stream().map(ClusterView.Node::id).toList();
   }
 
   private static Set<String> names(Collection<NodeId> nodes) {

@@ -51,7 +51,7 @@ public final class MembershipCommands {
       for (PlacementJson.Node node : placement.nodes()) {
         table.add(
             node.node(),
-            state(node),
+            state(node) + (node.holdsData().orElse(true) ? "" : ", no data"),
             node.zone(),
             space(node.memory()),
             space(node.disk()),

@@ -165,7 +165,10 @@ final class Admission {
     Identity theirs = node.identity();
     boolean belongs =
         theirs.cluster().equals(decided.cluster()) && (theirs.hasCluster() || peers.isMember(node));
-    if (belongs && node.stage() != Stage.WAITING && !theirs.directory().isEmpty()) {
+    if (belongs
+        && node.holdsData()
+        && node.stage() != Stage.WAITING
+        && !theirs.directory().isEmpty()) {
       decide(
           decided
               .identity()
@@ -212,7 +215,7 @@ final class Admission {
   private boolean haveAllAnswered() {
     if (!peers.members().isEmpty()) {
       return peers.awaited().isEmpty()
-          && (peers.view().nodes().size() >= expect || silent().isEmpty());
+          && (peers.view().holders().nodes().size() >= expect || silent().isEmpty());
     }
     return decided.identity().inherited()
         ? expect == 1 && !peers.view().nodes().isEmpty()
@@ -241,13 +244,14 @@ final class Admission {
       return false;
     }
     Map<String, Trust> trust = peers.trust(decided);
-    int same = 1;
+    int same = decided.holdsData() ? 1 : 0;
     long without =
         peers.members().stream().filter(node -> !KnownPeers.sendsHandshakes(node)).count();
     boolean isDisputed = false;
     for (Handshake node : peers.sameCluster(decided)) {
       Trust judged = trust.getOrDefault(node.address(), Trust.UNDECIDED);
-      boolean counts = !judged.isExcluded() || (restored && judged == Trust.OLDER);
+      boolean counts =
+          node.holdsData() && (!judged.isExcluded() || (restored && judged == Trust.OLDER));
       boolean isMember = peers.isMember(node);
       if (node.isOfOtherCluster(decided)) {
         isDisputed |= isMember;
@@ -288,13 +292,14 @@ final class Admission {
 
   /** The first node generates an ID when all expected nodes are there, and none of them has one. */
   private Optional<String> newClusterId() {
-    List<ClusterView.Node> nodes = peers.view().nodes();
+    List<ClusterView.Node> nodes = peers.view().holders().nodes();
     boolean generates =
         !decided.identity().hasCluster()
             && !onDisk.directory().isEmpty()
             && nodes.size() >= expect
             && nodes.getFirst().id().equals(decided.process())
             && peers.members().stream()
+                .filter(ClusterView.Node::holdsData)
                 .allMatch(member ->
                     peers
                         .of(member.id())

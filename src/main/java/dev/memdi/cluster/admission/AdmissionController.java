@@ -61,6 +61,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
       String clusterName,
       int expect,
       boolean restored,
+      boolean holdsData,
       IdentityFile file) {}
 
   /**
@@ -111,7 +112,8 @@ public final class AdmissionController extends AbstractBehavior<Object> {
             node.clusterName(),
             clock.epochMillis(),
             Handshake.Stage.WAITING,
-            node.file().found());
+            node.file().found(),
+            node.holdsData());
     this.peers = new KnownPeers(node.id(), rules);
     this.admission = new Admission(rules, peers, own, node.expect(), node.restored());
     this.admitted = new AdmittedView(peers);

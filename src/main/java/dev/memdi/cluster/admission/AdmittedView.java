@@ -94,6 +94,7 @@ final class AdmittedView {
         node.leaving(),
         node.memory(),
         node.stopping(),
-        node.level());
+        node.level(),
+        node.holdsData());
   }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param clusterName its {@code memdi.cluster.name}
  * @param started when its process started, by its wall clock
  * @param identity the directory's ID and version are on disk before a node reports them
+ * @param holdsData false if it counts in no majority
  */
 public record Handshake(
     NodeId process,
@@ -17,7 +18,9 @@ public record Handshake(
     String clusterName,
     long started,
     Stage stage,
-    Identity identity) {
+    Identity identity,
+    boolean holdsData) {
+  private static final String NO_DATA = "no-data";
 
   /** A node only moves on to later stages. */
   public enum Stage {
@@ -71,7 +74,7 @@ public record Handshake(
   }
 
   Handshake with(Stage now, Identity changed) {
-    return new Handshake(process, address, clusterName, started, now, changed);
+    return new Handshake(process, address, clusterName, started, now, changed, holdsData);
   }
 
   /**
@@ -101,6 +104,7 @@ public record Handshake(
               Long.toString(handshake.started),
               handshake.stage.name(),
               handshake.clusterName)
+          + (handshake.holdsData ? "" : " " + NO_DATA)
           + "\n"
           + handshake.identity.text();
     }
@@ -115,13 +119,15 @@ public record Handshake(
         NodeId process = new NodeId(words[4], Long.parseUnsignedLong(words[5], 16));
         long started = Long.parseLong(words[7]);
         Stage stage = Stage.valueOf(words[8]);
+        boolean holdsData = words.length == 10 || !words[10].equals(NO_DATA);
         return Identity.parse(text)
             .map(identity ->
                 new Message(
                     Long.parseLong(words[1]),
                     Long.parseLong(words[2]),
                     words[3].equals("asks"),
-                    new Handshake(process, words[6], words[9], started, stage, identity)));
+                    new Handshake(
+                        process, words[6], words[9], started, stage, identity, holdsData)));
       } catch (IllegalArgumentException e) {
         return Optional.empty();
       }

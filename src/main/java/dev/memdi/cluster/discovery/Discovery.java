@@ -68,6 +68,10 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   private Duration nextReport = FIRST_REPORT;
   private final ForeignNodes foreignNodes = new ForeignNodes();
   private boolean member;
+  private final boolean holdsData;
+
+  /** Until when each node is left out that has reported that it holds no data. */
+  private final Map<Address, Duration> withoutData = new TreeMap<>(Address.ORDER);
 
   private Discovery(
       ActorContext<Command> context,
@@ -76,8 +80,10 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
       NodeSource source,
       int expect,
       boolean othersLost,
+      boolean holdsData,
       ClusterMemory memory) {
     super(context);
+    this.holdsData = holdsData;
     context.setLoggerName(Discovery.class); // a timer would set a wrong name
     this.clock = clock;
     this.begun = clock.nanos();
@@ -101,13 +107,20 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
    * @param expect the number of nodes that are needed to serve
    * @param othersLost whether an operator says that the missing nodes of an earlier cluster never
    *     return
+   * @param holdsData false if this node neither starts a cluster nor counts for one
    * @param memory reads the node's earlier cluster from its disk
    */
   public static Behavior<Command> create(
-      Clock clock, NodeSource source, int expect, boolean othersLost, ClusterMemory memory) {
+      Clock clock,
+      NodeSource source,
+      int expect,
+      boolean othersLost,
+      boolean holdsData,
+      ClusterMemory memory) {
     return Behaviors.setup(context ->
         Behaviors.withTimers(timers ->
-            new Discovery(context, timers, clock, source, expect, othersLost, memory).start()));
+            new Discovery(context, timers, clock, source, expect, othersLost, holdsData, memory)
+                .start()));
   }
 
   private Behavior<Command> start() {
@@ -138,6 +151,9 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
           settle();
         } else {
           act(search.next(waited()));
+          if (!holdsData) {
+            search.own(waited()).found().forEach(node -> send(node, reply(0)));
+          }
           report();
         }
       }
@@ -154,17 +170,24 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   }
 
   private void hear(NodeSource.Answer answer) {
+    withoutData.values().removeIf(until -> until.compareTo(waited()) < 0);
     Optional<String> before = Optional.ofNullable(problems.remove(answer.source()));
     answer.problem().ifPresent(problem -> problems.put(answer.source(), problem));
     if (answer.problem().isEmpty()) {
       search.found(
           answer.source(),
-          answer.nodes().stream().filter(node -> !hasOtherClusterName(node)).toList(),
+          answer.nodes().stream()
+              .filter(node -> !hasOtherClusterName(node) && mayHoldData(node))
+              .toList(),
           waited());
     }
     if (member) {
       reportAsMember(answer, before);
     }
+  }
+
+  private boolean mayHoldData(Address node) {
+    return node.equals(self) ? holdsData : !withoutData.containsKey(node);
   }
 
   /** A DNS name may also lead to nodes with another cluster name. */
@@ -196,13 +219,18 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
 
   private void receive(PeerMessage message) {
     switch (message) {
-      case PeerMessage.Question question -> {
-        Answer own = search.own(waited());
-        Standing standing = isMember() ? Standing.MEMBER : own.standing();
-        send(question.from(), new PeerMessage.Reply(question.round(), self, own.as(standing)));
-      }
+      case PeerMessage.Question question -> send(question.from(), reply(question.round()));
+      case PeerMessage.Reply reply when reply.answer().standing() == Standing.WITHOUT_DATA ->
+          withoutData.put(reply.from(), waited().plus(STEADY));
       case PeerMessage.Reply reply -> search.answered(reply.round(), reply.from(), reply.answer());
     }
+  }
+
+  /** A node without data also sends this unasked: if it is the first node, no other one asks. */
+  private PeerMessage reply(int round) {
+    Answer own = search.own(waited());
+    Standing alone = holdsData ? own.standing() : Standing.WITHOUT_DATA;
+    return new PeerMessage.Reply(round, self, own.as(isMember() ? Standing.MEMBER : alone));
   }
 
   private void send(Address node, PeerMessage message) {
@@ -272,7 +300,9 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
             "this node, {}, has been looking for a cluster for {} s: {}{}",
             self,
             waited.toSeconds(),
-            search.obstacle().orElse("it is about to start one"),
+            holdsData
+                ? search.obstacle().orElse("it is about to start one")
+                : "it holds no data, so other nodes have to start one",
             String.join("", lines));
   }
 

@@ -43,6 +43,8 @@ record Formation(Address self, int expect, Duration steady, boolean othersLost) 
     FREE,
     /** It is still reading its earlier cluster from its disk. */
     READING,
+    /** It holds no data, so it only joins a cluster that others have started. */
+    WITHOUT_DATA,
     /** It is in a cluster, or a later release has another reason. */
     MEMBER
   }
@@ -142,6 +144,7 @@ record Formation(Address self, int expect, Duration steady, boolean othersLost) 
     if (answer.isEmpty()) {
       return Optional.of(node + " does not answer: is it running, and can this node reach it?");
     }
+
     if (answer.get().standing() != Standing.FREE) {
       return Optional.of(
           answer.get().standing() == Standing.READING

@@ -34,6 +34,9 @@ public interface PartitionListener {
     });
   }
 
+  /** A node without data watches the partition. {@code question} is answered on any thread. */
+  default void watched(PartitionHistory.Question question) {}
+
   /** The partition has done something; it must not be changed. */
   default void stepped(PartitionState state) {}
 

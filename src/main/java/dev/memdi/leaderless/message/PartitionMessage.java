@@ -1,6 +1,7 @@
 package dev.memdi.leaderless.message;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
@@ -40,6 +41,8 @@ public sealed interface PartitionMessage extends PartitionCommand {
           case ReadResponse response -> response.put().bytes();
           case Slice slice -> slice.bytes().length();
           case SliceAck ack -> 0;
+          case WatchRequest watch -> watch.prefix().length();
+          case WatchResponse watch -> SizeEstimate.of(watch.changes());
           case Compressed compressed -> compressed.report().sizeEstimate() - OTHER_BYTES;
         };
     return (int) Math.min(Integer.MAX_VALUE, OTHER_BYTES + size);
@@ -124,6 +127,13 @@ public sealed interface PartitionMessage extends PartitionCommand {
 
   /** The answer to {@link Forwarded}. */
   record Answered(String from, long number, Outcome outcome) implements PartitionMessage {}
+
+  /** Asks for the next change from a position on, for a watch on a node without data. */
+  record WatchRequest(String from, long number, Bytes prefix, long position)
+      implements PartitionMessage {}
+
+  /** The answer to {@link WatchRequest}. */
+  record WatchResponse(String from, long number, Changes changes) implements PartitionMessage {}
 
   /** Asks for the states of some keys, for a quorum read. */
   record ReadRequest(String from, long number, List<Key> keys) implements PartitionMessage {

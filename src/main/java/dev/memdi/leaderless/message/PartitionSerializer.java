@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Request;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.ChangesCodec;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
@@ -38,6 +39,8 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
   private static final String READ_RESPONSE = "e1";
   private static final String SLICE = "p1";
   private static final String SLICE_ACK = "q1";
+  private static final String WATCH_REQUEST = "v1";
+  private static final String WATCH_RESPONSE = "n1";
 
   /** Precedes the manifest of a message whose version vectors are compressed. */
   private static final String COMPRESSED = "b";
@@ -72,6 +75,8 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
       case PartitionMessage.ReadResponse response -> READ_RESPONSE;
       case PartitionMessage.Slice slice -> SLICE;
       case PartitionMessage.SliceAck ack -> SLICE_ACK;
+      case PartitionMessage.WatchRequest watch -> WATCH_REQUEST;
+      case PartitionMessage.WatchResponse watch -> WATCH_RESPONSE;
       case PartitionMessage.Compressed compressed -> COMPRESSED + nameOf(compressed.report());
     };
   }
@@ -133,6 +138,16 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
         out.putLong(ack.number());
         out.putVarint(ack.length());
       }
+      case PartitionMessage.WatchRequest watch -> {
+        out.putLong(watch.number());
+        out.putBytes(watch.prefix());
+        out.putLong(watch.position());
+      }
+      case PartitionMessage.WatchResponse watch -> {
+        out.putLong(watch.number());
+        out.putBoolean(ChangesCodec.tellsCauses(watch.changes()));
+        ChangesCodec.write(watch.changes(), out);
+      }
       case PartitionMessage.Compressed compressed -> {
         out.putLong(compressed.retired());
         out.putLong(compressed.leftOut());
@@ -180,6 +195,11 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
         yield new PartitionMessage.Slice(from, number, total, begin, bytes);
       }
       case SLICE_ACK -> new PartitionMessage.SliceAck(from, in.takeLong(), takeLength(in));
+      case WATCH_REQUEST ->
+          new PartitionMessage.WatchRequest(from, in.takeLong(), in.takeBytes(), in.takeLong());
+      case WATCH_RESPONSE ->
+          new PartitionMessage.WatchResponse(
+              from, in.takeLong(), ChangesCodec.read(in, in.takeBoolean()));
       default -> readCompressed(name, from, in);
     };
   }

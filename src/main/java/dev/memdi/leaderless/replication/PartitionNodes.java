@@ -39,6 +39,7 @@ public final class PartitionNodes {
   private final RetiredWriters retired;
   private final VectorCompression compression;
   private final Map<String, String> addresses = new TreeMap<>();
+  private final Set<String> holders = new TreeSet<>(); // the others, except those without data
   private final Set<String> wellKnown = new TreeSet<>(); // no node reports them as unreachable
   private final AbsentNodes absent;
   private final Map<String, Long> lastMessageAt = new TreeMap<>();
@@ -70,7 +71,8 @@ public final class PartitionNodes {
   }
 
   public void changed(ClusterView view) {
-    absent.changed(view);
+    absent.changed(view.holders());
+    holders.clear();
     addresses.clear();
     Map<String, List<Long>> processes = new TreeMap<>();
     wellKnown.clear();
@@ -79,6 +81,9 @@ public final class PartitionNodes {
       processes.computeIfAbsent(name, _ -> new ArrayList<>()).add(node.id().incarnation());
       if (!name.equals(self)) {
         addresses.put(name, node.address()); // also while it leaves: it waits for answers
+        if (node.holdsData()) {
+          holders.add(name);
+        }
         if (view.reaches(node.id())) {
           wellKnown.add(name);
         }
@@ -94,14 +99,13 @@ public final class PartitionNodes {
     return absent;
   }
 
-  void assignmentChanged(PartitionAssignment now) {
+  public void assignmentChanged(PartitionAssignment now) {
     assignment = now;
     findReplicas();
   }
 
   private void findReplicas() {
-    Set<String> replicas =
-        new TreeSet<>(plan.hasAssignment() ? assignment.nodes() : addresses.keySet());
+    Set<String> replicas = new TreeSet<>(plan.hasAssignment() ? assignment.nodes() : holders);
     replicas.addAll(assignment.former());
     replicas.remove(self);
     others = List.copyOf(replicas);
@@ -114,9 +118,14 @@ public final class PartitionNodes {
     replicas.changed(others, reachable, replicaCount(), absent.haveNoData() && !mayHoldWrites);
   }
 
-  /** All nodes that are in the cluster now, whether they have a replica or not. */
+  /** All other nodes that hold data, whether they have a replica of this partition or not. */
   public Set<String> all() {
-    return addresses.keySet();
+    return holders;
+  }
+
+  /** Whether that node is in the cluster, and holds no data. */
+  public boolean isWithoutData(String node) {
+    return addresses.containsKey(node) && !holders.contains(node);
   }
 
   /** Notes that a node is reachable, whatever the cluster reports. Returns whether that is new. */
@@ -148,12 +157,15 @@ public final class PartitionNodes {
 
   /** The number of reachable replicas that count in quorums. */
   public int countReachable() {
+    if (!plan.hasAssignment() && holders.size() == addresses.size()) {
+      return reachable.size() + 1;
+    }
     return plan.hasAssignment()
         ? (int)
             assignment.nodes().stream()
                 .filter(node -> node.equals(self) || reachable.contains(node))
                 .count()
-        : reachable.size() + 1;
+        : (int) holders.stream().filter(reachable::contains).count() + 1;
   }
 
   /**
@@ -228,7 +240,7 @@ public final class PartitionNodes {
   }
 
   /** Resends lost slices, and returns the nodes that are getting a large message. */
-  Set<String> resendSlices() {
+  public Set<String> resendSlices() {
     Set<String> receivers = slices.receivers();
     receivers.forEach(node -> slices.again(node).ifPresent(slice -> send(node, slice)));
     return receivers;

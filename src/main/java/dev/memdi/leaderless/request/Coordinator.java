@@ -165,7 +165,9 @@ public final class Coordinator {
             nodes.send(
                 message.from(),
                 new PartitionMessage.Answered(replica.name(), message.number(), outcome));
-    if (others.isAssigned() || others.firstComplete().isEmpty()) {
+    if (nodes.isWithoutData(message.from())) {
+      submit(request, whenDone); // this node coordinates for it
+    } else if (others.isAssigned() || others.firstComplete().isEmpty()) {
       execute(classify(request, whenDone));
     } else {
       Duration left = request.timeout().dividedBy(2);

@@ -124,7 +124,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
     catalog
         .nodes()
         .forEach((name, node) -> {
-          if (!NodeEntries.isGone(node)) {
+          if (NodeEntries.isHolder(node)) {
             members.add(name);
           }
         });

@@ -14,6 +14,7 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.PartitionRecovery;
+import dev.memdi.leaderless.RemotePartition;
 import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionPlan;
@@ -43,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -134,20 +136,22 @@ public final class KeyspacePartitions {
             (now, next) -> move(plan.partition(), now, next),
             sequencer,
             listener(plan, history, published));
-    if (keyspace.isOnDisk()) {
+    boolean holdsData = parts.settings().node().holdsData();
+    Behavior<PartitionCommand> behavior;
+    if (!holdsData) {
+      behavior = RemotePartition.create(of);
+    } else if (keyspace.isOnDisk()) {
       logs.add(storage(plan));
+      behavior = PartitionRecovery.create(of, logs.getLast());
+    } else {
+      behavior = Partition.create(of);
     }
     ActorRef<PartitionCommand> partition =
-        context.spawn(
-            keyspace.isOnDisk()
-                ? PartitionRecovery.create(of, logs.getLast())
-                : Partition.create(of),
-            plan.actorName(),
-            DispatcherSelector.sameAsParent());
+        context.spawn(behavior, plan.actorName(), DispatcherSelector.sameAsParent());
     partitions.add(partition);
     sessions.add(
         context.spawn(
-            PartitionSession.create(partition, history),
+            PartitionSession.create(partition, holdsData ? Optional.of(history) : Optional.empty()),
             "session-" + plan.actorName(),
             DispatcherSelector.sameAsParent()));
   }
@@ -205,7 +209,7 @@ public final class KeyspacePartitions {
   }
 
   void viewChanged(ClusterView view) {
-    report.viewChanged(view);
+    report.viewChanged(view.holders());
     partitions.forEach(partition -> partition.tell(new Partition.ViewChanged(view)));
     digestReads.tell(new DigestReads.ViewChanged(view));
   }
@@ -230,8 +234,7 @@ public final class KeyspacePartitions {
     digestReads.tell(new DigestReads.Drop());
     List<ActorRef<?>> deletions = new ArrayList<>();
     for (int i = 0; i < partitions.size(); i++) {
-      Optional<PartitionStorage> log =
-          keyspace.isOnDisk() ? Optional.of(logs.get(i)) : Optional.empty();
+      Optional<PartitionStorage> log = logs.isEmpty() ? Optional.empty() : Optional.of(logs.get(i));
       deletions.add(context.spawnAnonymous(DroppedPartition.create(partitions.get(i), log)));
       sessions.get(i).tell(new ShardSession.Dropped(keyspace.name()));
     }
@@ -270,6 +273,13 @@ public final class KeyspacePartitions {
         part.assigned(nodes);
         history.isElsewhere(!here);
         sizes.isElsewhere(plan.partition(), !here);
+      }
+
+      @Override
+      public void watched(PartitionHistory.Question question) {
+        sessions
+            .get(plan.partition())
+            .tell(new ShardSession.Poll(question.prefix(), question.from(), question.whenDone()));
       }
 
       @Override

@@ -109,7 +109,9 @@ public final class LeaderlessPartitions {
   public void catalogChanged(ClusterCatalog changed) {
     Set<String> nodes = new TreeSet<>();
     Set<String> removed = new TreeSet<>();
-    changed.nodes().forEach((name, node) -> (NodeEntries.isGone(node) ? removed : nodes).add(name));
+    changed
+        .nodes()
+        .forEach((name, node) -> (NodeEntries.isHolder(node) ? nodes : removed).add(name));
     CatalogMembers now = new CatalogMembers(nodes, removed);
     if (!nodes.isEmpty() && !members.equals(Optional.of(now))) {
       members = Optional.of(now);

@@ -175,7 +175,7 @@ public final class ShardSpawner {
 
   private static Optional<DurableLog.Plugins> log(Settings settings, Keyspace keyspace) {
     NodeSettings.Storage storage = settings.node().storage();
-    return keyspace.isOnDisk()
+    return keyspace.isOnDisk() && settings.storesOnDisk()
         ? Optional.of(new DurableLog.Plugins(storage.journal(), storage.snapshotStore()))
         : Optional.empty();
   }

@@ -110,7 +110,9 @@ public final class InitialAccess {
   }
 
   private static void mark(Path data, Settings settings) {
-    if (!settings.cluster().keyspaces().areOnDisk() || Files.exists(data.resolve(MARK))) {
+    if (!settings.storesOnDisk()
+        || !settings.cluster().keyspaces().areOnDisk()
+        || Files.exists(data.resolve(MARK))) {
       return;
     }
     try {

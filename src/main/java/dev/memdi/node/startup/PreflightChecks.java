@@ -179,7 +179,7 @@ public final class PreflightChecks {
 
   private void checkData() {
     NodeSettings.Storage storage = settings.node().storage();
-    if (settings.cluster().areOnDisk() && storage.isEmbedded()) {
+    if (settings.storesOnDisk() && storage.isEmbedded()) {
       dataProblem(Path.of(storage.data()).toAbsolutePath())
           .ifPresent(why ->
               problems.add("memdi.node.data = %s: %s (--data)".formatted(storage.data(), why)));

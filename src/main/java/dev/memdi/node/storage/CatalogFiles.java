@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public record CatalogFiles(CatalogFile cached, CatalogFile generation) {
   /** Empty if the catalog is in memory. A directory must be {@linkplain DataClaim claimed}. */
   public static Optional<CatalogFiles> of(ActorSystem<?> system, Settings settings) {
-    if (!settings.cluster().keyspaces().areOnDisk()) {
+    if (!settings.storesOnDisk() || !settings.cluster().keyspaces().areOnDisk()) {
       return Optional.empty();
     }
     NodeStorage storage = new NodeStorage(system, settings);

@@ -32,7 +32,8 @@ public final class DataClaim {
    */
   public static StoredKeyspaces make(ActorSystem<?> system, Settings settings) {
     NodeSettings.Storage storage = settings.node().storage();
-    if (!settings.cluster().areOnDisk() || !storage.isEmbedded()) {
+    refuseStrandedData(settings);
+    if (!settings.storesOnDisk() || !storage.isEmbedded()) {
       return StoredKeyspaces.NONE;
     }
     KeyspaceLayout keyspaces = settings.cluster().keyspaces().layout();
@@ -57,9 +58,8 @@ public final class DataClaim {
   public static void check(Settings settings, Consumer<String> warnings) {
     NodeSettings.Storage storage = settings.node().storage();
     Path directory = Path.of(storage.data());
-    if (!settings.cluster().areOnDisk()
-        || !storage.isEmbedded()
-        || !DataDirectory.isClaimed(directory)) {
+    refuseStrandedData(settings);
+    if (!settings.storesOnDisk() || !storage.isEmbedded() || !DataDirectory.isClaimed(directory)) {
       return;
     }
     String name = settings.node().name();
@@ -72,6 +72,18 @@ public final class DataClaim {
       IdentityOnDisk.preview(disk).ifPresent(warnings);
     } catch (IOException e) {
       throw refusal(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** The directory may have the only replica of something, which no other node would get. */
+  private static void refuseStrandedData(Settings settings) {
+    String data = settings.node().storage().data();
+    if (!settings.node().holdsData() && !data.isBlank() && DataDirectory.isClaimed(Path.of(data))) {
+      refuse(
+          ("%s holds data, but memdi.node.holds-data is off. Drain it first: start the node with"
+                  + " holds-data = on, and run memdi drain %s --wait. Then start it without that"
+                  + " directory")
+              .formatted(data, settings.node().name()));
     }
   }
 

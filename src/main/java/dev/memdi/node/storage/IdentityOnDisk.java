@@ -50,7 +50,7 @@ public final class IdentityOnDisk implements IdentityFile {
    */
   public static IdentityFile of(ActorSystem<?> system, Settings settings) {
 
-    if (!settings.cluster().areOnDisk()) {
+    if (!settings.storesOnDisk()) {
       return IdentityFile.NONE;
     }
     NodeStorage storage = new NodeStorage(system, settings);

@@ -66,6 +66,9 @@ public final class StorageCheck {
    * @throws InvalidConfigException if the settings do not fit the stored data
    */
   public static StoredData.Source run(ActorSystem<?> system, Settings settings, Findings findings) {
+    if (!settings.node().holdsData()) {
+      return StoredData.Source.NONE;
+    }
     StorageCheck check = new StorageCheck(system, settings, findings);
     try {
       return settings.cluster().areOnDisk() ? check.onDisk() : check.inMemory();

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The cluster's nodes as a shard sees them, each under the identity of its replica. The cluster
- * knows a node by the identity of its process. See {@link ReplicaIdentity}.
+ * The nodes that hold data, as a shard sees them: each under the identity of its replica. The
+ * cluster knows a node by the identity of its process. See {@link ReplicaIdentity}.
  *
  * @param unwanted the replicas that an operator wants to remove
  * @param forgotten the nodes with a replica that is not a member, each under the identity that its
@@ -44,7 +44,7 @@ public record ReplicaView(ClusterView view, SortedSet<NodeId> unwanted, List<Pee
     List<ClusterView.Node> nodes = new ArrayList<>();
     List<Peer> forgotten = new ArrayList<>();
     SortedSet<NodeId> unwantedReplicas = new TreeSet<>(unwanted);
-    for (ClusterView.Node node : processes.nodes()) {
+    for (ClusterView.Node node : processes.holders().nodes()) {
       NodeId process = node.id();
       Optional<NodeId> removed = removedFrom(process, configuration, blank);
       removed.ifPresent(

@@ -218,6 +218,11 @@ public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRu
     return now;
   }
 
+  /** A node without data starts no replica, whatever other nodes take it for. */
+  default boolean mayHoldReplica(boolean holdsData) {
+    return holdsData;
+  }
+
   /** A configuration is active as soon as it is in the log (thesis §4.1). */
   default Configuration inForce(Log log, long commit) {
     return log.configuration();

@@ -49,7 +49,7 @@ public final class IndexSkips {
     return clock.isPresent()
         && !seesEarlierRelease
         && (!isOfEarlierRelease
-            || (seesMembers(log) && view.nodes().size() >= settings.get().expect()));
+            || (seesMembers(log) && view.holders().nodes().size() >= settings.get().expect()));
   }
 
   /**

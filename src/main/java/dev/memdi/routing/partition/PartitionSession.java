@@ -31,20 +31,23 @@ public final class PartitionSession {
 
   private final ActorContext<ShardSession.Command> context;
   private final ActorRef<PartitionCommand> partition;
-  private final PartitionHistory history;
+  private final Optional<PartitionHistory> history;
   private final AtomicInteger openSnapshots = new AtomicInteger();
 
   private PartitionSession(
       ActorContext<ShardSession.Command> context,
       ActorRef<PartitionCommand> partition,
-      PartitionHistory history) {
+      Optional<PartitionHistory> history) {
     this.context = context;
     this.partition = partition;
     this.history = history;
   }
 
+  /**
+   * @param history empty on a node without data, whose partition asks other nodes for changes
+   */
   public static Behavior<ShardSession.Command> create(
-      ActorRef<PartitionCommand> partition, PartitionHistory history) {
+      ActorRef<PartitionCommand> partition, Optional<PartitionHistory> history) {
     return Behaviors.setup(
         context -> Behaviors.receiveMessage(new PartitionSession(context, partition, history)::on));
   }
@@ -74,12 +77,14 @@ public final class PartitionSession {
   private void poll(ShardSession.Poll poll) {
     PartitionHistory.Question question =
         new PartitionHistory.Question(poll.prefix(), poll.from(), poll.whenDone());
-    if (!history.ask(question)) {
+    if (history.isEmpty()) {
+      partition.tell(new Partition.Poll(question));
+    } else if (!history.get().ask(question)) {
       context
           .getSystem()
           .scheduler()
           .scheduleOnce(
-              POLL_TIMEOUT, () -> history.dismiss(question), context.getExecutionContext());
+              POLL_TIMEOUT, () -> history.get().dismiss(question), context.getExecutionContext());
     }
   }
 

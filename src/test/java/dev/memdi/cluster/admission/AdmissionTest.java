@@ -28,6 +28,7 @@ class AdmissionTest {
     String clusterName = "";
     Identity disk = Identity.NONE;
     boolean runs;
+    boolean holdsData = true;
     Duration begun = Duration.ZERO;
     KnownPeers peers;
     Admission admission;
@@ -44,7 +45,8 @@ class AdmissionTest {
       NodeId id = new NodeId(name, ++incarnations * 0x9E3779B97F4A7C15L);
       peers = new KnownPeers(id, AdmissionRules.SOUND);
       var own =
-          new Handshake(id, address, clusterName, incarnations, Handshake.Stage.WAITING, disk);
+          new Handshake(
+              id, address, clusterName, incarnations, Handshake.Stage.WAITING, disk, holdsData);
       admission = new Admission(AdmissionRules.SOUND, peers, own, EXPECT, false);
       writing = Optional.empty();
       begun = now;
@@ -89,7 +91,8 @@ class AdmissionTest {
           false,
           Optional.empty(),
           false,
-          ClusterView.Node.LATEST);
+          ClusterView.Node.LATEST,
+          holdsData);
     }
   }
 
@@ -118,6 +121,29 @@ class AdmissionTest {
     List<Node> three = IntStream.range(0, 3).mapToObj(i -> new Node("n" + i).start()).toList();
     settle();
     return three;
+  }
+
+  @Test
+  void nodesWithoutDataCountInNoMajority() {
+    List<Node> without = List.of(new Node("a"), new Node("b"));
+    without.forEach(node -> node.holdsData = false);
+    without.forEach(Node::start);
+    Node first = new Node("n0").start();
+    settle();
+    assertThat(nodes)
+        .allSatisfy(node -> {
+          assertThat(node.admission.own().cluster()).isEmpty();
+          assertThat(node.admission.own().isConfirmed()).isFalse();
+        });
+
+    new Node("n1").start();
+    new Node("n2").start();
+    settle();
+    assertThat(nodes)
+        .allSatisfy(node -> {
+          assertThat(node.disk.cluster()).isNotEmpty().isEqualTo(first.disk.cluster());
+          assertThat(node.peers.trust(node.admission.own()).values()).containsOnly(Trust.TRUSTED);
+        });
   }
 
   @Test

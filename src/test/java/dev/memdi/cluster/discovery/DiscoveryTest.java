@@ -60,6 +60,21 @@ class DiscoveryTest {
     assertThat(failures).as("failures of %d starts", starts).isEmpty();
   }
 
+  @Test
+  void nodeWithoutDataAtTheFirstAddressJoinsTheClusterOfTheOthers() {
+    Start start = new Start(Way.DNS.ordinal());
+    start.isFirstWithoutData = true;
+    try {
+      start.ports.forEach(port -> start.nodes.add(start.start(port)));
+      assertThat(start.awaitOneCluster()).isEmpty();
+      assertThat(ClusterNodes.of(start.nodes.get(1).system()).getFirst().cluster())
+          .as("the node that has started the cluster")
+          .contains(start.addresses().get(1).toString());
+    } finally {
+      start.nodes.forEach(Start::terminate);
+    }
+  }
+
   /** One start of three nodes. */
   private static final class Start {
     private final int seed;
@@ -69,6 +84,7 @@ class DiscoveryTest {
         new AtomicReference<>(new NodeRegistry(List::of));
     private final List<Integer> ports = Stream.generate(Ports::free).limit(3).sorted().toList();
     private final List<ActorTestKit> nodes = new ArrayList<>();
+    private boolean isFirstWithoutData;
 
     Start(int seed) {
       this.seed = seed;
@@ -168,8 +184,11 @@ class DiscoveryTest {
       if (way == Way.SEEDS) {
         kit.spawn(Joining.create(new MachineClock(), addresses(), 3));
       } else {
+        boolean holdsData = !isFirstWithoutData || port != ports.getFirst();
+        int expect = isFirstWithoutData ? 2 : 3;
         kit.spawn(
-            Discovery.create(new MachineClock(), source(), 3, false, ClusterMemory.NONE),
+            Discovery.create(
+                new MachineClock(), source(), expect, false, holdsData, ClusterMemory.NONE),
             Discovery.NAME);
       }
       return kit;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
@@ -93,6 +94,8 @@ class PartitionSerializerTest {
         new PartitionMessage.ReadResponse("c", STATUS, 5, new Put(VECTOR, items)),
         new PartitionMessage.Slice("a", -6, 200, 100, Bytes.utf8("slice")),
         new PartitionMessage.SliceAck("b", -6, 105),
+        new PartitionMessage.WatchRequest("b", -7, Bytes.utf8("p"), 9),
+        new PartitionMessage.WatchResponse("b", -7, new Changes(0, 9, 10, true, List.of())),
         new PartitionMessage.Compressed(
             "a", 3, 4, new PartitionMessage.ReplicaAck("a", STATUS, true)),
         new PartitionMessage.Compressed(
