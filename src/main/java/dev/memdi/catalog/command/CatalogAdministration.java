@@ -283,6 +283,11 @@ public final class CatalogAdministration implements CommandExecutor {
     return administration.probe(probe);
   }
 
+  @Override
+  public CompletionStage<Boolean> isServing(Keyspace keyspace) {
+    return administration.isServing(keyspace);
+  }
+
   /**
    * Marks nodes that drain before their removal. Administrators learn of it only after the drain.
    */

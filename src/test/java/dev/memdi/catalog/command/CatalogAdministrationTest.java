@@ -8,6 +8,7 @@ import dev.memdi.MachineClock;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplicaMove;
@@ -145,8 +146,26 @@ class CatalogAdministrationTest {
     assertThat(administration.moves().toCompletableFuture().join()).hasSize(1);
   }
 
-  /** Two nodes, and one shard on the first. */
+  @Test
+  void aKeyspaceIsNotServingUntilAllNodesKnowItsLeader() {
+    Keyspace keyspace =
+        Settings.from(ConfigFactory.parseString("memdi.cluster.shards = 1"))
+            .cluster()
+            .keyspaces()
+            .inOrder()
+            .getFirst();
+
+    assertThat(administration(CatalogClients.AHEAD).isServing(keyspace))
+        .isCompletedWithValue(false);
+  }
+
+  /** Two nodes, and one shard on the first. The second does not know its leader yet. */
   private static final class OneReplica implements Administration {
+    @Override
+    public CompletionStage<Boolean> isServing(Keyspace keyspace) {
+      return CompletableFuture.completedFuture(false);
+    }
+
     @Override
     public CompletionStage<Status.Cluster> cluster() {
       NodeId a = new NodeId("a", 1);
