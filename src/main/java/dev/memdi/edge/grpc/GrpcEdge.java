@@ -3,6 +3,8 @@ package dev.memdi.edge.grpc;
 import dev.memdi.access.Access;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.config.LiveSettings;
+import dev.memdi.edge.grpc.admin.MembershipService;
+import dev.memdi.edge.grpc.admin.ReplicationService;
 import dev.memdi.edge.grpc.call.Rpc;
 import dev.memdi.edge.grpc.data.KeyValueService;
 import dev.memdi.edge.grpc.data.StorageService;
@@ -38,6 +40,8 @@ public final class GrpcEdge {
     List<Rpc<?, ?>> calls = new ArrayList<>();
     calls.addAll(KeyValueService.calls());
     calls.addAll(StorageService.calls());
+    calls.addAll(MembershipService.calls());
+    calls.addAll(ReplicationService.calls());
     return calls;
   }
 

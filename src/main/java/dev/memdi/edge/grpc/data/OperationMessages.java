@@ -26,7 +26,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Turns request messages into operations, and rejects invalid ones. */
-final class OperationMessages {
+public final class OperationMessages {
   private OperationMessages() {}
 
   static Bytes bytes(ByteString bytes) {
@@ -34,7 +34,7 @@ final class OperationMessages {
   }
 
   /** An empty key is what a client sends if it forgets the field. */
-  private static Key key(ByteString bytes) {
+  public static Key key(ByteString bytes) {
     if (bytes.isEmpty()) {
       throw invalid("the key is empty");
     }

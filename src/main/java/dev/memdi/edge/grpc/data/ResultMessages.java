@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Turns the results of operations into response messages. They share the bytes of the values. */
-final class ResultMessages {
+public final class ResultMessages {
   /**
    * The most bytes of entries or events in one response. Clients accept 4 MiB by default, and the
    * rest is for other fields, such as a resume token.
@@ -33,7 +33,7 @@ final class ResultMessages {
 
   private ResultMessages() {}
 
-  static ByteString bytes(Bytes bytes) {
+  public static ByteString bytes(Bytes bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes.array());
   }
 
@@ -96,7 +96,7 @@ final class ResultMessages {
         .build();
   }
 
-  private static Entry entry(ByteString key, Result.Found found) {
+  public static Entry entry(ByteString key, Result.Found found) {
     return entry(key, found.value(), found.revision(), found.ttl());
   }
 
@@ -110,7 +110,7 @@ final class ResultMessages {
     return entry.build();
   }
 
-  private static com.google.protobuf.Duration duration(Duration duration) {
+  public static com.google.protobuf.Duration duration(Duration duration) {
     return com.google.protobuf.Duration.newBuilder()
         .setSeconds(duration.toSeconds())
         .setNanos(duration.toNanosPart())
