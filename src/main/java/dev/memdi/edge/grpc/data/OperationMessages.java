@@ -157,21 +157,21 @@ public final class OperationMessages {
   }
 
   private static Operation.Change change(BatchRequest.Change change) {
-    switch (change.getKindCase()) {
+    return switch (change.getKindCase()) {
       case SET -> {
         refuseOptions(change.getSet().getKeyspace(), change.getSet().getAckValue());
-        return set(change.getSet());
+        yield set(change.getSet());
       }
       case DELETE -> {
         refuseOptions(change.getDelete().getKeyspace(), change.getDelete().getAckValue());
-        return delete(change.getDelete());
+        yield delete(change.getDelete());
       }
       case INCREMENT -> {
         refuseOptions(change.getIncrement().getKeyspace(), change.getIncrement().getAckValue());
-        return increment(change.getIncrement());
+        yield increment(change.getIncrement());
       }
-      default -> throw invalid("changes: each needs one of set, delete and increment");
-    }
+      case KIND_NOT_SET -> throw invalid("changes: each needs one of set, delete and increment");
+    };
   }
 
   private static void refuseOptions(String keyspace, int ack) {
