@@ -1,5 +1,5 @@
 """The clients that the scripts beside this file measure with; each answers {per_second, p50_ms, p99_ms}."""
-import csv, json, os, re, struct, subprocess, tempfile
+import csv, json, os, re, subprocess
 
 from cluster import ROOT
 from login import OPEN
@@ -58,33 +58,29 @@ def redis_benchmark(port, command, connections, pipeline, seconds, guess=50000, 
     return dict(row, requests=asked + row["requests"])
 
 
-class H2Load:
-    """etcd's own protocol (gRPC), with a client in C: one put or linearizable read again and again."""
+def java():
+    home = subprocess.run([os.path.join(ROOT, ".mvn", "find-jdk"), "25"], check=True, stdout=subprocess.PIPE,
+                          text=True).stdout.strip()
+    return os.path.join(home, "bin", "java")
 
-    def __init__(self, etcd):
-        self.etcd = etcd  # its leader may be another each time
-        key, value = b"key", VALUE.encode()
-        field = lambda number, data: bytes([number << 3 | 2, len(data)]) + data
-        self.calls = {"put": ("Put", field(1, key) + field(2, value)), "get": ("Range", field(1, key))}
 
-    def run(self, work, connections, seconds):
-        method, message = self.calls[work]
-        with tempfile.TemporaryDirectory() as folder:
-            body, log = os.path.join(folder, "body"), os.path.join(folder, "log")
-            with open(body, "wb") as out:
-                out.write(struct.pack(">BI", 0, len(message)) + message)
-            out = subprocess.run(
-                ["h2load", "-t1", "-c%d" % connections, "-m1", "-D%d" % seconds, "--log-file", log, "-d", body,
-                 "-H", "content-type: application/grpc", "-H", "te: trailers",
-                 "http://127.0.0.1:%d/etcdserverpb.KV/%s" % (self.etcd.port, method)],
-                stdout=subprocess.PIPE, text=True, check=True).stdout
-            with open(log) as lines:
-                times = sorted(int(line.split("\t")[2]) for line in lines)
-        done = int(re.search(r"requests: .* (\d+) done", out).group(1))
-        if not times or int(re.search(r"status codes: (\d+) 2xx", out).group(1)) < done:
-            raise SystemExit("h2load said: " + out)
-        return {"per_second": round(done / seconds), "p50_ms": times[len(times) // 2] / 1000,
-                "p99_ms": times[int(len(times) * 0.99)] / 1000, "requests": done}
+class GrpcLoad:
+    """bench/peers/GrpcLoad.java, which stays up: the same puts and linearizable gets of 10,000 keys for memdi and etcd."""
+    PATHS = {"memdi": {"put": "/memdi.v1.KeyValue/Set", "get": "/memdi.v1.KeyValue/Get"},
+             "etcd": {"put": "/etcdserverpb.KV/Put", "get": "/etcdserverpb.KV/Range"}}
+
+    def __init__(self):
+        self.process = subprocess.Popen([java(), "-XX:+UseSerialGC", os.path.join(HERE, "peers", "GrpcLoad.java")],
+                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
+
+    def run(self, system, work, connections, seconds):
+        """With 0 seconds, each key once. A call that fails, or a get without a value, fails the run."""
+        self.process.stdin.write("%d %s %s %d %d\n" % (
+            system.grpc, self.PATHS[system.name][work], work, connections, seconds))
+        result = json.loads(self.process.stdout.readline() or '{"error": "it has ended"}')
+        if "error" in result:
+            raise SystemExit("bench/peers/GrpcLoad.java: " + result["error"])
+        return result
 
 
 class Loader:
@@ -92,10 +88,8 @@ class Loader:
 
     def __init__(self, kind, port, keys=10000):
         self.keys = keys
-        java = os.path.join(subprocess.run([os.path.join(ROOT, ".mvn", "find-jdk"), "25"], check=True,
-                                           stdout=subprocess.PIPE, text=True).stdout.strip(), "bin", "java")
         self.process = subprocess.Popen(
-            [java, "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED",
+            [java(), "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED",
              "-cp", os.path.join(ROOT, "target", "peers", "*"), os.path.join(HERE, "peers", "Loader.java"),
              kind, "127.0.0.1:%d" % port, str(keys)],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, bufsize=1)

@@ -10,24 +10,25 @@ of the ratios within a round, for each of memdi's rows to each peer: figures mov
 
 memdi has two rows where there are three nodes: "memdi" is any node and keys of all shards, two thirds of which
 another node leads; "memdi's leader" is the node that leads the shard of the keys, which is where clients that know the
-leader go, and where etcd, Redis and Hazelcast are asked.
+leader go, and where etcd, Redis and Hazelcast are asked. "memdi, HTTP" and "memdi, gRPC" are any node and keys of all
+shards too. "memdi, gRPC" and etcd get the same calls from the same client, bench/peers/GrpcLoad.java.
 
-works: disk      writes on the disks of a majority: memdi by the Redis protocol and HTTP, etcd by gRPC
+works: disk      writes on the disks of a majority: memdi by the Redis protocol, HTTP and gRPC, etcd by gRPC
        reads     linearizable reads of the same clusters
-       etcd      writes in memory: memdi (quorum) by the Redis protocol, etcd on tmpfs by gRPC, a bare replication
+       etcd      writes in memory: memdi (quorum) by the Redis protocol and gRPC, etcd on tmpfs by gRPC, a bare replication
        wait      the same beside a Redis primary with two replicas, each SET followed by WAIT 1
        hazelcast the same beside three Hazelcast members with one synchronous backup
        one       one node of memdi, one Redis: GET and SET, 50 connections, pipelines of 1, 16, 64
        loops     one node with 2, 4, 8 ... event loops, as far as there are cores, beside one with a single loop
        http      put and get by HTTP: memdi (three nodes), a bare Pekko HTTP route over a map, etcd's JSON gateway
 
-Needs (Debian's names) wrk, redis-tools, redis-server, etcd-server, nghttp2-client, and for Hazelcast
+Needs (Debian's names) wrk, redis-tools, redis-server, etcd-server, and for Hazelcast
 `mvn -Ppeers validate`, which fetches its jar. draw.py makes a picture of the result.
 """
-import argparse, json, os, shutil, signal, statistics, subprocess, tempfile, time
+import argparse, functools, json, os, shutil, signal, statistics, subprocess, tempfile, time
 
 from cluster import ROOT, get, wait as until
-from loads import H2Load, Loader, redis_benchmark, wrk
+from loads import GrpcLoad, Loader, java, redis_benchmark, wrk
 from systems import BareReplication, Etcd, Hazelcast, Memdi, OneMemdi, Redis, alone, end, signal_all
 
 SET = ["SET", "key:__rand_int__", "v" * 100]
@@ -51,10 +52,10 @@ def at_leader(memdi, verb, *value):
         memdi.resp, [verb, memdi.led_tag() + ":__rand_int__", *value], connections, pipeline, seconds)
 
 
-def java():
-    home = subprocess.run([os.path.join(ROOT, ".mvn", "find-jdk"), "25"], check=True, stdout=subprocess.PIPE,
-                          text=True).stdout.strip()
-    return os.path.join(home, "bin", "java")
+def by_grpc(run, memdi, peer, work):
+    """One client and the same keys for both: any node of memdi, and the leader of etcd."""
+    asks = lambda system: lambda connections, pipeline, seconds: run.grpc.run(system, work, connections, seconds)
+    return Contender("memdi, gRPC", memdi, asks(memdi)), Contender("etcd", peer, asks(peer))
 
 
 class Run:
@@ -63,6 +64,11 @@ class Run:
         self.levels = [(count, 1) for count in connections]
         self.result, self.warm_systems = {}, set()
         self.cluster = None
+
+    @functools.cached_property
+    def grpc(self):
+        """One process for all works, so that it warms up once. It ends with this one."""
+        return GrpcLoad()
 
     def memdi(self, folder, durable):
         """Works that follow each other share their cluster, so that it warms up only once."""
@@ -140,35 +146,33 @@ def by_wrk_at_leader(memdi, script):
 def etcd(run, folder, tmpfs):
     memdi, peer, bare = run.memdi(folder, False), Etcd(tmpfs), BareReplication(folder, java())
     yield memdi, peer, bare
-    h2load = H2Load(peer)
     run.work("etcd", [Contender("memdi", memdi, by_redis_benchmark(memdi.resp, SET)),
                       Contender("memdi's leader", memdi, at_leader(memdi, "SET", "v" * 100)),
-                      Contender("etcd", peer, lambda c, p, s: h2load.run("put", c, s)),
+                      *by_grpc(run, memdi, peer, "put"),
                       Contender("bare replication", bare, by_redis_benchmark(bare.resp, SET))], run.levels)
 
 
 def reads(run, folder, tmpfs):
     memdi, peer = run.memdi(folder, True), Etcd(tmpfs)
     yield memdi, peer
-    h2load = H2Load(peer)
     by_redis_benchmark(memdi.resp, SET)(16, 16, 2)
     at_leader(memdi, "SET", "v" * 100)(16, 16, 2)
     wrk(memdi.port, "put.lua", 64, 2)
-    h2load.run("put", 1, 1)
+    for system in (memdi, peer):
+        run.grpc.run(system, "put", 16, 0)
     run.work("reads", [Contender("memdi", memdi, by_redis_benchmark(memdi.resp, GET)),
                        Contender("memdi's leader", memdi, at_leader(memdi, "GET")),
                        Contender("memdi, HTTP", memdi, lambda c, p, s: wrk(memdi.port, "get.lua", c, s)),
-                       Contender("etcd", peer, lambda c, p, s: h2load.run("get", c, s))], run.levels)
+                       *by_grpc(run, memdi, peer, "get")], run.levels)
 
 
 def disk(run, folder, tmpfs):
     memdi, peer = run.memdi(folder, True), Etcd(folder)
     yield memdi, peer
-    h2load = H2Load(peer)
     run.work("disk", [Contender("memdi", memdi, by_redis_benchmark(memdi.resp, SET)),
                       Contender("memdi's leader", memdi, at_leader(memdi, "SET", "v" * 100)),
                       Contender("memdi, HTTP", memdi, lambda c, p, s: wrk(memdi.port, "put.lua", c, s)),
-                      Contender("etcd", peer, lambda c, p, s: h2load.run("put", c, s))], run.levels)
+                      *by_grpc(run, memdi, peer, "put")], run.levels)
 
 
 def wait(run, folder, tmpfs):
@@ -289,7 +293,7 @@ def main():
     parser.add_argument("--only", default=",".join(WORKS))
     parser.add_argument("--out", help="a file for the result")
     args = parser.parse_args()
-    missing = [tool for tool in ("wrk", "redis-benchmark", "redis-server", "etcd", "h2load") if not shutil.which(tool)]
+    missing = [tool for tool in ("wrk", "redis-benchmark", "redis-server", "etcd") if not shutil.which(tool)]
     if missing:
         raise SystemExit("bench/peers.py needs " + ", ".join(missing))
     os.makedirs(os.path.join(ROOT, "target"), exist_ok=True)

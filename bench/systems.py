@@ -17,16 +17,16 @@ def post(port, path, body, method="POST"):
 
 
 class Memdi:
-    """Three nodes; on disk if `durable`. Ports: HTTP from 4101, the Redis protocol from 4201."""
+    """Three nodes; on disk if `durable`. Ports: HTTP from 4101, the Redis protocol from 4201, gRPC from 4251."""
     name = "memdi"
 
     def __init__(self, folder, more=(), durable=True):
         self.durable = durable
         self.nodes = [Node(i, 4101, 26621, os.path.join(folder, "memdi-%d.log" % i),
                            (["--data", os.path.join(folder, "memdi-%d" % i)] if durable else [])
-                           + ["--resp", "127.0.0.1:%d" % (4201 + i), *more])
+                           + ["--resp", "127.0.0.1:%d" % (4201 + i), "--grpc", "127.0.0.1:%d" % (4251 + i), *more])
                       for i in range(3)]
-        self.port, self.resp = self.nodes[0].http, 4201
+        self.port, self.resp, self.grpc = self.nodes[0].http, 4201, 4251
 
     def await_ready(self):
         wait("memdi", lambda: whole(self.nodes), 600)
@@ -106,7 +106,7 @@ class Etcd:
 
     def await_ready(self):
         wait("etcd", lambda: self.leader() is not None, 600)
-        self.port = 24701 + self.leader()
+        self.port = self.grpc = 24701 + self.leader()
 
     def leader(self):
         for i in range(3):
