@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs {@code src/test/node/clients.mjs}, which uses client libraries of npm. */
+/** Runs the programs in {@code src/test/node}, which use client libraries of npm. */
 public final class NpmPrograms {
   private static final Path SOURCE = Path.of("src", "test", "node");
   private static final Path WORK = Path.of("target", "node");
@@ -19,7 +19,7 @@ public final class NpmPrograms {
   public static synchronized boolean install() throws IOException, InterruptedException {
     if (!installed && Programs.isInstalled("node") && Programs.isInstalled("npm")) {
       Files.createDirectories(WORK);
-      for (String file : List.of("package.json", "package-lock.json", "clients.mjs")) {
+      for (String file : List.of("package.json", "package-lock.json", "clients.mjs", "grpc.mjs")) {
         Files.write(WORK.resolve(file), Files.readAllBytes(SOURCE.resolve(file)));
       }
       Process npm =
@@ -33,8 +33,14 @@ public final class NpmPrograms {
     return installed;
   }
 
+  /** The command that runs the gRPC client. */
+  public static ProcessBuilder grpcClient() {
+    String protos = Path.of("src", "main", "proto").toAbsolutePath().toString();
+    return new ProcessBuilder("node", "grpc.mjs", protos).directory(WORK.toFile());
+  }
+
   /**
-   * The command that runs the program.
+   * The command that runs the Redis client.
    *
    * @param library {@code ioredis} or {@code node-redis}
    * @param mode {@code plain} or {@code cluster}
