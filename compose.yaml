@@ -5,6 +5,7 @@
 #   SECRET=$(docker compose exec memdi-1 cat /access/admin-secret)
 #   curl -u admin:$SECRET localhost:3001/status
 #   REDISCLI_AUTH=$SECRET redis-cli -p 6381 set greeting hello
+#   grpcurl -plaintext -H "authorization: Bearer $SECRET" localhost:7381 list
 #
 # MEMDI_RESP_ADVERTISE gives cluster clients the ports on this machine. If your clients are containers in the
 # same network, remove it: they get memdi-1:6379 and so on then.
@@ -34,7 +35,7 @@ services:
     build: .
     hostname: memdi-1
     environment: {<<: *environment, MEMDI_NODE_NAME: memdi-1, MEMDI_RESP_ADVERTISE: "127.0.0.1:6381"}
-    ports: ["127.0.0.1:3001:3001", "127.0.0.1:6381:6379"]
+    ports: ["127.0.0.1:3001:3001", "127.0.0.1:6381:6379", "127.0.0.1:7381:50051"]
     volumes: ["data-1:/data", "access:/access"]
 
   memdi-2:
@@ -42,7 +43,7 @@ services:
     pull_policy: never
     hostname: memdi-2
     environment: {<<: *environment, MEMDI_NODE_NAME: memdi-2, MEMDI_RESP_ADVERTISE: "127.0.0.1:6382"}
-    ports: ["127.0.0.1:3002:3001", "127.0.0.1:6382:6379"]
+    ports: ["127.0.0.1:3002:3001", "127.0.0.1:6382:6379", "127.0.0.1:7382:50051"]
     volumes: ["data-2:/data", "access:/access"]
 
   memdi-3:
@@ -50,7 +51,7 @@ services:
     pull_policy: never
     hostname: memdi-3
     environment: {<<: *environment, MEMDI_NODE_NAME: memdi-3, MEMDI_RESP_ADVERTISE: "127.0.0.1:6383"}
-    ports: ["127.0.0.1:3003:3001", "127.0.0.1:6383:6379"]
+    ports: ["127.0.0.1:3003:3001", "127.0.0.1:6383:6379", "127.0.0.1:7383:50051"]
     volumes: ["data-3:/data", "access:/access"]
 
 volumes:

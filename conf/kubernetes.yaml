@@ -6,9 +6,10 @@
 #   kubectl apply -f conf/kubernetes.yaml
 #   kubectl rollout status statefulset/memdi
 #
-# Clients in the cluster use http://memdi-client:3001, or memdi-client:6379 for the Redis protocol. They sign in
-# as the user admin with that secret. A secret of this form also works without the user's name. Pods start when
-# the secret is there. Only a pod with a new volume reads it: docs/running.md says how to change it.
+# Clients in the cluster use http://memdi-client:3001, memdi-client:6379 for the Redis protocol, or
+# memdi-client:50051 for gRPC. They sign in as the user admin with that secret. A secret of this form also works
+# without the user's name. Pods start when the secret is there. Only a pod with a new volume reads it:
+# docs/running.md says how to change it.
 
 # Gives each pod a host name (memdi-0.memdi and so on), so that the nodes find each other.
 apiVersion: v1
@@ -38,6 +39,8 @@ spec:
       port: 3001
     - name: redis
       port: 6379
+    - name: grpc
+      port: 50051
 ---
 # Nodes trust every process that reaches their other ports, so only memdi's pods may connect. This needs a
 # network plugin that enforces policies, such as Calico or Cilium. Otherwise, encrypt: see docs/tls.md.
@@ -58,6 +61,7 @@ spec:
     - ports:
         - port: 3001
         - port: 6379
+        - port: 50051
 ---
 # Two of the three nodes must be up at any time.
 apiVersion: policy/v1
@@ -139,6 +143,8 @@ spec:
               containerPort: 3001
             - name: redis
               containerPort: 6379
+            - name: grpc
+              containerPort: 50051
             - name: cluster
               containerPort: 25521
           # A new pod counts as ready only when it has caught up with every shard. So an update or a drain does

@@ -49,13 +49,14 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <!-- The manual, at the paths that its links use. -->
+    <!-- The manual and the .proto files, at the paths that the links use. -->
     <fileSet>
       <directory>${project.basedir}</directory>
       <outputDirectory>/</outputDirectory>
       <includes>
         <include>*.md</include>
         <include>docs/**</include>
+        <include>src/main/proto/**</include>
         <include>src/main/resources/reference.conf</include>
       </includes>
       <fileMode>0644</fileMode>

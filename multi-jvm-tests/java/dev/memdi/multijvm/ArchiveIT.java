@@ -33,6 +33,7 @@ class ArchiveIT {
   private final int http = Ports.free();
   private final int cluster = Ports.free();
   private final int resp = Ports.free();
+  private final int grpc = Ports.free();
 
   @Test
   void servesAndKeepsDataForAnyUser(@TempDir Path folder) throws Exception {
@@ -40,7 +41,13 @@ class ArchiveIT {
     Path home = unpack(folder);
     assertThat(List.of("README.md", "docs/running.md", "docs/internals/raft.md"))
         .allMatch(page -> Files.isRegularFile(home.resolve(page)));
+    try (Stream<Path> protos = Files.list(Path.of("src/main/proto/memdi/v1"))) {
+      assertThat(protos)
+          .isNotEmpty()
+          .allSatisfy(proto -> assertThat(home.resolve(proto)).hasSameBinaryContentAs(proto));
+    }
     assertThat(home.resolve("lib"))
+        .isDirectoryContaining("glob:**/grpc-netty-*")
         .isDirectoryContaining("glob:**/logback-classic-*")
         .isDirectoryContaining("glob:**/jline-terminal-ffm-*")
         .isDirectoryContaining("glob:**/netty-tcnative-boringssl-static-*");
@@ -110,7 +117,7 @@ class ArchiveIT {
     command.addAll(List.of("--config", home.resolve("conf/single-node.conf").toString()));
     command.addAll(List.of("--stop-with-parent", "--data", data.toString()));
     command.addAll(List.of("--http", "127.0.0.1:" + http, "--cluster", "127.0.0.1:" + cluster));
-    command.addAll(List.of("--resp", "127.0.0.1:" + resp));
+    command.addAll(List.of("--resp", "127.0.0.1:" + resp, "--grpc", "127.0.0.1:" + grpc));
     ProcessBuilder builder = new ProcessBuilder(command).directory(data.toFile());
     builder.environment().clear();
     builder.environment().put("PATH", "/usr/bin:/bin");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Main;
 import dev.memdi.OtherJvm;
@@ -121,6 +122,20 @@ class ContainerTest {
       String announced = announced(service.at("/environment/MEMDI_RESP_ADVERTISE").asText());
       assertThat(service.path("ports")).extracting(JsonNode::asText).contains(announced + ":6379");
     }
+  }
+
+  @Test
+  void imageComposeAndManifestOfferTheGrpcPort() throws IOException {
+    Config grpc = ConfigFactory.parseFile(new File("conf/container.conf"));
+    int port = grpc.getInt("memdi.node.grpc.port");
+
+    assertThat(grpc.getBoolean("memdi.node.grpc.enabled")).isTrue();
+    assertThat(Files.readString(Path.of("Dockerfile"))).containsPattern("EXPOSE .*" + port);
+    for (JsonNode service : compose().path("services")) {
+      assertThat(service.path("ports")).anyMatch(one -> one.asText().endsWith(":" + port));
+    }
+    assertThat(Files.readString(Path.of(MANIFEST)))
+        .contains("grpc\n      port: " + port, "- port: " + port, "containerPort: " + port);
   }
 
   @Test
