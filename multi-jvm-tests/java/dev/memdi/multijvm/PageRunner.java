@@ -65,8 +65,8 @@ final class PageRunner implements ShellPage.Shell, AutoCloseable {
 
   PageRunner(Path directory) throws IOException {
     this.directory = directory;
-    List<Integer> first = List.of(Ports.free(NODES), Ports.free(NODES), Ports.free(NODES));
-    List<Integer> shown = List.of(3001, 6381, 25521);
+    List<Integer> shown = List.of(3001, 6381, 7381, 25521);
+    List<Integer> first = shown.stream().map(_ -> Ports.free(NODES)).toList();
     for (int i = 0; i < shown.size(); i++) {
       for (int node = 0; node < NODES; node++) {
         ports.put("" + (shown.get(i) + node), "" + (first.get(i) + node));
@@ -96,11 +96,12 @@ final class PageRunner implements ShellPage.Shell, AutoCloseable {
     export MEMDI_URL=http://127.0.0.1:%d
     if [ "$1" = local ]; then
       shift
-      set -- local --base-http-port %d --base-resp-port %d --base-cluster-port %d "$@"
+      set -- local --base-http-port %d --base-resp-port %d --base-grpc-port %d \\
+        --base-cluster-port %d "$@"
     fi
     exec '%s' "$@"
     """
-        .formatted(first.get(0), first.get(0), first.get(1), first.get(2), java);
+        .formatted(first.get(0), first.get(0), first.get(1), first.get(2), first.get(3), java);
   }
 
   @Override

@@ -21,8 +21,10 @@ class TourIT {
 
   @Test
   void readmeCommandsPrintWhatThePageShows(@TempDir Path directory) throws Exception {
+    assumeThat(ShellPage.run("command -v grpcurl || true")).as("grpcurl").isNotBlank();
     try (PageRunner runner = new PageRunner(directory)) {
       ShellPage.compare(Path.of("README.md"), runner);
+      ShellPage.compare(Path.of("docs", "grpc.md"), runner);
     }
   }
 

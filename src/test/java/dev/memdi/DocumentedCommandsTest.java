@@ -31,6 +31,7 @@ class DocumentedCommandsTest {
           Path.of("README.md"),
           docs("tour.md"),
           docs("http.md"),
+          docs("grpc.md"),
           docs("redis.md"),
           docs("keyspaces.md"),
           docs("leaderless.md"),

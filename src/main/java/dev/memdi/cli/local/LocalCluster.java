@@ -82,9 +82,14 @@ final class LocalCluster {
       running.add(started);
       var _ = started.process.onExit().thenAccept(process -> ended.add(started));
       print(
-          "  %-8s pid %-8d %s  redis port %d  log %s"
+          "  %-8s pid %-8d %s  redis port %d  grpc port %d  log %s"
               .formatted(
-                  node.name(), started.process.pid(), node.url(), node.respPort(), node.log()));
+                  node.name(),
+                  started.process.pid(),
+                  node.url(),
+                  node.respPort(),
+                  node.grpcPort(),
+                  node.log()));
     }
   }
 
@@ -162,12 +167,14 @@ final class LocalCluster {
     LocalNode other = nodes.get(1 % nodes.size());
     String redisCli = security.map(LocalSecurity::redisCommand).orElse("redis-cli");
     String curl = security.map(LocalSecurity::curlCommand).orElse("curl");
+    String grpcurl = security.map(LocalSecurity::grpcurlCommand).orElse("grpcurl -plaintext");
     List<String> hints = new ArrayList<>();
     security.ifPresent(files -> hints.add(files.description()));
     hints.add("try:");
     hints.add("  %s -X PUT %s/kv/hello -d world".formatted(curl, first.url()));
     hints.add("  %s %s/kv/hello".formatted(curl, other.url()));
     hints.add("  %s -p %d get hello".formatted(redisCli, first.respPort()));
+    hints.add("  %s 127.0.0.1:%d list".formatted(grpcurl, first.grpcPort()));
     hints.add("  %s %s/status".formatted(curl, first.url()));
     hints.add("or, with memdi's own commands:");
     hints.add(

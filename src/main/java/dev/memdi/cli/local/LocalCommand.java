@@ -65,6 +65,12 @@ public final class LocalCommand implements Callable<Integer> {
   private int baseRespPort = 6381;
 
   @Option(
+      names = "--base-grpc-port",
+      paramLabel = "PORT",
+      description = "gRPC port of the first node; the others count up from it (${DEFAULT-VALUE}).")
+  private int baseGrpcPort = 7381;
+
+  @Option(
       names = "--base-cluster-port",
       paramLabel = "PORT",
       description =
@@ -143,7 +149,7 @@ public final class LocalCommand implements Callable<Integer> {
       taken.forEach(problem -> err.println("memdi: " + problem));
       err.println(
           "memdi: nothing was started. Stop the cluster that uses these ports, or choose others:"
-              + " --base-http-port, --base-resp-port, --base-cluster-port");
+              + " --base-http-port, --base-resp-port, --base-grpc-port, --base-cluster-port");
       return 1;
     }
     Files.createDirectories(logs);
@@ -183,10 +189,14 @@ public final class LocalCommand implements Callable<Integer> {
     }
     checkRange("--base-http-port", baseHttpPort);
     checkRange("--base-resp-port", baseRespPort);
+    checkRange("--base-grpc-port", baseGrpcPort);
     checkRange("--base-cluster-port", baseClusterPort);
     checkApart("--base-http-port", baseHttpPort, "--base-cluster-port", baseClusterPort);
     checkApart("--base-http-port", baseHttpPort, "--base-resp-port", baseRespPort);
     checkApart("--base-resp-port", baseRespPort, "--base-cluster-port", baseClusterPort);
+    checkApart("--base-http-port", baseHttpPort, "--base-grpc-port", baseGrpcPort);
+    checkApart("--base-resp-port", baseRespPort, "--base-grpc-port", baseGrpcPort);
+    checkApart("--base-grpc-port", baseGrpcPort, "--base-cluster-port", baseClusterPort);
     String seeds =
         IntStream.range(0, nodes)
             .mapToObj(i -> "127.0.0.1:" + (baseClusterPort + i))
@@ -217,6 +227,7 @@ public final class LocalCommand implements Callable<Integer> {
     List<String> options = new ArrayList<>(List.of("--name", name));
     options.addAll(List.of("--http", "127.0.0.1:" + (baseHttpPort + index)));
     options.addAll(List.of("--resp", "127.0.0.1:" + (baseRespPort + index)));
+    options.addAll(List.of("--grpc", "127.0.0.1:" + (baseGrpcPort + index)));
     options.addAll(List.of("--cluster", "127.0.0.1:" + (baseClusterPort + index)));
     options.addAll(List.of("--seeds", seeds));
     if (nodes < DEFAULT_EXPECT && settings.stream().noneMatch(set -> set.key().equals(EXPECT))) {
@@ -237,6 +248,7 @@ public final class LocalCommand implements Callable<Integer> {
         name,
         baseHttpPort + index,
         baseRespPort + index,
+        baseGrpcPort + index,
         baseClusterPort + index,
         secure,
         logs.resolve(name + ".log"),

@@ -28,6 +28,7 @@ record LocalNode(
     String name,
     int httpPort,
     int respPort,
+    int grpcPort,
     int clusterPort,
     boolean encrypted,
     Path log,
@@ -51,6 +52,7 @@ record LocalNode(
             Stream.of(
                     new Use(node.httpPort, "HTTP of " + node.name),
                     new Use(node.respPort, "Redis protocol of " + node.name),
+                    new Use(node.grpcPort, "gRPC of " + node.name),
                     new Use(node.clusterPort, "cluster port of " + node.name))
                 .filter(use -> isTaken(use.port)))
         .map(use -> "port %d (%s) is in use".formatted(use.port, use.what))

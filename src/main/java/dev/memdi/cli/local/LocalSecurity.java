@@ -86,6 +86,11 @@ record LocalSecurity(Path directory) {
         .formatted(LocalNode.quote(secret().toString()), LocalNode.quote(ca().toString()));
   }
 
+  String grpcurlCommand() {
+    return "grpcurl -cacert %s -H \"authorization: Bearer $(cat %s)\""
+        .formatted(LocalNode.quote(ca().toString()), LocalNode.quote(secret().toString()));
+  }
+
   /** The variables with which the commands of memdi trust the CA and sign in. */
   String variables() {
     return "%s=%s %s=$(cat %s)"

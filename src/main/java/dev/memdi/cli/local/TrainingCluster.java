@@ -48,6 +48,7 @@ public final class TrainingCluster {
   private static final String SETTINGS =
       """
       memdi.node.resp.enabled = on
+      memdi.node.grpc.port = 0
       memdi.requests.timeout = 25s
       memdi.store.history-bytes = 256KiB
       memdi.raft.snapshot { log-bytes = 4MiB, memory-log-bytes = 1MiB }
@@ -62,10 +63,17 @@ public final class TrainingCluster {
 
   private final Start start;
   private final Durability durability;
+  private final boolean grpc;
 
   public TrainingCluster(Start start, Durability durability) {
+    this(start, durability, false);
+  }
+
+  /** With {@code grpc}, the nodes also open a gRPC port, which loads the classes of its server. */
+  TrainingCluster(Start start, Durability durability, boolean grpc) {
     this.start = start;
     this.durability = durability;
+    this.grpc = grpc;
   }
 
   /**
@@ -123,6 +131,7 @@ public final class TrainingCluster {
         .with("memdi.node.data", data.isEmpty() ? "" : Path.of(data, name).toString(), ORIGIN)
         .with("memdi.node.http.port", http.get(node), ORIGIN)
         .with("memdi.node.resp.port", redis.get(node), ORIGIN)
+        .with("memdi.node.grpc.enabled", grpc, ORIGIN)
         .with("memdi.cluster.port", cluster.get(node), ORIGIN)
         .with("memdi.cluster.seeds", cluster.stream().map(p -> "127.0.0.1:" + p).toList(), ORIGIN)
         .with("memdi.cluster.durability", NodeOptions.DurabilityWord.of(durability), ORIGIN)

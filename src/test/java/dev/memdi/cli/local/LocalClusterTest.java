@@ -162,6 +162,7 @@ class LocalClusterTest {
         httpPort,
         1,
         2,
+        3,
         false,
         directory.resolve("node-1.log"),
         command,

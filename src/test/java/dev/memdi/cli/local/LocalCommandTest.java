@@ -24,11 +24,12 @@ class LocalCommandTest {
     assertThat(nodes).extracting(LocalNode::name).containsExactly("node-1", "node-2", "node-3");
     assertThat(nodes).extracting(LocalNode::httpPort).containsExactly(3001, 3002, 3003);
     assertThat(nodes).extracting(LocalNode::respPort).containsExactly(6381, 6382, 6383);
+    assertThat(nodes).extracting(LocalNode::grpcPort).containsExactly(7381, 7382, 7383);
     assertThat(nodes).extracting(LocalNode::clusterPort).containsExactly(25521, 25522, 25523);
     assertThat(nodes.get(1).commandLine("memdi"))
         .isEqualTo(
             "memdi node --name node-2 --http 127.0.0.1:3002 --resp 127.0.0.1:6382"
-                + " --cluster 127.0.0.1:25522 --seeds"
+                + " --grpc 127.0.0.1:7382 --cluster 127.0.0.1:25522 --seeds"
                 + " 127.0.0.1:25521,127.0.0.1:25522,127.0.0.1:25523 --data data/node-2");
     assertThat(nodes.get(1).log()).isEqualTo(Path.of("logs", "node-2.log"));
   }
@@ -40,6 +41,7 @@ class LocalCommandTest {
             "-n2",
             "--base-http-port=5001",
             "--base-resp-port=7001",
+            "--base-grpc-port=8001",
             "--base-cluster-port=6001",
             "--logs=l",
             "--data=d",
@@ -50,7 +52,7 @@ class LocalCommandTest {
     assertThat(nodes.getLast().commandLine("./memdi"))
         .isEqualTo(
             "./memdi node --name node-2 --http 127.0.0.1:5002 --resp 127.0.0.1:7002"
-                + " --cluster 127.0.0.1:6002 --seeds"
+                + " --grpc 127.0.0.1:8002 --cluster 127.0.0.1:6002 --seeds"
                 + " 127.0.0.1:6001,127.0.0.1:6002 --set memdi.cluster.expect=2"
                 + " --data d/node-2 --config 'a b.conf' --set memdi.raft.lease=200ms");
   }
@@ -87,6 +89,10 @@ class LocalCommandTest {
     assertThat(refuse(2, "--base-http-port=4000", "--base-cluster-port=4002"))
         .contains("too close for 3 nodes");
     assertThat(refuse(2, "--base-resp-port=0")).contains("--base-resp-port 0");
+    assertThat(refuse(2, "--base-grpc-port=0")).contains("--base-grpc-port 0");
+    for (int near : List.of(3002, 6382, 25522)) {
+      assertThat(refuse(2, "--base-grpc-port=" + near)).contains("too close for 3 nodes");
+    }
     assertThat(refuse(2, "--base-http-port=6380"))
         .contains("--base-http-port 6380 and --base-resp-port 6381 are too close for 3 nodes");
   }

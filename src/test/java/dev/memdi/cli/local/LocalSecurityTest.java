@@ -128,6 +128,10 @@ class LocalSecurityTest {
         .isEqualTo(
             "MEMDI_CA_FILE='%s' MEMDI_SECRET=$(cat 'my data/admin-secret')"
                 .formatted(Path.of("my data/ca.crt").toAbsolutePath()));
+    assertThat(security.grpcurlCommand())
+        .isEqualTo(
+            "grpcurl -cacert 'my data/ca.crt'"
+                + " -H \"authorization: Bearer $(cat 'my data/admin-secret')\"");
     assertThat(security.redisCommand())
         .isEqualTo(
             "REDISCLI_AUTH=$(cat 'my data/admin-secret')"
