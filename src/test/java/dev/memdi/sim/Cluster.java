@@ -200,9 +200,7 @@ final class Cluster {
             KeyspaceRecords.NONE,
             /* orderlyStart= */ hasCatalog, // otherwise all initial voters compete, which is harder
             hasCatalog,
-            scenario.isOnDisk() && !withoutData.containsKey(name)
-                ? Optional.of(catalogFiles(machine.name()))
-                : Optional.empty(),
+            storedCatalog(machine),
             scenario.bug().generations(),
             Optional.empty());
     machine.start(
@@ -263,6 +261,12 @@ final class Cluster {
 
   private void leave(String address) {
     leave(world.node(address.substring(0, address.indexOf(':'))));
+  }
+
+  private Optional<CatalogFiles> storedCatalog(SimNode machine) {
+    return scenario.isOnDisk() && !withoutData.containsKey(machine.name())
+        ? Optional.of(catalogFiles(machine.name()))
+        : Optional.empty();
   }
 
   /** These files survive restarts of the node, as long as its disk does. */

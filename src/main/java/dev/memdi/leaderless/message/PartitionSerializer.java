@@ -106,14 +106,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
         write(ack.status(), out);
         out.putBoolean(ack.follows());
       }
-      case PartitionMessage.Forwarded forwarded -> {
-        Request request = forwarded.request();
-        out.putVarint(forwarded.number());
-        out.putVarint(ACKS.indexOf(request.ack()));
-        out.putVarint(CONSISTENCIES.indexOf(request.consistency()));
-        out.putDuration(request.timeout());
-        OperationCodec.write(request.operation(), out);
-      }
+      case PartitionMessage.Forwarded forwarded -> writeForwarded(forwarded, out);
       case PartitionMessage.Answered answered -> {
         out.putVarint(answered.number());
         OutcomeCodec.write(answered.outcome(), out);
@@ -154,6 +147,15 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
         write(compressed.report(), out);
       }
     }
+  }
+
+  private static void writeForwarded(PartitionMessage.Forwarded forwarded, ByteWriter out) {
+    Request request = forwarded.request();
+    out.putVarint(forwarded.number());
+    out.putVarint(ACKS.indexOf(request.ack()));
+    out.putVarint(CONSISTENCIES.indexOf(request.consistency()));
+    out.putDuration(request.timeout());
+    OperationCodec.write(request.operation(), out);
   }
 
   @Override
