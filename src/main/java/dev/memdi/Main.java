@@ -26,6 +26,7 @@ import dev.memdi.cli.server.RegistryCommand;
 import dev.memdi.cli.terminal.UndecodedText;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.Settings;
+import dev.memdi.node.logging.GrpcLog;
 import dev.memdi.node.lookup.RegistryServer;
 import dev.memdi.node.startup.ConfigurationCheck;
 import dev.memdi.node.startup.InitialAccess;
@@ -92,6 +93,9 @@ public final class Main implements Runnable {
     Config whole = InitialAccess.prepare(config, System.getenv());
     PreflightChecks.check(whole);
     WarmUp.before(Settings.from(whole), Main::startForTraining);
+    if (Settings.from(whole).node().grpc().enabled()) {
+      GrpcLog.forward();
+    }
     var _ = Memdi.start(whole);
   }
 

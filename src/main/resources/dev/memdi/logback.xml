@@ -31,6 +31,9 @@
   <!-- Warns of each client that reads too slowly to hear that its connection ends. -->
   <logger name="io.netty.handler.ssl.SslHandler" level="ERROR"/>
 
+  <!-- Warns, with a stack trace, of each client that sends rubbish. The client gets the reason. -->
+  <logger name="io.grpc.netty" level="ERROR"/>
+
   <!-- The audit log: each line is JSON and nothing else. -->
   <appender name="audit" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

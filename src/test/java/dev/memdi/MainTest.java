@@ -326,6 +326,8 @@ class MainTest {
 
       assertThat(checkOnly("--data=" + data, "--resp=" + resp)).as(err.toString()).isZero();
       assertThat(out.toString()).contains("warning: " + resp + " is in use");
+      assertThat(checkOnly("--data=" + data, "--grpc=" + resp)).as(err.toString()).isZero();
+      assertThat(out.toString()).contains("in use, perhaps by this node (memdi.node.grpc, --grpc)");
       assertThat(data.resolve("memdi.properties")).hasContent("node=a\nformat=2\n");
     }
   }

@@ -1,5 +1,6 @@
 package dev.memdi.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -17,7 +18,8 @@ class ArchitectureTest {
   Stream<DynamicTest> mainCodeKeeps() {
     JavaClasses main =
         new ClassFileImporter()
-            .importUrl(Main.class.getProtectionDomain().getCodeSource().getLocation());
+            .importUrl(Main.class.getProtectionDomain().getCodeSource().getLocation())
+            .that(resideOutsideOfPackage("dev.memdi.grpc.v1")); // generated
 
     assertThat(main.contain(Main.class)).as("memdi's classes are where we look").isTrue();
     return Rules.all().entrySet().stream()

@@ -103,6 +103,16 @@ final class ImportRules {
           .resideInAnyPackage("ch.qos..", "picocli..", "org.jline..", "org.springframework..")
           .because("applications don't get these libraries with memdi");
 
+  static final ArchRule GRPC_ONLY_IN_ITS_EDGE =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("dev.memdi.edge.grpc..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(
+              "io.grpc..", "com.google.protobuf..", "com.google.common..", "dev.memdi.grpc..")
+          .because("applications don't get these libraries with memdi");
+
   /** It comes with the contract of journals and snapshot stores; all other tests are JUnit's. */
   static final ArchRule SCALATEST_ONLY_IN_THE_TCK_TESTS =
       only(

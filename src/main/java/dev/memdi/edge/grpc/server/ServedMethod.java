@@ -67,8 +67,15 @@ final class ServedMethod<Q, R> {
   }
 
   ServerMethodDefinition<byte[], R> definition() {
+    // as a stream of requests, or gRPC would answer a second message with a reset and no reason
+    MethodDescriptor.MethodType kind =
+        rpc.handler() instanceof Rpc.Unary
+            ? MethodDescriptor.MethodType.CLIENT_STREAMING
+            : MethodDescriptor.MethodType.BIDI_STREAMING;
     return ServerMethodDefinition.create(
-        rpc.method().toBuilder(UNPARSED, rpc.method().getResponseMarshaller()).build(),
+        rpc.method().toBuilder(UNPARSED, rpc.method().getResponseMarshaller())
+            .setType(kind)
+            .build(),
         (call, headers) -> new ServedCall<>(this, backend, call).start(headers));
   }
 

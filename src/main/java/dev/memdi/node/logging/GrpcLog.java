@@ -1,0 +1,47 @@
+package dev.memdi.node.logging;
+
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Passes what gRPC writes to {@code java.util.logging} on to the node's log. */
+public final class GrpcLog extends Handler {
+  /** A logger that nobody refers to loses its handlers. */
+  private static final Logger GRPC = Logger.getLogger("io.grpc");
+
+  private final SimpleFormatter formatter = new SimpleFormatter();
+
+  private GrpcLog() {}
+
+  /** Only for memdi's own process: an application decides for itself where its logs go. */
+  public static synchronized void forward() {
+    if (GRPC.getUseParentHandlers()) {
+      GRPC.setUseParentHandlers(false);
+      GRPC.addHandler(new GrpcLog());
+    }
+  }
+
+  @Override
+  public void publish(LogRecord line) {
+    Level level =
+        switch (line.getLevel().getName()) {
+          case "SEVERE" -> Level.ERROR;
+          case "WARNING" -> Level.WARN;
+          case "INFO" -> Level.INFO;
+          default -> Level.DEBUG;
+        };
+    LoggerFactory.getLogger(line.getLoggerName())
+        .atLevel(level)
+        .setCause(line.getThrown())
+        .log(() -> formatter.formatMessage(line));
+  }
+
+  @Override
+  public void flush() {}
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,346 @@
+package dev.memdi.edge.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import dev.memdi.access.Need;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.edge.grpc.call.CallFailure;
+import dev.memdi.edge.grpc.call.ResponseSource;
+import dev.memdi.edge.grpc.call.Rpc;
+import dev.memdi.edge.grpc.server.GrpcServer;
+import dev.memdi.grpc.v1.Entry;
+import dev.memdi.grpc.v1.GetManyRequest;
+import dev.memdi.grpc.v1.GetResponse;
+import dev.memdi.grpc.v1.KeyValueGrpc;
+import dev.memdi.grpc.v1.SetRequest;
+import dev.memdi.grpc.v1.SetResponse;
+import dev.memdi.grpc.v1.WatchResponse;
+import dev.memdi.testing.Await;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.Status.Code;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.reflection.v1.ServerReflectionResponse;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Statuses, limits and the stop of a server whose handlers the test controls. */
+@Timeout(60)
+class GrpcServerTest extends GrpcEdgeFixture {
+  private static final String SET = "memdi.v1.KeyValue/Set";
+  private static final String WATCH = "memdi.v1.KeyValue/Watch";
+  private static final String HEALTH = "grpc.health.v1.Health/Check";
+  private static final byte[] EMPTY = {};
+  private static final ByteString PIECE = ByteString.copyFrom(new byte[100_000]);
+
+  private record Write(Duration timeout, CompletableFuture<SetResponse> answer) {}
+
+  private final List<Write> writes = new CopyOnWriteArrayList<>();
+  private final AtomicInteger pieces = new AtomicInteger();
+  private final AtomicInteger closedStreams = new AtomicInteger();
+  private GrpcServer server;
+  private ManagedChannel client;
+
+  private final class EndlessPieces implements ResponseSource<WatchResponse> {
+    @Override
+    public CompletionStage<Optional<WatchResponse>> next() {
+      pieces.incrementAndGet();
+      var event = WatchResponse.Event.newBuilder().setValue(PIECE);
+      return CompletableFuture.completedFuture(
+          Optional.of(WatchResponse.newBuilder().addEvents(event).build()));
+    }
+
+    @Override
+    public void close() {
+      closedStreams.incrementAndGet();
+    }
+  }
+
+  @BeforeEach
+  void startServer() {
+    writes.clear();
+    pieces.set(0);
+    closedStreams.set(0);
+    GetResponse large =
+        GetResponse.newBuilder().setEntry(Entry.newBuilder().setValue(PIECE)).build();
+    server =
+        start(
+            settingsWith("memdi.node.grpc.max-clients = 2"),
+            List.of(
+                Rpc.unary(
+                    KeyValueGrpc.getSetMethod(),
+                    Need.WRITE,
+                    (call, _) -> {
+                      Write write = new Write(call.timeout(), new CompletableFuture<>());
+                      writes.add(write);
+                      return write.answer;
+                    }),
+                Rpc.unary(
+                    KeyValueGrpc.getGetMethod(),
+                    Need.READ,
+                    (_, _) -> CompletableFuture.completedFuture(large)),
+                Rpc.stream(
+                    KeyValueGrpc.getWatchMethod(), Need.READ, (_, _) -> new EndlessPieces())));
+    client = channelTo(server.address().getPort());
+  }
+
+  @AfterEach
+  void endServer() {
+    client.shutdownNow();
+    server.end(Duration.ZERO).toCompletableFuture().join();
+  }
+
+  private static byte[] valueOf(int size) {
+    return SetRequest.newBuilder()
+        .setValue(ByteString.copyFrom(new byte[size]))
+        .build()
+        .toByteArray();
+  }
+
+  /** Begins a write, and waits until its handler has it. */
+  private RawCall write(CallOptions options, byte[] request) {
+    int before = writes.size();
+    RawCall call = new RawCall(client, SET, options, request);
+    Await.that("the write has begun", () -> writes.size() > before);
+    return call;
+  }
+
+  private RawCall failedWith(RuntimeException failure) {
+    RawCall call = write(CallOptions.DEFAULT, EMPTY);
+    writes.getLast().answer.completeExceptionally(failure);
+    return call;
+  }
+
+  private void roundTrip() {
+    assertThat(new RawCall(client, HEALTH, EMPTY).status().isOk()).isTrue();
+  }
+
+  @Test
+  void onlyARefusedWriteIsUnavailable() {
+    failedWith(CallFailure.of(new Refusal.Unavailable("no leader")))
+        .isRefused(Code.UNAVAILABLE, "no leader");
+    failedWith(CallFailure.of(Refusal.Busy.FULL)).isRefused(Code.RESOURCE_EXHAUSTED, "memory");
+    failedWith(CallFailure.of(new Outcome.Unknown("no answer")))
+        .endsWith(Code.UNKNOWN, "unknown", "no answer");
+    failedWith(Code.UNAVAILABLE.toStatus().asRuntimeException())
+        .endsWith(Code.UNKNOWN, "unknown", "internal error");
+    assertThat(meters.scrape())
+        .contains("memdi_grpc_requests_seconds_count{method=\"" + SET + "\",status=\"unknown\"}");
+  }
+
+  @Test
+  void longMessageStillFitsIntoTheTrailers() {
+    failedWith(CallFailure.invalid("€".repeat(20_000) + " is wrong"))
+        .isRefused(Code.INVALID_ARGUMENT, "is wrong");
+  }
+
+  @Test
+  void timeoutEndsBeforeTheDeadline() {
+    write(CallOptions.DEFAULT.withDeadlineAfter(40, TimeUnit.SECONDS), EMPTY);
+    write(CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.DAYS), EMPTY);
+    write(CallOptions.DEFAULT, EMPTY);
+    assertThat(writes.get(0).timeout).isBetween(Duration.ofSeconds(20), Duration.ofMillis(39_750));
+    assertThat(writes.get(1).timeout).isEqualTo(Duration.ofMinutes(1));
+    assertThat(writes.get(2).timeout).isEqualTo(SETTINGS.get().requests().timeout());
+  }
+
+  @Test
+  void badMessagesAreRefusedBeforeTheirHandler() {
+    new RawCall(client, SET, new byte[] {10, 99, 1})
+        .isRefused(Code.INVALID_ARGUMENT, "not a valid memdi.v1.SetRequest");
+    new RawCall(client, SET).isRefused(Code.INVALID_ARGUMENT, "no complete request");
+    new RawCall(client, SET, EMPTY, EMPTY)
+        .isRefused(Code.INVALID_ARGUMENT, "too many request messages");
+    new RawCall(client, SET, valueOf(5_000_000))
+        .isRefused(Code.RESOURCE_EXHAUSTED, "over the limit of 139264 bytes");
+    new RawCall(client, SET, CallOptions.DEFAULT.withCompression("gzip"), EMPTY)
+        .endsWith(Code.UNIMPLEMENTED, null, "gzip");
+    assertThat(writes).isEmpty();
+    write(CallOptions.DEFAULT, valueOf(139_000)); // they all have released their memory
+  }
+
+  @Test
+  void elementsAreCountedBeforeTheyAreParsed() {
+    byte[] keys =
+        GetManyRequest.newBuilder()
+            .addAllKeys(Collections.nCopies(50_000, ByteString.EMPTY))
+            .build()
+            .toByteArray();
+    new RawCall(channel(), "memdi.v1.KeyValue/GetMany", keys)
+        .isRefused(Code.INVALID_ARGUMENT, "more than 3 elements");
+  }
+
+  @Test
+  void oversizedHeadersAreRejected() {
+    RawCall call = new RawCall(channelWith("x-large", "x".repeat(17_000)), HEALTH, EMPTY);
+    assertThat(call.status().getCode()).isIn(Code.INTERNAL, Code.RESOURCE_EXHAUSTED);
+  }
+
+  @Test
+  void requestsShareTheirMemoryUntilTheirHandlersAreDone() {
+    write(CallOptions.DEFAULT, valueOf(100_000)).call.cancel("gone", null);
+    new RawCall(client, SET, valueOf(100_000))
+        .isRefused(Code.RESOURCE_EXHAUSTED, "the memory for requests");
+    writes.getFirst().answer.complete(SetResponse.getDefaultInstance());
+    roundTrip();
+    write(CallOptions.DEFAULT, valueOf(100_000));
+  }
+
+  @Test
+  void streamWaitsForItsReaderAndEndsOnCancel() {
+    RawCall watch = new RawCall(client, WATCH, EMPTY);
+    Await.that("the stream has begun", () -> pieces.get() > 0);
+    for (int i = 0; i < 120; i++) {
+      roundTrip(); // each lets the server's loop go on with the stream
+    }
+    int unread = pieces.get();
+    assertThat(unread).as("pieces in the client's window").isLessThan(110);
+    watch.call.request(unread + 20);
+    Await.that("the stream goes on", () -> watch.responses.size() == unread + 20);
+    watch.call.cancel("enough", null);
+    Await.that("the source is closed", () -> closedStreams.get() == 1);
+  }
+
+  @Test
+  void readsAreRefusedWhileTheirResponsesPileUp() throws Exception {
+    try (Socket socket = new Socket("127.0.0.1", server.address().getPort())) {
+      var out = socket.getOutputStream();
+      out.write(
+          "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(StandardCharsets.US_ASCII));
+      for (int stream = 1; stream < 20; stream += 2) {
+        out.write(get(stream));
+      }
+      Await.that(
+          "two responses wait, and the other reads are refused",
+          () ->
+              meters
+                  .scrape()
+                  .contains(
+                      "count{method=\"memdi.v1.KeyValue/Get\",status=\"resource_exhausted\"} 8"));
+    }
+  }
+
+  /** The frames HEADERS and DATA of an empty Get. */
+  private static byte[] get(int stream) {
+    StringBuilder headers = new StringBuilder();
+    Stream.of(
+            ":method POST",
+            ":scheme http",
+            ":path /memdi.v1.KeyValue/Get",
+            "content-type application/grpc",
+            "te trailers")
+        .forEach(line -> {
+          headers.append('\0');
+          Stream.of(line.split(" "))
+              .forEach(part -> headers.append((char) part.length()).append(part));
+        });
+    String id = "\0\0\0" + (char) stream;
+    return ("\0\0"
+            + (char) headers.length()
+            + "\1\4"
+            + id
+            + headers
+            + "\0\0\5\0\1"
+            + id
+            + "\0".repeat(5))
+        .getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  @Test
+  void rubbishEndsOnlyItsOwnConnection() throws Exception {
+    roundTrip();
+    try (Socket socket = new Socket("127.0.0.1", server.address().getPort())) {
+      socket
+          .getOutputStream()
+          .write("GET /kv/a HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
+          .contains("HTTP/1.x");
+    }
+    roundTrip();
+  }
+
+  @Test
+  void clientsBeyondTheLimitAreRejected() throws Exception {
+    roundTrip();
+    int port = server.address().getPort();
+    try (Socket second = new Socket("127.0.0.1", port)) {
+      assertThat(second.getInputStream().read()).as("the server's settings").isZero();
+      try (Socket third = new Socket("127.0.0.1", port)) {
+        assertThat(new String(third.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+            .endsWith("(memdi.node.grpc.max-clients)");
+      }
+      assertThat(server.isRejecting()).isTrue();
+    }
+    Await.that("there is room again", () -> !server.isRejecting());
+  }
+
+  @Test
+  void stopAnswersWritesAndReportsTheRestAsUnknown() {
+    RawCall answered = write(CallOptions.DEFAULT, EMPTY);
+    RawCall stuck = write(CallOptions.DEFAULT, EMPTY);
+    RawCall watch = new RawCall(client, "grpc.health.v1.Health/Watch", EMPTY);
+    assertThat(watch.firstCode()).isEqualTo(Code.OK);
+
+    CompletionStage<?> drained = server.drain(Duration.ofMinutes(1));
+    watch.isRefused(Code.UNAVAILABLE, "stopping");
+    writes.getFirst().answer.complete(SetResponse.getDefaultInstance());
+    assertThat(answered.status().isOk()).isTrue();
+    assertThat(drained.toCompletableFuture()).isNotDone();
+
+    var _ = server.end(Duration.ZERO);
+    stuck.endsWith(Code.UNKNOWN, "unknown", "stopped");
+    assertThat(drained).succeedsWithin(Duration.ofSeconds(30));
+  }
+
+  @Test
+  void reflectionListsAndDescribesTheServices() throws Exception {
+    RawCall call =
+        new RawCall(
+            client,
+            "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
+            ServerReflectionRequest.newBuilder().setListServices("").build().toByteArray(),
+            ServerReflectionRequest.newBuilder()
+                .setFileContainingSymbol("memdi.v1.KeyValue.Get")
+                .build()
+                .toByteArray(),
+            ServerReflectionRequest.newBuilder()
+                .setFileByFilename("none.proto")
+                .build()
+                .toByteArray());
+    assertThat(call.status().isOk()).isTrue();
+    assertThat(
+            ServerReflectionResponse.parseFrom(call.responses.get(0))
+                .getListServicesResponse()
+                .getServiceList())
+        .map(service -> service.getName())
+        .containsExactly(
+            "grpc.health.v1.Health", "grpc.reflection.v1.ServerReflection", "memdi.v1.KeyValue");
+    var files =
+        ServerReflectionResponse.parseFrom(call.responses.get(1)).getFileDescriptorResponse();
+    assertThat(files.getFileDescriptorProtoList())
+        .map(file -> FileDescriptorProto.parseFrom(file).getName())
+        .contains("memdi/v1/key_value.proto", "google/protobuf/duration.proto");
+    assertThat(
+            ServerReflectionResponse.parseFrom(call.responses.get(2))
+                .getErrorResponse()
+                .getErrorCode())
+        .isEqualTo(Code.NOT_FOUND.value());
+  }
+}
