@@ -39,6 +39,7 @@
     <jcache.version>1.1.1</jcache.version>
     <spring.version>6.2.19</spring.version>
     <grpc.version>1.85.1</grpc.version>
+    <guava.version>33.8.0-jre</guava.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jspecify.version>1.0.1</jspecify.version>
 
@@ -158,6 +159,12 @@
         <version>${protobuf.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- gRPC asks for the edition for Android, which would replace Selenium's in the tests. -->
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -172,6 +172,7 @@ class GrpcServerTest extends GrpcEdgeFixture {
         .isRefused(Code.RESOURCE_EXHAUSTED, "over the limit of 139264 bytes");
     new RawCall(client, SET, CallOptions.DEFAULT.withCompression("gzip"), EMPTY)
         .endsWith(Code.UNIMPLEMENTED, null, "gzip");
+    new RawCall(client, HEALTH, valueOf(2000)).isRefused(Code.RESOURCE_EXHAUSTED, "1024 bytes");
     assertThat(writes).isEmpty();
     write(CallOptions.DEFAULT, valueOf(139_000)); // they all have released their memory
   }

@@ -19,11 +19,14 @@ final class RequestBytes extends ServerStreamTracer {
   /** Bytes go on arriving until the status of a refused call is sent. This many are tolerated. */
   private static final long OVERDRAFT = 16 << 20;
 
+  private static final int LARGEST_PROBE = 1024;
+
   private final GrpcBackend backend;
   private final AtomicLong ofAllCalls;
   private Consumer<CallFailure> refuse = _ -> {};
   private long bytes;
   private boolean released;
+  private boolean isProbe;
 
   private RequestBytes(GrpcBackend backend, AtomicLong ofAllCalls) {
     this.backend = backend;
@@ -45,7 +48,14 @@ final class RequestBytes extends ServerStreamTracer {
     return context.withValue(KEY, this);
   }
 
-  void whenTooMany(Consumer<CallFailure> refuse) {
+  /**
+   * Sets what ends the call if it sends too much.
+   *
+   * @param isProbe whether the call needs no user. It then has a small limit of its own, so that
+   *     strangers can't take the memory of users, and a busy node still answers health checks.
+   */
+  void limit(boolean isProbe, Consumer<CallFailure> refuse) {
+    this.isProbe = isProbe;
     this.refuse = refuse;
   }
 
@@ -55,6 +65,16 @@ final class RequestBytes extends ServerStreamTracer {
       return;
     }
     bytes += more;
+    if (isProbe) {
+      if (bytes > LARGEST_PROBE) {
+        refuse.accept(
+            CallFailure.refused(
+                Status.Code.RESOURCE_EXHAUSTED,
+                "a health check is over the limit of " + LARGEST_PROBE + " bytes"));
+        throw Status.RESOURCE_EXHAUSTED.asRuntimeException();
+      }
+      return;
+    }
     long over = ofAllCalls.addAndGet(more) - backend.requestMemory();
     if (bytes > backend.largestMessage()) {
       refuse.accept(
@@ -72,7 +92,7 @@ final class RequestBytes extends ServerStreamTracer {
 
   void release() {
     released = true;
-    ofAllCalls.addAndGet(-bytes);
+    ofAllCalls.addAndGet(isProbe ? 0 : -bytes);
     bytes = 0;
   }
 }
