@@ -23,8 +23,9 @@ class TourIT {
   void readmeCommandsPrintWhatThePageShows(@TempDir Path directory) throws Exception {
     assumeThat(ShellPage.run("command -v grpcurl || true")).as("grpcurl").isNotBlank();
     try (PageRunner runner = new PageRunner(directory)) {
-      ShellPage.compare(Path.of("README.md"), runner);
+      // First, since it leaves the cluster whole for the next page.
       ShellPage.compare(Path.of("docs", "grpc.md"), runner);
+      ShellPage.compare(Path.of("README.md"), runner);
     }
   }
 

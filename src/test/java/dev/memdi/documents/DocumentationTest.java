@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class DocumentationTest {
   private static final int COLUMNS = 100;
 
-  /** Of the JDK and of libraries. */
+  /** Of the JDK, of libraries, and of the .proto files. */
   private static final Set<String> FOREIGN_CLASSES =
       Set.of(
           "AccessedExpiryPolicy",
@@ -34,6 +34,7 @@ class DocumentationTest {
           "HttpResponse",
           "IdentityHashMap",
           "JoinSeedNodes",
+          "KeyValue",
           "LoggingCacheErrorHandler",
           "RedisCache",
           "ThreadLocalRandom",
