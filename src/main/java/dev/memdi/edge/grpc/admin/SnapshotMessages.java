@@ -9,7 +9,6 @@ import dev.memdi.edge.grpc.data.ResultMessages;
 import dev.memdi.grpc.v1.SnapshotResponse;
 import dev.memdi.grpc.v1.SnapshotResponse.Head;
 import dev.memdi.grpc.v1.SnapshotResponse.Item;
-import dev.memdi.grpc.v1.SnapshotResponse.Type;
 import dev.memdi.routing.ShardCopy;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +40,7 @@ final class SnapshotMessages {
   }
 
   private void addValue(Result.Entry entry) {
-    begin(entry, Type.TYPE_VALUE);
+    begin(entry, SnapshotResponse.Type.TYPE_VALUE);
     add(new Element(Bytes.EMPTY, entry.value()));
   }
 
@@ -51,14 +50,14 @@ final class SnapshotMessages {
       begin(
           entry,
           switch (part.type()) {
-            case HASH -> Type.TYPE_HASH;
-            case SET -> Type.TYPE_SET;
+            case HASH -> SnapshotResponse.Type.TYPE_HASH;
+            case SET -> SnapshotResponse.Type.TYPE_SET;
           });
     }
     part.elements().forEach(this::add);
   }
 
-  private void begin(Result.Entry entry, Type type) {
+  private void begin(Result.Entry entry, SnapshotResponse.Type type) {
     Head.Builder next =
         Head.newBuilder()
             .setKey(ResultMessages.bytes(entry.key().bytes()))

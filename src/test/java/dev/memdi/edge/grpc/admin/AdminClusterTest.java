@@ -187,8 +187,8 @@ class AdminClusterTest {
         .join();
     int shard = router.keyspace().first() + router.shardOf(Key.utf8("{t}"));
 
-    SnapshotReader snapshot =
-        new SnapshotReader()
+    SnapshotStreamReader snapshot =
+        new SnapshotStreamReader()
             .read(replication.snapshot(SnapshotRequest.newBuilder().setShard(shard).build()));
 
     assertThat(snapshot.heads.values())

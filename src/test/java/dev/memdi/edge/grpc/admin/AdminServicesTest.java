@@ -294,7 +294,8 @@ class AdminServicesTest extends GrpcEdgeFixture {
             new Next.Page(List.of(), true));
     snapshots.pages = pages::get;
 
-    SnapshotReader snapshot = new SnapshotReader().read(replication().snapshot(SHARD_0));
+    SnapshotStreamReader snapshot =
+        new SnapshotStreamReader().read(replication().snapshot(SHARD_0));
 
     assertThat(snapshot.largestResponse).isLessThan(1 << 20);
     assertThat(snapshot.keys.keySet()).containsExactly("h", "s", "v", "w");
@@ -312,7 +313,8 @@ class AdminServicesTest extends GrpcEdgeFixture {
   @Test
   void emptyShardReportsItsRevisionAndALostSnapshotDoesNotEndWithOk() {
     snapshots.pages = _ -> new Next.Page(List.of(), true);
-    assertThat(new SnapshotReader().read(replication().snapshot(SHARD_0)).revision).isEqualTo(7);
+    assertThat(new SnapshotStreamReader().read(replication().snapshot(SHARD_0)).revision)
+        .isEqualTo(7);
 
     snapshots.pages = _ -> new Next.Lost("the replica is gone");
     assertThat(code(() -> replication().snapshot(SHARD_0).hasNext())).isEqualTo(Code.ABORTED);

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Puts the items of a snapshot together, as the .proto file tells a client to. */
-final class SnapshotReader {
+final class SnapshotStreamReader {
   final Map<String, SnapshotResponse.Head> heads = new TreeMap<>();
 
   /** The names and values of each key. A plain value has the empty name. */
@@ -16,7 +16,7 @@ final class SnapshotReader {
   int largestResponse;
   long revision = -1;
 
-  SnapshotReader read(Iterator<SnapshotResponse> responses) {
+  SnapshotStreamReader read(Iterator<SnapshotResponse> responses) {
     String key = "";
     ByteString name = ByteString.EMPTY;
     ByteString value = ByteString.EMPTY;
