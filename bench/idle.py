@@ -67,7 +67,7 @@ class Cluster:
         folder = os.path.join(folder, str(port))
         self.process = subprocess.Popen(
             [os.path.join(ROOT, "memdi"), "local", "--base-http-port", str(port), "--base-resp-port", str(port + 10),
-             "--base-grpc-port", str(port + 15), "--base-cluster-port", str(port + 20), "--logs", os.path.join(folder, "logs"),
+             "--base-cluster-port", str(port + 20), "--logs", os.path.join(folder, "logs"),
              "--data", os.path.join(folder, "data"), *options], stdout=subprocess.DEVNULL)
 
     def await_whole(self):

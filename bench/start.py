@@ -20,8 +20,6 @@ def cpu_seconds(pid):
 def one_start(checkout, port):
     command = [os.path.join(checkout, "memdi"), "local", "--base-http-port", str(port),
                "--base-resp-port", str(port + 10), "--base-cluster-port", str(port + 20)]
-    if "--base-grpc-port" in subprocess.run([*command[:2], "--help"], stdout=subprocess.PIPE, text=True).stdout:
-        command += ["--base-grpc-port", str(port + 15)]  # an older build lacks it
     with tempfile.TemporaryDirectory(prefix="memdi-start-") as folder:
         begun, said = time.monotonic(), ""
         with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, text=True) as local:

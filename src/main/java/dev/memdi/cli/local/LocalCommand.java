@@ -67,8 +67,8 @@ public final class LocalCommand implements Callable<Integer> {
   @Option(
       names = "--base-grpc-port",
       paramLabel = "PORT",
-      description = "gRPC port of the first node; the others count up from it (${DEFAULT-VALUE}).")
-  private int baseGrpcPort = 7381;
+      description = "gRPC port of the first node; the others count up from it (Redis port + 1000).")
+  private Optional<Integer> chosenGrpcPort = Optional.empty();
 
   @Option(
       names = "--base-cluster-port",
@@ -189,6 +189,7 @@ public final class LocalCommand implements Callable<Integer> {
     }
     checkRange("--base-http-port", baseHttpPort);
     checkRange("--base-resp-port", baseRespPort);
+    int baseGrpcPort = baseGrpcPort();
     checkRange("--base-grpc-port", baseGrpcPort);
     checkRange("--base-cluster-port", baseClusterPort);
     checkApart("--base-http-port", baseHttpPort, "--base-cluster-port", baseClusterPort);
@@ -202,6 +203,18 @@ public final class LocalCommand implements Callable<Integer> {
             .mapToObj(i -> "127.0.0.1:" + (baseClusterPort + i))
             .collect(Collectors.joining(","));
     return IntStream.range(0, nodes).mapToObj(i -> node(i, seeds)).toList();
+  }
+
+  /** Follows the Redis port, so that a second cluster needs no further option. */
+  private int baseGrpcPort() {
+    return chosenGrpcPort.orElseGet(() ->
+        IntStream.of(1000, -1000, 2000, -2000, 3000, -3000)
+            .map(distance -> baseRespPort + distance)
+            .filter(port -> port > 0 && port + nodes - 1 <= LARGEST_PORT)
+            .filter(port -> Math.abs(port - baseHttpPort) >= nodes)
+            .filter(port -> Math.abs(port - baseClusterPort) >= nodes)
+            .findFirst()
+            .orElse(baseRespPort + 1000));
   }
 
   private void checkRange(String option, int first) {
@@ -227,7 +240,7 @@ public final class LocalCommand implements Callable<Integer> {
     List<String> options = new ArrayList<>(List.of("--name", name));
     options.addAll(List.of("--http", "127.0.0.1:" + (baseHttpPort + index)));
     options.addAll(List.of("--resp", "127.0.0.1:" + (baseRespPort + index)));
-    options.addAll(List.of("--grpc", "127.0.0.1:" + (baseGrpcPort + index)));
+    options.addAll(List.of("--grpc", "127.0.0.1:" + (baseGrpcPort() + index)));
     options.addAll(List.of("--cluster", "127.0.0.1:" + (baseClusterPort + index)));
     options.addAll(List.of("--seeds", seeds));
     if (nodes < DEFAULT_EXPECT && settings.stream().noneMatch(set -> set.key().equals(EXPECT))) {
@@ -248,7 +261,7 @@ public final class LocalCommand implements Callable<Integer> {
         name,
         baseHttpPort + index,
         baseRespPort + index,
-        baseGrpcPort + index,
+        baseGrpcPort() + index,
         baseClusterPort + index,
         secure,
         logs.resolve(name + ".log"),

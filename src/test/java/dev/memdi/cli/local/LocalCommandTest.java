@@ -17,6 +17,14 @@ class LocalCommandTest {
 
   @TempDir private Path directory;
 
+  /** Scripts that start a second cluster were written before there was a gRPC port. */
+  @Test
+  void grpcPortFollowsTheRedisPortAndAvoidsTheOthers() {
+    assertThat(plan("--base-resp-port=6481").getFirst().grpcPort()).isEqualTo(7481);
+    assertThat(plan("--base-http-port=7382").getFirst().grpcPort()).isEqualTo(5381);
+    assertThat(plan("--base-resp-port=65000").getFirst().grpcPort()).isEqualTo(64000);
+  }
+
   @Test
   void threeNodesAreTheDefault() {
     List<LocalNode> nodes = plan();
