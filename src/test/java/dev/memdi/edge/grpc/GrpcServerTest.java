@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.UnknownFieldSet;
 import dev.memdi.access.Need;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -82,7 +83,7 @@ class GrpcServerTest extends GrpcEdgeFixture {
         GetResponse.newBuilder().setEntry(Entry.newBuilder().setValue(PIECE)).build();
     server =
         start(
-            settingsWith("memdi.node.grpc.max-clients = 2"),
+            settingsWith("memdi.node.grpc.max-clients = 2, memdi.node.grpc.max-calls = 12"),
             List.of(
                 Rpc.unary(
                     KeyValueGrpc.getSetMethod(),
@@ -202,6 +203,27 @@ class GrpcServerTest extends GrpcEdgeFixture {
     writes.getFirst().answer.complete(SetResponse.getDefaultInstance());
     roundTrip();
     write(CallOptions.DEFAULT, valueOf(100_000));
+  }
+
+  @Test
+  void openStreamDoesNotKeepTheMemoryOfItsRequest() {
+    byte[] padded =
+        UnknownFieldSet.newBuilder()
+            .addField(999, UnknownFieldSet.Field.newBuilder().addLengthDelimited(PIECE).build())
+            .build()
+            .toByteArray();
+    assertThat(new RawCall(client, WATCH, padded).firstCode()).isEqualTo(Code.OK);
+    write(CallOptions.DEFAULT, valueOf(100_000));
+  }
+
+  @Test
+  void cancelledCallsCountUntilTheirHandlersAreDone() {
+    for (int i = 0; i < 24; i++) {
+      write(CallOptions.DEFAULT, EMPTY).call.cancel("gone", null);
+    }
+    new RawCall(client, SET, EMPTY).isRefused(Code.RESOURCE_EXHAUSTED, "cancelled calls");
+    writes.forEach(write -> write.answer.complete(SetResponse.getDefaultInstance()));
+    write(CallOptions.DEFAULT, EMPTY);
   }
 
   @Test

@@ -79,6 +79,11 @@ final class GrpcConnection {
     unsent += bytes;
   }
 
+  /** The number of calls, with cancelled ones whose handlers still run. */
+  int size() {
+    return calls.size();
+  }
+
   void add(ServedCall<?, ?> call) {
     calls.add(call);
     scheduleCheck();

@@ -16,29 +16,37 @@ import java.util.function.Consumer;
 final class RequestBytes extends ServerStreamTracer {
   static final Context.Key<RequestBytes> KEY = Context.key("memdi-request-bytes");
 
-  /** Bytes go on arriving until the status of a refused call is sent. This many are tolerated. */
+  /**
+   * Bytes go on arriving until the status of a refused call is sent. This many are tolerated. They
+   * are counted apart, so that callers without a right can't take the memory of the others.
+   */
   private static final long OVERDRAFT = 16 << 20;
 
   private static final int LARGEST_PROBE = 1024;
 
   private final GrpcBackend backend;
   private final AtomicLong ofAllCalls;
+  private final AtomicLong ofEndedCalls;
   private Consumer<CallFailure> refuse = _ -> {};
   private long bytes;
+  private long lateBytes;
+  private boolean ended;
   private boolean released;
   private boolean isProbe;
 
-  private RequestBytes(GrpcBackend backend, AtomicLong ofAllCalls) {
+  private RequestBytes(GrpcBackend backend, AtomicLong ofAllCalls, AtomicLong ofEndedCalls) {
     this.backend = backend;
     this.ofAllCalls = ofAllCalls;
+    this.ofEndedCalls = ofEndedCalls;
   }
 
   static Factory factory(GrpcBackend backend) {
     AtomicLong ofAllCalls = new AtomicLong();
+    AtomicLong ofEndedCalls = new AtomicLong();
     return new Factory() {
       @Override
       public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-        return new RequestBytes(backend, ofAllCalls);
+        return new RequestBytes(backend, ofAllCalls, ofEndedCalls);
       }
     };
   }
@@ -64,6 +72,13 @@ final class RequestBytes extends ServerStreamTracer {
     if (released) {
       return;
     }
+    if (ended) {
+      lateBytes += more;
+      if (ofEndedCalls.addAndGet(more) > OVERDRAFT) { // gRPC then resets the stream
+        throw Status.RESOURCE_EXHAUSTED.asRuntimeException();
+      }
+      return;
+    }
     bytes += more;
     if (isProbe) {
       if (bytes > LARGEST_PROBE) {
@@ -85,14 +100,22 @@ final class RequestBytes extends ServerStreamTracer {
     } else if (over > 0) {
       refuse.accept(CallFailure.of(new Refusal.Busy("the memory for requests")));
     }
-    if (over > OVERDRAFT) { // the client does not read its status: gRPC resets the stream
+    if (over > OVERDRAFT) {
       throw Status.RESOURCE_EXHAUSTED.asRuntimeException();
     }
   }
 
+  void callEnded() {
+    ended = true;
+  }
+
   void release() {
-    released = true;
-    ofAllCalls.addAndGet(isProbe ? 0 : -bytes);
-    bytes = 0;
+    if (!released) {
+      released = true;
+      ofAllCalls.addAndGet(isProbe ? 0 : -bytes);
+      if (lateBytes > 0) {
+        ofEndedCalls.addAndGet(-lateBytes);
+      }
+    }
   }
 }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -69,22 +70,27 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     connection.add(this);
     bytes.limit(rpc.needs() == Need.NOTHING, this::fail);
     call.request(Integer.MAX_VALUE); // bytes that waited in the transport would not be counted
-    attempt(() ->
-        when(
-            signIn(headers),
-            guarded -> {
-              node = guarded;
-              requireRight(guarded.caller());
-              proceed();
-            }));
+    attempt(() -> signIn(headers));
     return this;
   }
 
-  private CompletionStage<GrpcBackend.Guarded> signIn(Metadata headers) {
+  private void signIn(Metadata headers) {
     Iterable<String> given = rpc.needs() == Need.NOTHING ? null : headers.getAll(AUTHORIZATION);
-    return connection
-        .callers()
-        .nodeFor(Optional.ofNullable(given).map(all -> String.join(",", all)));
+    Optional<String> header = Optional.ofNullable(given).map(all -> String.join(",", all));
+    var caller = connection.callers().nodeFor(header).toCompletableFuture();
+    if (caller.state() == Future.State.SUCCESS) { // all but the first call of a user
+      signedIn(caller.resultNow());
+    } else {
+      var _ =
+          caller.whenCompleteAsync(
+              (guarded, failure) -> settle(guarded, failure, this::signedIn), connection.loop());
+    }
+  }
+
+  private void signedIn(GrpcBackend.Guarded guarded) {
+    node = guarded;
+    requireRight(guarded.caller());
+    proceed();
   }
 
   private void requireRight(Caller caller) {
@@ -118,6 +124,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   public void onHalfClose() {
     received = true;
     attempt(this::proceed);
+    releaseIfOver();
   }
 
   /** A handler begins only after the whole request, so that no later input can fail its call. */
@@ -137,6 +144,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
       case Rpc.Unary<Q, R> unary when received -> execute(unary, context(node), request());
       case Rpc.Streaming<Q, R> streaming when received -> {
         source = streaming.open().apply(context(node), request());
+        releaseIfOver();
         pull();
       }
       default -> {}
@@ -149,6 +157,10 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     }
     if (connection.hasEnded()) {
       throw stopping();
+    }
+    requireRight(Objects.requireNonNull(node).caller()); // again: a request may come much later
+    if (connection.size() > 2L * backend.settings().get().node().grpc().maxCalls()) {
+      throw CallFailure.of(new Refusal.Busy("the room for cancelled calls that still run"));
     }
     return method.parse(requests.remove());
   }
@@ -168,19 +180,18 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   private void execute(Rpc.Unary<Q, R> unary, GrpcCall context, Q request) {
     CompletionStage<R> answer = unary.answer().apply(context, request);
     executing = true;
-    var _ =
-        answer.whenComplete((response, failure) ->
-            onLoop(() -> {
-              executing = false;
-              releaseIfOver();
-              settle(
-                  response,
-                  failure,
-                  done -> {
-                    respond(done);
-                    end(Status.OK, new Metadata());
-                  });
-            }));
+    var _ = answer.whenComplete(this::answered);
+  }
+
+  private void answered(R response, @Nullable Throwable failure) {
+    if (!connection.loop().inEventLoop()) {
+      connection.loop().execute(() -> answered(response, failure));
+      return;
+    }
+    executing = false;
+    releaseIfOver();
+    settle(response, failure, this::respond);
+    end(Status.OK, new Metadata());
   }
 
   /**
@@ -264,18 +275,6 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     return CallFailure.refused(Status.Code.UNAVAILABLE, "the node is stopping: ask another one");
   }
 
-  private <T> void when(CompletionStage<T> stage, Consumer<T> then) {
-    var _ = stage.whenComplete((value, failure) -> onLoop(() -> settle(value, failure, then)));
-  }
-
-  private void onLoop(Runnable work) {
-    if (connection.loop().inEventLoop()) {
-      work.run();
-    } else {
-      connection.loop().execute(work);
-    }
-  }
-
   private <T> void settle(T value, @Nullable Throwable failure, Consumer<T> then) {
     if (failure == null) {
       attempt(() -> then.accept(value));
@@ -321,6 +320,8 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     }
     ended = true;
     requests.clear();
+    bytes.callEnded();
+    releaseIfOver();
     method.record(status.getCode(), System.nanoTime() - began);
     if (!closed) {
       call.close(status, trailers);
@@ -339,16 +340,26 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   @Override
   public void onCancel() {
     closed = true;
-    connection.remove(this);
     connection.addUnsent(-unsent);
     releaseIfOver();
-    end(Status.CANCELLED, new Metadata());
+    if (!ended) {
+      end(Status.CANCELLED, new Metadata());
+    }
   }
 
-  /** The request of a cancelled call takes memory until its handler is done. */
+  /**
+   * A request takes memory until its handler is done, even if the call is cancelled. It must not
+   * count for longer: a client that reads no responses would keep the memory from all others.
+   */
   private void releaseIfOver() {
-    if (closed && !executing) {
+    if (executing) {
+      return;
+    }
+    if (closed || (received && requests.isEmpty())) {
       bytes.release();
+    }
+    if (closed) {
+      connection.remove(this);
     }
   }
 }
