@@ -41,6 +41,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Statuses, limits and the stop of a server whose handlers the test controls. */
 @Timeout(60)
@@ -241,32 +243,32 @@ class GrpcServerTest extends GrpcEdgeFixture {
     Await.that("the source is closed", () -> closedStreams.get() == 1);
   }
 
-  @Test
-  void readsAreRefusedWhileTheirResponsesPileUp() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"memdi.v1.KeyValue/Get", WATCH})
+  void readsAreRefusedWhileTheirResponsesPileUp(String method) throws Exception {
     try (Socket socket = new Socket("127.0.0.1", server.address().getPort())) {
       var out = socket.getOutputStream();
       out.write(
           "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(StandardCharsets.US_ASCII));
       for (int stream = 1; stream < 20; stream += 2) {
-        out.write(get(stream));
+        out.write(emptyCall(method, stream));
       }
       Await.that(
           "two responses wait, and the other reads are refused",
           () ->
               meters
                   .scrape()
-                  .contains(
-                      "count{method=\"memdi.v1.KeyValue/Get\",status=\"resource_exhausted\"} 8"));
+                  .contains("count{method=\"" + method + "\",status=\"resource_exhausted\"} 8"));
     }
   }
 
-  /** The frames HEADERS and DATA of an empty Get. */
-  private static byte[] get(int stream) {
+  /** The frames HEADERS and DATA of a call with an empty request. */
+  private static byte[] emptyCall(String method, int stream) {
     StringBuilder headers = new StringBuilder();
     Stream.of(
             ":method POST",
             ":scheme http",
-            ":path /memdi.v1.KeyValue/Get",
+            ":path /" + method,
             "content-type application/grpc",
             "te trailers")
         .forEach(line -> {

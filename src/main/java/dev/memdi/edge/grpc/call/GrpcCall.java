@@ -2,19 +2,13 @@ package dev.memdi.edge.grpc.call;
 
 import dev.memdi.access.Caller;
 import dev.memdi.admin.GuardedAdministration;
-import dev.memdi.api.Ack;
-import dev.memdi.api.Consistency;
-import dev.memdi.api.Operation;
-import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.config.Limits;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
-import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.guard.GuardedRouter;
 import io.grpc.Deadline;
@@ -22,7 +16,6 @@ import io.grpc.Status;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -83,22 +76,6 @@ public record GrpcCall(
   public Duration patience() {
     Duration timeout = timeout();
     return deadline == null && timeout.compareTo(LEAST_PATIENCE) < 0 ? LEAST_PATIENCE : timeout;
-  }
-
-  /** Submits an operation. The result fails with a {@link CallFailure} unless it was done. */
-  public CompletionStage<Outcome.Done> submit(
-      Router router, Operation operation, Ack ack, Consistency read) {
-    CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
-    router.submit(
-        new Request(operation, ack, read, timeout()),
-        outcome -> {
-          switch (outcome) {
-            case Outcome.Done d -> done.complete(d);
-            case Outcome.Refused r -> done.completeExceptionally(CallFailure.of(r.refusal()));
-            case Outcome.Unknown u -> done.completeExceptionally(CallFailure.of(u));
-          }
-        });
-    return done;
   }
 
   /** Waits for an answer that changes nothing. If it is late or fails, the call is UNAVAILABLE. */

@@ -86,7 +86,6 @@ final class RequestBytes extends ServerStreamTracer {
             CallFailure.refused(
                 Status.Code.RESOURCE_EXHAUSTED,
                 "a health check is over the limit of " + LARGEST_PROBE + " bytes"));
-        throw Status.RESOURCE_EXHAUSTED.asRuntimeException();
       }
       return;
     }

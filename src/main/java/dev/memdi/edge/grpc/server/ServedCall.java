@@ -194,9 +194,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     end(Status.OK, new Metadata());
   }
 
-  /**
-   * Sends a response that can't wait for its reader. That of a write is small, and never refused.
-   */
+  /** Sends a response, unless too many wait. That of a write is small, and never refused. */
   private void respond(R response) {
     boolean mayBeDone = rpc.needs() == Need.WRITE || rpc.needs() == Need.OPERATE;
     if (!mayBeDone && connection.unsent() > backend.largestMessage()) {
@@ -206,10 +204,6 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     int size = ((MessageLite) response).getSerializedSize();
     unsent += size;
     connection.addUnsent(size);
-    send(response);
-  }
-
-  private void send(R response) {
     if (!sentHeaders) {
       sentHeaders = true;
       call.sendHeaders(new Metadata());
@@ -226,6 +220,8 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     if (source == null || asking || !call.isReady()) {
       return;
     }
+    connection.addUnsent(-unsent); // the previous response has left
+    unsent = 0;
     requireStreamMayGoOn();
     asking = true;
     // in a task of its own, or a source that always has a response would never leave the loop
@@ -239,7 +235,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   private void pulled(Optional<R> next) {
     asking = false;
     requireStreamMayGoOn();
-    next.ifPresentOrElse(this::send, () -> end(Status.OK, new Metadata()));
+    next.ifPresentOrElse(this::respond, () -> end(Status.OK, new Metadata()));
     pull();
   }
 
