@@ -21,7 +21,6 @@ import dev.memdi.grpc.v1.SnapshotRequest;
 import dev.memdi.grpc.v1.TransferRequest;
 import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.guard.GuardedRouter;
-import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -88,13 +87,7 @@ public final class ReplicationService {
   }
 
   private static SnapshotResponses snapshot(GrpcCall call, SnapshotRequest request) {
-    int shard = shard(request.hasShard(), request.getShard());
-    return new SnapshotResponses(
-        call,
-        call.routers()
-            .of(shard)
-            .orElseThrow(() -> CallFailure.refused(Code.NOT_FOUND, "there is no shard " + shard)),
-        shard);
+    return new SnapshotResponses(call, shard(request.hasShard(), request.getShard()));
   }
 
   /** Java reads an unsigned number from 2^31 on as negative. */

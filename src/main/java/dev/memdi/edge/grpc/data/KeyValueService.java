@@ -1,13 +1,10 @@
 package dev.memdi.edge.grpc.data;
 
 import dev.memdi.access.Need;
-import dev.memdi.api.Assurance;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
-import dev.memdi.api.Result;
 import dev.memdi.config.RequestDefaults;
-import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.grpc.call.GrpcCall;
 import dev.memdi.edge.grpc.call.Rpc;
 import dev.memdi.grpc.v1.Ack;
@@ -27,11 +24,9 @@ import dev.memdi.grpc.v1.ScanRequest;
 import dev.memdi.grpc.v1.ScanResponse;
 import dev.memdi.grpc.v1.SetRequest;
 import dev.memdi.grpc.v1.SetResponse;
-import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The service {@code KeyValue}: each call but a watch is one operation of a router. */
@@ -113,14 +108,8 @@ public final class KeyValueService {
       String keyspace,
       Ack ack,
       Operation.Write operation,
-      BiFunction<Result, Assurance, R> message) {
-    return submit(
-        call,
-        keyspace,
-        operation,
-        ack,
-        Read.READ_UNSPECIFIED,
-        done -> message.apply(done.result(), done.assurance()));
+      Function<Outcome.Done, R> message) {
+    return submit(call, keyspace, operation, ack, Read.READ_UNSPECIFIED, message);
   }
 
   private static <R> CompletionStage<R> submit(
@@ -132,7 +121,6 @@ public final class KeyValueService {
       Function<Outcome.Done, R> message) {
     Router router = call.router(keyspace);
     RequestDefaults defaults = call.settings().requests(router.keyspace());
-    CallFailure.throwIf(FeatureCheck.ofCluster(router, operation));
     PendingResponse<R> response = new PendingResponse<>(message);
     router.submit(
         new Request(

@@ -56,9 +56,7 @@ public final class ResultMessages {
       }
       default -> throw unexpected(done.result());
     }
-    if (!(done.assurance() instanceof Assurance.Linearizable)) {
-      response.setFreshness(freshness(done.assurance()));
-    }
+    freshness(done).ifPresent(response::setFreshness);
     return response.build();
   }
 
@@ -70,9 +68,7 @@ public final class ResultMessages {
         response.addEntries(entry(keys.get(i), found));
       }
     }
-    if (!(done.assurance() instanceof Assurance.Linearizable)) {
-      response.setFreshness(freshness(done.assurance()));
-    }
+    freshness(done).ifPresent(response::setFreshness);
     return response.build();
   }
 
@@ -88,9 +84,7 @@ public final class ResultMessages {
       }
       response.addEntries(entry);
     }
-    if (!(done.assurance() instanceof Assurance.Linearizable)) {
-      response.setFreshness(freshness(done.assurance()));
-    }
+    freshness(done).ifPresent(response::setFreshness);
     return response
         .setMore(page.more() || response.getEntriesCount() < page.entries().size())
         .build();
@@ -104,9 +98,7 @@ public final class ResultMessages {
       ByteString key, Bytes value, Revision revision, Optional<Duration> ttl) {
     Entry.Builder entry =
         Entry.newBuilder().setKey(key).setValue(bytes(value)).setRevision(revision.index());
-    if (ttl.isPresent()) {
-      entry.setTtl(duration(ttl.get()));
-    }
+    ttl.map(ResultMessages::duration).ifPresent(entry::setTtl);
     return entry.build();
   }
 
@@ -117,52 +109,54 @@ public final class ResultMessages {
         .build();
   }
 
-  private static Freshness freshness(Assurance assurance) {
-    return switch (assurance) {
+  private static Optional<Freshness> freshness(Outcome.Done done) {
+    return switch (done.assurance()) {
+      case Assurance.Linearizable _ -> Optional.empty();
       case Assurance.Replicas(int asked, int all) ->
-          Freshness.newBuilder().setReplicasAsked(asked).setReplicas(all).build();
+          Optional.of(Freshness.newBuilder().setReplicasAsked(asked).setReplicas(all).build());
       case Assurance.Stale stale when !stale.equals(Assurance.Stale.WITHOUT_LEADER) ->
-          Freshness.newBuilder().setStaleness(duration(stale.staleness())).build();
-      default -> Freshness.getDefaultInstance();
+          Optional.of(Freshness.newBuilder().setStaleness(duration(stale.staleness())).build());
+      default -> Optional.of(Freshness.getDefaultInstance());
     };
   }
 
-  static SetResponse set(Result result, Assurance assurance) {
-    Result.Written written = (Result.Written) result;
+  static SetResponse set(Outcome.Done done) {
+    Result.Written written = (Result.Written) done.result();
     return SetResponse.newBuilder()
         .setRevision(written.revision().index())
         .setCreated(written.created())
-        .setAck(ack(assurance))
+        .setAck(ack(done.assurance()))
         .build();
   }
 
-  static DeleteResponse delete(Result result, Assurance assurance) {
-    Result.Deleted deleted = (Result.Deleted) result;
+  static DeleteResponse delete(Outcome.Done done) {
+    Result.Deleted deleted = (Result.Deleted) done.result();
     return DeleteResponse.newBuilder()
         .setRevision(deleted.revision().index())
         .setExisted(deleted.existed())
-        .setAck(ack(assurance))
+        .setAck(ack(done.assurance()))
         .build();
   }
 
-  static IncrementResponse increment(Result result, Assurance assurance) {
-    Result.Updated updated = (Result.Updated) result;
+  static IncrementResponse increment(Outcome.Done done) {
+    Result.Updated updated = (Result.Updated) done.result();
     return IncrementResponse.newBuilder()
         .setValue(Long.parseLong(updated.value().utf8()))
         .setRevision(updated.revision().index())
-        .setAck(ack(assurance))
+        .setAck(ack(done.assurance()))
         .build();
   }
 
-  static BatchResponse batch(Result results, Assurance assurance) {
-    BatchResponse.Builder response = BatchResponse.newBuilder().setAck(ack(assurance));
-    for (Result result : ((Result.Many) results).results()) {
+  static BatchResponse batch(Outcome.Done done) {
+    BatchResponse.Builder response = BatchResponse.newBuilder().setAck(ack(done.assurance()));
+    for (Result result : ((Result.Many) done.result()).results()) {
+      Outcome.Done one = new Outcome.Done(result, done.assurance());
       BatchResponse.Result.Builder each = BatchResponse.Result.newBuilder();
       response.addResults(
           switch (result) {
-            case Result.Written _ -> each.setSet(set(result, assurance));
-            case Result.Deleted _ -> each.setDelete(delete(result, assurance));
-            case Result.Updated _ -> each.setIncrement(increment(result, assurance));
+            case Result.Written _ -> each.setSet(set(one));
+            case Result.Deleted _ -> each.setDelete(delete(one));
+            case Result.Updated _ -> each.setIncrement(increment(one));
             default -> throw unexpected(result);
           });
     }

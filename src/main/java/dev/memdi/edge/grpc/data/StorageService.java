@@ -35,13 +35,7 @@ public final class StorageService {
   }
 
   private static CompletionStage<ScanResponse> scan(GrpcCall call, StorageScanRequest request) {
-    int shard = request.getShard();
-    Router router =
-        call.routers()
-            .of(shard)
-            .orElseThrow(() ->
-                CallFailure.refused(
-                    Status.Code.NOT_FOUND, "there is no shard " + Integer.toUnsignedString(shard)));
+    Router router = router(call, request.getShard());
     Operation.Scan scan =
         OperationMessages.scan(
             request.getPrefix(),
@@ -49,7 +43,17 @@ public final class StorageService {
             request.getLimit(),
             call.limits());
     PendingResponse<ScanResponse> response = new PendingResponse<>(ResultMessages::scan);
-    router.readOwnReplica(shard - router.keyspace().first(), scan, call.timeout(), response);
+    router.readOwnReplica(
+        request.getShard() - router.keyspace().first(), scan, call.timeout(), response);
     return response;
+  }
+
+  /** The router of a shard, by the shard's number in the cluster. */
+  public static Router router(GrpcCall call, int shard) {
+    return call.routers()
+        .of(shard)
+        .orElseThrow(() ->
+            CallFailure.refused(
+                Status.Code.NOT_FOUND, "there is no shard " + Integer.toUnsignedString(shard)));
   }
 }
