@@ -16,6 +16,7 @@ public final class WatchPermit {
   private final Bytes prefix;
   private final Prefixes first;
   private volatile User last;
+  private volatile boolean changed;
 
   public WatchPermit(Caller caller, Routers routers, Keyspace keyspace, Bytes prefix) {
     this.caller = caller;
@@ -30,18 +31,20 @@ public final class WatchPermit {
     return user.grants().keys(Verb.READ, keyspace.name()).within(prefix);
   }
 
-  /** Whether the caller may still read the same keys. */
+  /**
+   * Whether the caller could read the same keys at each call so far. Ask whenever a page arrives:
+   * one that was narrowed to other rights lacks changes, even if the first rights come back.
+   */
   @SuppressWarnings("ReferenceEquality") // fast, and a needless comparison does no harm
   public boolean hasSameRights() {
     User now = caller.user();
-    if (now == last) {
-      return true;
+    if (now != last) {
+      if (!readable(now).equals(first)) {
+        changed = true;
+      }
+      last = now;
     }
-    if (!readable(now).equals(first)) {
-      return false;
-    }
-    last = now;
-    return true;
+    return !changed;
   }
 
   /** Whether the keyspace was not dropped, even if there is another one of its name. */

@@ -83,6 +83,7 @@ final class WatchResponses implements ResponseSource<WatchResponse> {
 
   /** Runs on any thread. */
   private void arrived(Changes page) {
+    var _ = permit.hasSameRights(); // it remembers a change until the client reads again
     try {
       loop.execute(() -> {
         feed.arrived(page);
@@ -127,7 +128,7 @@ final class WatchResponses implements ResponseSource<WatchResponse> {
         .orElseGet(() ->
             CallFailure.refused(
                 Status.Code.ABORTED,
-                "the user may now read other keys: watch again with the last resume_token"));
+                "the rights of the user have changed: watch again with the last resume_token"));
   }
 
   private void add(ChangeFeed.Item item) {

@@ -130,7 +130,9 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
 
     private void arrived(Changes changes) {
       feed.arrived(changes);
-      if (isAvailable(out)) {
+      if (!allowed.getAsBoolean()) {
+        completeStage();
+      } else if (isAvailable(out)) {
         feed.ask(arrived::invoke);
         send();
       }

@@ -9,26 +9,38 @@ import static io.grpc.Status.Code.ABORTED;
 import static io.grpc.Status.Code.PERMISSION_DENIED;
 import static io.grpc.Status.Code.UNAUTHENTICATED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
+import dev.memdi.access.AuditLog;
+import dev.memdi.access.Caller;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.grpc.GrpcEdgeFixture;
+import dev.memdi.edge.grpc.call.GrpcCall;
 import dev.memdi.grpc.v1.KeyValueGrpc;
 import dev.memdi.grpc.v1.ScanRequest;
 import dev.memdi.grpc.v1.StorageGetRequest;
 import dev.memdi.grpc.v1.StorageGrpc;
 import dev.memdi.grpc.v1.StorageScanRequest;
+import dev.memdi.grpc.v1.WatchRequest;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.guard.GuardedRouter;
 import io.grpc.Channel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +128,32 @@ class DataRightsTest extends GrpcEdgeFixture {
       assertThat(all.end()).isEqualTo(ABORTED);
       assertThat(orders.end()).isEqualTo(PERMISSION_DENIED);
       assertThat(unaffected.nextKey()).isEqualTo("public:1");
+    }
+  }
+
+  @Test
+  void aWatchEndsIfItsUserCouldReadLessWhileTheClientDidNotRead() {
+    Caller caller = access.callerOf(null, Optional.of("shop"));
+    LiveSettings settings = LiveSettings.of(ConfigFactory.empty());
+    Router guarded = new GuardedRouter(router, caller, AuditLog.NONE, settings.get()::limits);
+    ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
+    try {
+      GrpcCall call =
+          new GrpcCall(
+              caller, new Routers(List.of(guarded)), null, settings, null, loop, loop, null);
+      WatchResponses watch = WatchResponses.open(call, WatchRequest.getDefaultInstance());
+      Runnable read =
+          () -> CompletableFuture.supplyAsync(watch::next, loop).thenCompose(next -> next).join();
+      read.run(); // the first token
+
+      access.with("shop", "s1", "read default/public:");
+      router.set("orders:1", "left out");
+      users();
+      router.set("orders:2", "must not follow silently");
+
+      assertThatThrownBy(read::run).hasMessageContaining("the rights of the user have changed");
+    } finally {
+      loop.shutdownNow();
     }
   }
 
