@@ -2,11 +2,13 @@ package dev.memdi.cluster;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.remote.UniqueAddress;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
@@ -17,7 +19,7 @@ import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
  * can join.
  *
  * <p>The node that reports this may be the one that was cut off. So a node that reaches a majority
- * stays, and logs the problem once.
+ * of the nodes with data stays, and logs the problem once.
  */
 public final class DownedWhileAlive {
   private DownedWhileAlive() {}
@@ -47,7 +49,7 @@ public final class DownedWhileAlive {
     if (!isMember(state, by)) {
       return Behaviors.same();
     }
-    if (reachesMajority(state.members().size(), state.getUnreachable().size())) {
+    if (reachesMajority(holders(state.getMembers()), holders(state.getUnreachable()))) {
       if (reported.add(by)) {
         context
             .getLog()
@@ -77,7 +79,15 @@ public final class DownedWhileAlive {
                 && member.uniqueAddress().longUid() == node.uid());
   }
 
-  /** Whether this node, which is one of the members, reaches more than half of them. */
+  /** Nodes without data must not outvote nodes that would lose data by stopping. */
+  static int holders(Iterable<Member> members) {
+    return (int)
+        StreamSupport.stream(members.spliterator(), false)
+            .filter(member -> NodeRole.of(member).map(NodeRole::holdsData).orElse(true))
+            .count();
+  }
+
+  /** Whether this node reaches more than half of the members. */
   static boolean reachesMajority(int members, int unreachable) {
     return members - unreachable > members / 2;
   }
