@@ -133,17 +133,16 @@ public final class RemotePartition {
   private void choose() {
     statuses.keySet().retainAll(nodes.others());
     statuses.keySet().retainAll(nodes.reachable());
-    List<String> answering = List.copyOf(statuses.keySet());
     List<String> complete =
         statuses.entrySet().stream()
             .filter(each -> each.getValue().complete())
             .map(Map.Entry::getKey)
             .toList();
-    List<String> candidates = new ArrayList<>(complete.isEmpty() ? answering : complete);
+    List<String> candidates = new ArrayList<>(complete.isEmpty() ? statuses.keySet() : complete);
     Collections.rotate(candidates, -parts.plan().partition());
     requests.sendTo(nodes.best(candidates));
     isSettled = asked.isEmpty() && complete.size() == nodes.others().size();
-    if (!answering.isEmpty()) {
+    if (!statuses.isEmpty()) {
       started();
     }
     int replicas = statuses.values().stream().mapToInt(ReplicaStatus::replicaCount).max().orElse(0);

@@ -33,7 +33,6 @@ final class WithoutDataCheck {
 
   /** Replicas in memory or in a database leave no directory that the start could refuse. */
   void catalogChanged(ClusterCatalog catalog) {
-
     if (!isOver && NodeEntries.mayHaveReplicas(catalog.node(name))) {
       stop(
           ("the cluster counts on replicas of %1$s. Drain it first: start it with holds-data = on,"

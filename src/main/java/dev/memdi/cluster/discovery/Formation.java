@@ -144,7 +144,6 @@ record Formation(Address self, int expect, Duration steady, boolean othersLost) 
     if (answer.isEmpty()) {
       return Optional.of(node + " does not answer: is it running, and can this node reach it?");
     }
-
     if (answer.get().standing() != Standing.FREE) {
       return Optional.of(
           answer.get().standing() == Standing.READING
