@@ -3,6 +3,7 @@ package dev.memdi.cluster;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -23,6 +24,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * REJECT rule causes one. The proof is both signs of an ended process together: its system closed
  * the open connections and refuses new ones. Even then, a node stays as long as no other one waits
  * to join or leave.
+ *
+ * <p>A node without data marks itself as down when all nodes with data have ended or left. The
+ * seeds don't look for it, so they start a new cluster, which only a new incarnation can join.
  */
 public final class Downing extends AbstractBehavior<Downing.Command> {
   public sealed interface Command {}
@@ -33,20 +37,28 @@ public final class Downing extends AbstractBehavior<Downing.Command> {
   public record Dead(NodeId node) implements Command {}
 
   private final Consumer<ClusterView.Node> down;
+  private Optional<NodeId> withoutData;
+  private boolean hasSeenHolder;
   private ClusterView view = ClusterView.EMPTY;
   private final Set<NodeId> dead = new TreeSet<>();
 
-  private Downing(ActorContext<Command> context, Consumer<ClusterView.Node> down) {
+  private Downing(
+      ActorContext<Command> context,
+      Optional<NodeId> withoutData,
+      Consumer<ClusterView.Node> down) {
     super(context);
     context.setLoggerName(Downing.class);
+    this.withoutData = withoutData;
     this.down = down;
   }
 
   /**
+   * @param withoutData this node, if it holds no data and has joined through seeds
    * @param down marks a node as down
    */
-  public static Behavior<Command> create(Consumer<ClusterView.Node> down) {
-    return Behaviors.setup(context -> new Downing(context, down));
+  public static Behavior<Command> create(
+      Optional<NodeId> withoutData, Consumer<ClusterView.Node> down) {
+    return Behaviors.setup(context -> new Downing(context, withoutData, down));
   }
 
   @Override
@@ -72,7 +84,22 @@ public final class Downing extends AbstractBehavior<Downing.Command> {
               node.address());
       down.accept(node);
     }
+    withoutData.flatMap(view::node).filter(self -> !self.leaving()).ifPresent(this::stopIfLast);
     return this;
+  }
+
+  private void stopIfLast(ClusterView.Node self) {
+    List<ClusterView.Node> holders = view.holders().nodes();
+    hasSeenHolder |= !holders.isEmpty();
+    if (hasSeenHolder && holders.stream().allMatch(node -> dead.contains(node.id()))) {
+      getContext()
+          .getLog()
+          .error(
+              "this node stops: it holds no data, and all nodes with data have ended; start it"
+                  + " again to join their next cluster");
+      withoutData = Optional.empty();
+      down.accept(self);
+    }
   }
 
   /** The nodes that are proved dead while others wait to join or leave. */

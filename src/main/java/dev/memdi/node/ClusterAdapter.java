@@ -135,9 +135,13 @@ final class ClusterAdapter implements MembershipActions {
       ActorRef<AdmissionController.Command> admission,
       ClusterMemory memory) {
     logNameFromSeeds();
+    ClusterSettings.Discovery discovery = settings.discovery();
+    boolean needsSeeds = !holdsData && discovery.joins() && !discovery.findsOthers();
     ActorRef<Downing.Command> downing =
         system.systemActorOf(
-            Downing.create(node -> membership.down(node.address())),
+            Downing.create(
+                needsSeeds ? Optional.of(self) : Optional.empty(),
+                node -> membership.down(node.address())),
             "memdi-downing",
             Props.empty());
     ActorRef<CrashDetector.Command> crashDetector =

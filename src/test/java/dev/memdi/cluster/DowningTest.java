@@ -52,7 +52,7 @@ class DowningTest {
   void remembersAProofUntilSomebodyWaits() {
     List<NodeId> downed = new ArrayList<>();
     BehaviorTestKit<Downing.Command> downing =
-        BehaviorTestKit.create(Downing.create(node -> downed.add(node.id())));
+        BehaviorTestKit.create(Downing.create(Optional.empty(), node -> downed.add(node.id())));
 
     downing.run(new Downing.ViewChanged(view(node(A), node(B), node(C))));
     downing.run(new Downing.Dead(B));
@@ -60,6 +60,34 @@ class DowningTest {
 
     downing.run(new Downing.ViewChanged(view(node(A), node(B), leaving(C))));
     assertThat(downed).containsExactly(B);
+  }
+
+  @Test
+  void nodeWithoutDataStopsOnceWhenAllNodesWithDataHaveEndedOrLeft() {
+    List<NodeId> downed = new ArrayList<>();
+    BehaviorTestKit<Downing.Command> downing =
+        BehaviorTestKit.create(Downing.create(Optional.of(C), node -> downed.add(node.id())));
+    ClusterView.Node self =
+        new ClusterView.Node(
+            C,
+            "c:25521",
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            false,
+            Optional.empty(),
+            false,
+            ClusterView.Node.LATEST,
+            false);
+
+    downing.run(new Downing.ViewChanged(view(self)));
+    downing.run(new Downing.ViewChanged(view(silent(A), silent(B), self)));
+    downing.run(new Downing.Dead(A));
+    assertThat(downed).as("silence is no proof").isEmpty();
+
+    downing.run(new Downing.ViewChanged(view(silent(A), self)));
+    downing.run(new Downing.Dead(A));
+    assertThat(downed).containsExactly(C);
   }
 
   private static ClusterView view(ClusterView.Node... nodes) {
