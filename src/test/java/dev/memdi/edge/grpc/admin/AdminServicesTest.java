@@ -217,18 +217,18 @@ class AdminServicesTest extends GrpcEdgeFixture {
         List.of(
             () -> membership().drain(DrainRequest.getDefaultInstance()),
             () -> membership().remove(RemoveRequest.getDefaultInstance()),
-            () -> operations(-1, false).hasNext(),
+            () -> operations(-1, false).next(),
             () -> replication().transfer(transfer.build()),
             () -> replication().transfer(transfer.clone().setShard(-1).build()),
             () -> replication().move(move.build()),
             () -> replication().move(move.clone().setCancel(true).build()),
             () -> replication().replicas(ReplicasRequest.getDefaultInstance()),
-            () -> replication().snapshot(SnapshotRequest.getDefaultInstance()).hasNext());
+            () -> replication().snapshot(SnapshotRequest.getDefaultInstance()).next());
 
     assertThat(calls.stream().map(AdminServicesTest::code)).containsOnly(Code.INVALID_ARGUMENT);
     assertThat(commands).isEmpty();
     var none = SnapshotRequest.newBuilder().setShard(99).build();
-    assertThat(code(() -> replication().snapshot(none).hasNext())).isEqualTo(Code.NOT_FOUND);
+    assertThat(code(() -> replication().snapshot(none).next())).isEqualTo(Code.NOT_FOUND);
   }
 
   @Test
@@ -244,9 +244,9 @@ class AdminServicesTest extends GrpcEdgeFixture {
     assertThat(narrowed.getLost()).isEqualTo(1);
     assertThat(narrowed.getLossesList()).isEmpty();
     assertThat(code(() -> viewer.replicas(color))).isEqualTo(Code.PERMISSION_DENIED);
-    assertThat(code(() -> viewer.snapshot(SHARD_0).hasNext())).isEqualTo(Code.PERMISSION_DENIED);
+    assertThat(code(() -> viewer.snapshot(SHARD_0).next())).isEqualTo(Code.PERMISSION_DENIED);
     var follower = MembershipGrpc.newBlockingStub(as("viewer"));
-    assertThat(code(() -> follower.operations(OperationsRequest.getDefaultInstance()).hasNext()))
+    assertThat(code(() -> follower.operations(OperationsRequest.getDefaultInstance()).next()))
         .isEqualTo(Code.PERMISSION_DENIED);
   }
 
@@ -271,7 +271,7 @@ class AdminServicesTest extends GrpcEdgeFixture {
     assertThat(stream.next().getTarget()).isEqualTo("b");
 
     history = List.of(operation(2, "a"), operation(2, "b")); // of a rebuilt catalog
-    assertThat(code(stream::hasNext)).isEqualTo(Code.ABORTED);
+    assertThat(code(stream::next)).isEqualTo(Code.ABORTED);
   }
 
   @Test
@@ -317,7 +317,7 @@ class AdminServicesTest extends GrpcEdgeFixture {
         .isEqualTo(7);
 
     snapshots.pages = _ -> new Next.Lost("the replica is gone");
-    assertThat(code(() -> replication().snapshot(SHARD_0).hasNext())).isEqualTo(Code.ABORTED);
+    assertThat(code(() -> replication().snapshot(SHARD_0).next())).isEqualTo(Code.ABORTED);
   }
 
   /** Starts a call that takes no response. */
