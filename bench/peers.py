@@ -62,7 +62,7 @@ class Run:
     def __init__(self, rounds, seconds, warm, connections=(1, 16, 64, 256)):
         self.rounds, self.seconds, self.warm = rounds, seconds, warm
         self.levels = [(count, 1) for count in connections]
-        self.result, self.warm_systems = {}, set()
+        self.result, self.warm_edges = {}, set()
         self.cluster = None
 
     @functools.cached_property
@@ -85,8 +85,12 @@ class Run:
     def warm_up(self, contender, levels):
         """By the clock, since redis-benchmark's runs end early while a JVM gets faster. Only a JVM needs long."""
         system = contender.system
-        seconds = 1 if isinstance(system, (Etcd, Redis)) else self.warm * (0.5 if system in self.warm_systems else 2)
-        self.warm_systems.add(system)
+        edge = (system, contender.name.partition(", ")[2])  # each protocol has code of its own
+        if isinstance(system, (Etcd, Redis)):
+            seconds = 1
+        else:
+            seconds = self.warm * (0.3 if edge in self.warm_edges or isinstance(system, BareReplication) else 2)
+        self.warm_edges.add(edge)
         end = time.monotonic() + seconds
         while time.monotonic() < end:
             for level in reversed(levels):

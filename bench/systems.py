@@ -55,13 +55,14 @@ class Memdi:
             before = self.commits()
             post(self.port, "/kv/%7Bt" + "%d%%7D" % number, "x", "PUT")
             moved = [s for s, (at, _) in self.commits().items() if at > before[s][0]]
-            if len(moved) == 1 and (self.commits()[moved[0]][1] == self.nodes[0].name) == by_first:
+            leader = len(moved) == 1 and self.commits()[moved[0]][1]  # none during a transfer
+            if leader and (leader == self.nodes[0].name) == by_first:
                 return key
         raise SystemExit("the first node leads no shard, or all of them")
 
     def commits(self):
         cluster = json.loads(get(self.port, "/cluster")[1])
-        return {s["shard"]: (s["commitIndex"], s["leader"]["node"]) for s in cluster["shards"]}
+        return {s["shard"]: (s["commitIndex"], s["leader"] and s["leader"]["node"]) for s in cluster["shards"]}
 
 
 class OneMemdi:
