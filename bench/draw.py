@@ -13,9 +13,9 @@ matplotlib.use("svg")
 matplotlib.rcParams["svg.hashsalt"] = "memdi"  # the same result gives the same file
 import matplotlib.pyplot as plot
 
-TITLES = {"etcd": "writes, in memory of a majority", "wait": "writes, in memory of two nodes (Redis: WAIT 1)",
-          "hazelcast": "writes, in memory of two nodes", "reads": "linearizable reads",
-          "disk": "writes, on the disks of a majority", "one node, GET": "one node, GET",
+TITLES = {"disk": "writes, on the disks of a majority", "reads": "linearizable reads",
+          "etcd": "writes, in memory of a majority", "wait": "writes, in memory of two nodes (Redis: WAIT 1)",
+          "hazelcast": "writes, in memory of two nodes", "one node, GET": "one node, GET",
           "one node, SET": "one node, SET", "http put": "HTTP put", "http get": "HTTP get"}
 COLOURS = {"memdi": "#1b6ca8", "memdi's leader": "#7fb2d9", "memdi, HTTP": "#3aa6a0", "memdi, gRPC": "#5b4fa8",
            "etcd": "#c9772f", "etcd's gateway": "#c9772f",
@@ -38,7 +38,7 @@ def panel(axes, title, medians):
     axes.set_title(title, fontsize=10)
     axes.legend(fontsize=7, frameon=False, loc="upper left")
     axes.set_yticks([])
-    axes.set_ylim(0, axes.get_ylim()[1] * 1.15)
+    axes.set_ylim(0, axes.get_ylim()[1] * 1.3)
     for side in ("top", "left", "right"):
         axes.spines[side].set_visible(False)
 
