@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
 /** {@code memdi node}: runs one node in this process. */
 @Command(
     name = "node",
+    abbreviateSynopsis = true,
     description = {
       "Runs one node, in the foreground.",
       "",
