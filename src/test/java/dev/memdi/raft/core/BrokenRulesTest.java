@@ -17,10 +17,17 @@ class BrokenRulesTest {
   private static final int SEEDS = 60_000;
 
   /**
-   * Rules of what only the actors do: DeliberateBugsTest and the arranged runs of it break them.
+   * Rules of what only the actors do: DeliberateBugsTest, its scripted runs and
+   * WithoutDataSimulationTest break them.
    */
   private static final List<String> OF_ACTORS =
-      List.of("isMeantFor", "kept", "knowsMembershipOf", "mayReadDirectly", "mayRollBackBootstrap");
+      List.of(
+          "isMeantFor",
+          "kept",
+          "knowsMembershipOf",
+          "mayHoldReplica",
+          "mayReadDirectly",
+          "mayRollBackBootstrap");
 
   /** Each row has a rule, the check that must miss it, and the seed to try if no trace does. */
   private static final String CAUGHT =
