@@ -59,6 +59,8 @@ public final class GrpcServer {
             .withOption(ChannelOption.SO_BACKLOG, 1024)
             .withOption(ChannelOption.SO_REUSEADDR, true)
             .directExecutor()
+            // a fixed window: to tune it, gRPC would send a ping with nearly every call
+            .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
             .maxConcurrentCallsPerConnection(grpc.maxCalls())
             .maxInboundMetadataSize(HEADER_BYTES)
             // RequestBytes limits messages: its limit can change, and it names the outcome
