@@ -9,6 +9,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.metrics.StatusBoard;
+import dev.memdi.node.parts.KeyspaceEngines;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.parts.SystemClock;
 import dev.memdi.node.storage.CatalogFiles;
@@ -78,7 +79,8 @@ public record NodeStart(
             /* hasCatalog= */ true,
             catalog,
             GenerationRules.SOUND,
-            Optional.of(this::describe));
+            Optional.of(this::describe),
+            KeyspaceEngines.NONE);
     ActorRef<NodeGuardian.Command> guardian =
         system.systemActorOf(
             NodeGuardian.create(parts),

@@ -1,7 +1,9 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.durable.BlockingWorker;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.engine.EngineException;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.MembershipPlan;
 import dev.memdi.raft.core.ReplicaIdentity;
@@ -13,6 +15,7 @@ import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
@@ -21,9 +24,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Runs a replica that holds data of its shard, and supervises its actors. If the log fails, all of
- * them stop and the replica starts again from what is durable. If another actor fails, the replica
- * stops for good.
+ * Runs a replica that holds data of its shard, and supervises its actors. If the log or the storage
+ * engine fails, all of them stop and the replica starts again from what is durable. If another
+ * actor fails, the replica stops for good.
  */
 final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
   private final ReplicaContext replica;
@@ -52,7 +55,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     replicator = replica.replicator();
     PublishedTable publishedTable = new PublishedTable();
     store =
-        replica.spawn(
+        replica.spawnForTable(
             replica.stores.create(
                 replica.shard,
                 burst -> replicator.tell(new Replicator.Propose(burst)),
@@ -79,7 +82,10 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
                 replica.edge,
                 () -> replica.actor.getSelf().tell(new ShardReplica.Established()),
                 () -> replica.actor.getSelf().tell(new ShardReplica.Discard(created.self())),
-                why -> replica.actor.getSelf().tell(new ShardReplica.LogFailed(why)))));
+                why -> replica.actor.getSelf().tell(new ShardReplica.LogFailed(why)),
+                environment
+                    .stores()
+                    .map(_ -> new ReplicaActors.Workers(worker("flushes"), worker("transfers"))))));
     replicator.tell(replica.cluster);
     if (replica.steppingAside) {
       replicator.tell(new ShardReplica.StepAside());
@@ -87,6 +93,10 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     if (isRecovered() ? initialState.isAlone() : isFirstCandidate(initialState)) {
       elections.tell(new ElectionCoordinator.Suspect()); // there is no leader to wait for
     }
+  }
+
+  private Executor worker(String name) {
+    return replica.spawnForTable(BlockingWorker.create(), name + "-" + replica.starts)::tell;
   }
 
   @Override
@@ -215,6 +225,9 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     Throwable cause = DurableLog.causeOf(terminated);
     if (log.filter(ref -> ref.path().equals(terminated.getRef().path())).isPresent()) {
       return RecoveringReplica.logFailed(replica, cause);
+    }
+    if (EngineException.in(cause).isPresent()) {
+      return RecoveringReplica.engineFailed(replica, EngineException.in(cause).get());
     }
     replica
         .log()

@@ -69,6 +69,7 @@ final class CoreDriver {
       WriteQueue writes,
       ReadQueue reads,
       Optional<LogWriter> log,
+      SnapshotTransfer snapshots,
       ActorRef<ShardSnapshot> capturedTo,
       Logger logger) {
     ShardBootstrap.InitialVoters initialVoters = start.initialState().initialVoters();
@@ -85,7 +86,7 @@ final class CoreDriver {
     this.log = log;
     this.notifier = new LeaderNotifier(shard, environment, self, actors);
     this.holdback = new ReplayHoldback(actors.publishedTable(), core);
-    this.snapshots = new SnapshotTransfer(shard, environment.pace());
+    this.snapshots = snapshots;
     this.capturedTo = capturedTo;
     this.logger = logger;
     this.historyBytes = environment.caches().historyBytes();
@@ -125,6 +126,22 @@ final class CoreDriver {
   }
 
   // ---- steps ------------------------------------------------------------------------------------
+
+  /** Passes a peer's message to the core. A chunk of a snapshot is written before that. */
+  void receive(Input.Received received) {
+    if (received.message() instanceof Message.SnapshotChunk chunk) {
+      snapshots.receive(
+          new SnapshotTransfer.Arrival(chunk, () -> wouldKeep(received), () -> step(received)));
+    } else {
+      step(received);
+    }
+  }
+
+  /** A step changes nothing by itself, so it can be tried. */
+  private boolean wouldKeep(Input.Received chunk) {
+    return core.step(environment.clock().nanos(), chunk).now().stream()
+        .anyMatch(Effect.KeepChunk.class::isInstance);
+  }
 
   /** Runs one step of the core, writes its changes and executes its effects. */
   void step(Input input) {
@@ -200,6 +217,7 @@ final class CoreDriver {
   /** Passes a snapshot of the applied state to the followers that lack it, or to the log. */
   void captured(ShardSnapshot snapshot) {
     if (!Compaction.isOfThisRun(snapshot, core.log())) {
+      snapshots.release(snapshot);
       return;
     }
     log.ifPresent(writer -> {
@@ -209,12 +227,15 @@ final class CoreDriver {
     if (core.role() instanceof Role.Leader leader
         && leader.snapshot() instanceof Role.SnapshotState.Capturing) {
       capturedForFollowers(snapshot);
+    } else {
+      snapshots.release(snapshot);
     }
   }
 
   private void capturedForFollowers(ShardSnapshot snapshot) {
     if (snapshot.index() < core.log().baseIndex()) {
       logger.debug("shard {}: snapshot at {} is too old", shard, snapshot.index());
+      snapshots.release(snapshot);
       execute(new Effect.TakeSnapshot());
       return;
     }
@@ -232,7 +253,9 @@ final class CoreDriver {
       actors.store().tell(new Store.LimitHistory(historyBytes));
     }
     log.ifPresent(writer -> compactOnDisk(writer, share.log()));
-    compaction.due(core.log(), passedToStore, share.log()).ifPresent(this::step);
+    if (log.isEmpty() || !log.get().pinsEntries()) {
+      compaction.due(core.log(), passedToStore, share.log()).ifPresent(this::step);
+    }
   }
 
   private void compactOnDisk(LogWriter writer, RaftSettings.Snapshot limits) {
@@ -248,7 +271,7 @@ final class CoreDriver {
   private void execute(Effect effect) {
     switch (effect) {
       case Effect.Send(NodeId to, Message.SnapshotChunk chunk) ->
-          snapshots.fill(chunk, isMove(to)).ifPresent(whole -> send(to, whole));
+          snapshots.send(to, chunk, isMove(to), whole -> send(to, whole));
       case Effect.Send send when holdback.drops(send.message(), core) -> {}
       case Effect.Send send -> send(send.to(), send.message());
       case Effect.Commit commit -> {
@@ -278,7 +301,7 @@ final class CoreDriver {
       case Effect.Campaign campaign ->
           actors.elections().tell(new ElectionCoordinator.CampaignNow(campaign.term()));
       case Effect.TakeSnapshot capture -> actors.store().tell(new Store.Capture(capturedTo));
-      case Effect.KeepChunk keep -> snapshots.keep(keep.message());
+      case Effect.KeepChunk keep -> {} // was written before the step
       case Effect.InstallSnapshot install -> {
         ShardSnapshot snapshot = snapshots.assembled();
         install(snapshot);

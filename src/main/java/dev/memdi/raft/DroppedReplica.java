@@ -4,14 +4,17 @@ import static dev.memdi.raft.ReplicaContext.PAUSE;
 import static dev.memdi.raft.ReplicaContext.POLL_INTERVAL;
 
 import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * The end of a replica whose keyspace was dropped. It stops the replica's actors, deletes the log,
- * and stops itself when nothing is left.
+ * The end of a replica whose keyspace was dropped. It stops the replica's actors, deletes the log
+ * and the stores, and stops itself when nothing is left.
  */
 final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
 
@@ -55,13 +58,13 @@ final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
         } else if (replica.findQuarantined().isPresent()) {
           replica.deleteQuarantined();
         } else {
-          return Behaviors.stopped();
+          return deleteStores();
         }
       }
       case ShardReplica.Disposed disposed -> {
         replica.disposed(disposed.told());
         if (disposed.told().failure().isEmpty()) {
-          return Behaviors.stopped();
+          return deleteStores();
         }
         replica.tryAgainIn(PAUSE);
       }
@@ -72,5 +75,20 @@ final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
       default -> {}
     }
     return this;
+  }
+
+  /** Comes last: a log whose store is missing would count as damaged. */
+  private Behavior<ShardReplica.Command> deleteStores() {
+    Optional<ActorRef<Runnable>> deleting = replica.deleteAllStores();
+    if (deleting.isEmpty()) {
+      return Behaviors.stopped();
+    }
+    replica.actor.watch(deleting.get());
+    return Behaviors.receive(ShardReplica.Command.class)
+        .onMessageEquals(new ShardReplica.Drop(), Behaviors::same)
+        .onMessage(ShardReplica.AtAnyTime.class, replica::holdsNothing)
+        .onAnyMessage(_ -> Behaviors.same())
+        .onSignal(Terminated.class, _ -> Behaviors.stopped())
+        .build();
   }
 }

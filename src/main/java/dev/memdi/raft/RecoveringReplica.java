@@ -5,6 +5,7 @@ import static dev.memdi.raft.ReplicaContext.POLL_INTERVAL;
 
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.engine.EngineException;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.storage.DurableFold;
@@ -45,6 +46,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   private boolean discarding;
   private boolean discarded; // the log records this; it remains to be noted on disk
   private boolean replacingDamaged; // the log was damaged: once it is removed, that is noted
+  private boolean storeDamaged; // in the storage engine: the log is removed without a read
   private boolean removing;
   private boolean rollingBack; // the shard's creation is rolled back, if the log allows it
 
@@ -79,6 +81,25 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     return pause(replica);
   }
 
+  /**
+   * Restarts the replica after its storage engine has failed. If the store is damaged, the log goes
+   * into quarantine with it, since one is of no use without the other.
+   */
+  static Behavior<ShardReplica.Command> engineFailed(
+      ReplicaContext replica, EngineException cause) {
+    replica
+        .log()
+        .error(
+            "shard {}: the storage engine {}: {}",
+            replica.shard,
+            cause.isDamage() ? "has found damage" : "has failed, and is tried again",
+            cause.getMessage());
+    replica.environment.listener().suspended(replica.shard, cause);
+    RecoveringReplica recovering = pause(replica);
+    recovering.storeDamaged = cause.isDamage();
+    return recovering;
+  }
+
   /** Stops the replica's actors, then deletes everything in the log. */
   static Behavior<ShardReplica.Command> discard(
       ReplicaContext replica, ActorRef<DurableLog.Command<LogEvent>> log) {
@@ -102,7 +123,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     return recovering;
   }
 
-  private static Behavior<ShardReplica.Command> pause(ReplicaContext replica) {
+  private static RecoveringReplica pause(ReplicaContext replica) {
     replica.stopActors(child -> false);
     replica.timers.cancel(ShardReplica.BootstrapDue.class);
     RecoveringReplica recovering = new RecoveringReplica(replica);
@@ -141,8 +162,9 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
 
   private void readLog() {
     replica.findQuarantined();
+    replica.environment.stores().ifPresent(stores -> stores.abandon(false));
     try {
-      if (removal.isUnfinished()) {
+      if (removal.isUnfinished() || storeDamaged) {
         replacingDamaged = true;
         remove(true);
         return;
@@ -176,8 +198,14 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   public Receive<ShardReplica.Command> createReceive() {
     return newReceiveBuilder()
         .onAnyMessage(this::on)
-        .onSignal(Terminated.class, ended -> logFailed(replica, DurableLog.causeOf(ended)))
+        .onSignal(Terminated.class, ended -> failed(DurableLog.causeOf(ended)))
         .build();
+  }
+
+  private Behavior<ShardReplica.Command> failed(Throwable cause) {
+    return EngineException.in(cause)
+        .map(ofEngine -> engineFailed(replica, ofEngine))
+        .orElseGet(() -> logFailed(replica, cause));
   }
 
   private Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
@@ -205,10 +233,11 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
       }
       case ShardReplica.Replaced told when told.told().failure().isPresent() ->
           notKnown(told.told().failure().get());
-      case ShardReplica.Replaced told -> new BlankReplica(replica, log, false);
+      case ShardReplica.Replaced told -> withoutData(false);
       case ShardReplica.Unreadable unreadable -> unreadable(unreadable.why().cause());
       case ShardReplica.Discarded givenUp -> {
         removing = false;
+        storeDamaged &= givenUp.told().failure().isPresent();
         removal.over(givenUp.told());
         replica.tryAgainIn(PAUSE);
         yield this;
@@ -227,10 +256,15 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   /** The log records that the replica holds no data. For a damaged log, that is noted first. */
   private Behavior<ShardReplica.Command> blank() {
     try {
-      return removal.markReplaced() ? this : new BlankReplica(replica, log, false);
+      return removal.markReplaced() ? this : withoutData(false);
     } catch (IOException e) {
       return notKnown(e);
     }
+  }
+
+  private Behavior<ShardReplica.Command> withoutData(boolean mayBootstrap) {
+    replica.deleteAllStores();
+    return new BlankReplica(replica, log, mayBootstrap);
   }
 
   private Behavior<ShardReplica.Command> notKnown(Throwable why) {
@@ -259,9 +293,10 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
       return discard(replica, log.orElseThrow());
     }
     if (state.created().isEmpty()) {
-      return new BlankReplica(replica, log, !state.discarded());
+      return withoutData(!state.discarded());
     }
     if (found.chunks().isEmpty()) {
+      replica.deleteAllStores();
       return activate(state, Optional.empty());
     }
     ActorRef<ShardReplica.Command> self = replica.actor.getSelf();
@@ -269,6 +304,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
         replica.actor.spawnAnonymous(
             SnapshotLoader.create(
                 replica.shard,
+                replica.environment.stores(),
                 found.chunks().get(),
                 snapshot -> self.tell(new ShardReplica.Loaded(state, snapshot))),
             DispatcherSelector.blocking());

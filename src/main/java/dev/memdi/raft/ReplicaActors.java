@@ -5,6 +5,7 @@ import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -16,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param established called when the replica is a voter by a committed change
  * @param discard restarts the replica without its data
  * @param logFailed restarts the replica with the data on disk
+ * @param workers empty if the table is in memory
  */
 record ReplicaActors(
     Optional<ActorRef<DurableLog.Command<LogEvent>>> log,
@@ -27,4 +29,9 @@ record ReplicaActors(
     Consumer<LeaderChange> edge,
     Runnable established,
     Runnable discard,
-    Consumer<Throwable> logFailed) {}
+    Consumer<Throwable> logFailed,
+    Optional<Workers> workers) {
+
+  /** The actors that wait for a storage engine. A long flush must not hold up a transfer. */
+  record Workers(Executor flushes, Executor transfers) {}
+}

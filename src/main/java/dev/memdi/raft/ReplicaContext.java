@@ -3,6 +3,7 @@ package dev.memdi.raft;
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.durable.BlockingWorker;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableChange;
@@ -113,6 +114,7 @@ final class ReplicaContext {
             .log()
             .flatMap(plugins -> DamagedLog.place(actor.getSystem(), logName(), plugins));
     disposing = false;
+    environment.stores().ifPresent(stores -> stores.setQuarantined(quarantinePlace.isPresent()));
     if (quarantinePlace.isPresent()) {
       timers.startTimerWithFixedDelay(
           ShardReplica.AskDue.class, new ShardReplica.AskDue(), ASK_INTERVAL);
@@ -166,6 +168,8 @@ final class ReplicaContext {
               shard,
               place);
       quarantinePlace = Optional.empty();
+      environment.stores().ifPresent(stores -> stores.setQuarantined(false));
+      deleteUnusedStores();
       environment.listener().quarantined(shard, quarantinePlace);
     }
   }
@@ -259,6 +263,37 @@ final class ReplicaContext {
         actor.getChildren().stream()
             .filter(child -> !LASTING.contains(child.path().name()))
             .count();
+  }
+
+  /**
+   * Deletes the stores in an engine that no snapshot names, unless the log is in quarantine.
+   *
+   * @return the actor that does it and then stops, if there is an engine
+   */
+  Optional<ActorRef<Runnable>> deleteUnusedStores() {
+    return environment
+        .stores()
+        .map(stores ->
+            actor.spawnAnonymous(
+                BlockingWorker.once(stores::deleteUnused), DispatcherSelector.blocking()));
+  }
+
+  /** The log has no snapshot, and the replica's actors have stopped: its stores are obsolete. */
+  Optional<ActorRef<Runnable>> deleteAllStores() {
+    environment.stores().ifPresent(stores -> stores.abandon(true));
+    return deleteUnusedStores();
+  }
+
+  /**
+   * Spawns an actor that reads or writes the table, off the event loops if that is in an engine.
+   */
+  <T> ActorRef<T> spawnForTable(Behavior<T> behavior, String name) {
+    if (environment.stores().isEmpty()) {
+      return spawn(behavior, name);
+    }
+    ActorRef<T> child = actor.spawn(behavior, name, DispatcherSelector.blocking());
+    actor.watch(child);
+    return child;
   }
 
   <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {

@@ -13,13 +13,16 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.maintenance.MaintenancePlan;
+import dev.memdi.raft.storage.Flusher;
 import dev.memdi.raft.storage.InitialState;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.raft.storage.SnapshotNotSavedException;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
+import dev.memdi.store.Store;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -115,6 +118,9 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   record Logged(DurableLog.Reply reply) implements Command {}
 
+  /** Runs a task of a worker on this actor's thread. */
+  record Resume(long runId, Runnable task) implements Command {}
+
   /** Passes the requests that have arrived to the core. */
   record Flush() implements Command {}
 
@@ -138,6 +144,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   private final int shard;
   private final long lineage;
+  private final long runId;
+  private final ActorRef<ShardSnapshot> capturedTo;
   private final AdmissionStatus admission;
   private final ReplicaActors actors;
   private final Behavior<Command> idle; // the behavior without a replica
@@ -161,6 +169,9 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     this.admission = AdmissionStatus.of(context.getSystem());
     this.lineage = initialState.initialVoters().lineage();
     this.actors = start.actors();
+    this.runId = start.runId();
+    ActorRef<Command> self = context.getSelf();
+    Executor thread = task -> self.tell(new Resume(runId, task));
     this.plan =
         new MaintenancePlan(
             environment::cluster,
@@ -180,15 +191,38 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
                     environment,
                     shard,
                     initialState,
-                    start.runId()));
-    var capturedTo = context.messageAdapter(ShardSnapshot.class, Captured::new);
+                    start.runId(),
+                    flusher(environment, start, thread)));
+    this.capturedTo = context.messageAdapter(ShardSnapshot.class, Captured::new);
+    SnapshotTransfer snapshots =
+        actors
+            .workers()
+            .map(workers -> new SnapshotTransfer(shard, environment, workers.transfers(), thread))
+            .orElseGet(
+                () -> new SnapshotTransfer(shard, environment, Runnable::run, Runnable::run));
     this.driver =
-        new CoreDriver(environment, refs, start, writes, reads, log, capturedTo, context.getLog());
+        new CoreDriver(
+            environment, refs, start, writes, reads, log, snapshots, capturedTo, context.getLog());
     this.batcher =
         new RequestBatcher(context, environment, shard, actors, writes, reads, log, driver);
     this.maintenance = new MaintenanceExecutor(environment, refs, initialState, plan, driver);
     actors.reads().open(actors.publishedTable());
     initialState.snapshot().ifPresent(driver::install);
+  }
+
+  private static Optional<Flusher> flusher(
+      ReplicaEnvironment environment, Start start, Executor thread) {
+    ReplicaActors actors = start.actors();
+    return environment
+        .stores()
+        .map(stores ->
+            new Flusher(
+                actors.publishedTable(),
+                actors.store(),
+                actors.workers().orElseThrow().flushes(),
+                thread,
+                stores.rules(),
+                start.initialState().snapshot().isPresent()));
   }
 
   /**
@@ -236,6 +270,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case TermSeen m -> driver.step(new Input.TermSeen(m.term()));
       case ShardTimeSeen m -> driver.step(new Input.ShardTimeSeen(m.shardTime()));
       case Captured m -> driver.captured(m.snapshot());
+      case Resume m when m.runId() == runId -> m.task().run();
+      case Resume m -> {}
       case Dismissed m -> {
         if (maintenance.isRemoved(m)) {
           actors.discard().run();
@@ -284,6 +320,10 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     if (command instanceof Suspend) {
       return end();
     }
+    if (command instanceof Captured captured && log.isPresent()) {
+      log.get().captured(captured.snapshot(), driver.core());
+      writeRest();
+    }
     if (command instanceof Logged logged && log.isPresent()) {
       try {
         var _ = log.get().durable(logged.reply());
@@ -296,6 +336,9 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   }
 
   private void writeRest() {
+    if (log.isPresent() && log.get().wantsLastSnapshot()) {
+      actors.store().tell(new Store.Capture(capturedTo));
+    }
     while (log.flatMap(LogWriter::writeNext).isPresent()) {
       // a batch without changes; the effects that waited for it are dropped
     }
@@ -324,6 +367,6 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       return; // treated as lost: it is sent again
     }
     driver.addresses().learn(m.from());
-    driver.step(new Input.Received(m.from().id(), m.message()));
+    driver.receive(new Input.Received(m.from().id(), m.message()));
   }
 }

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
@@ -150,7 +152,8 @@ final class RequestBatcher {
             shardTime,
             SnapshotExporter.LONGEST,
             store,
-            request.replyTo()));
+            request.replyTo()),
+        environment.stores().isPresent() ? DispatcherSelector.blocking() : Props.empty());
   }
 
   void readLocal(Replicator.ReadLocal read) {

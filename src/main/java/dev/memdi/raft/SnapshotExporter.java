@@ -3,6 +3,7 @@ package dev.memdi.raft;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.engine.EngineException;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -85,6 +87,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   private final MessageSender sender;
   private final int pageBytes;
   private final long readAtMillis;
+  private final ActorRef<Store.Command> store;
   private final ActorRef<Reply> openedTo;
   private Optional<ShardSnapshot> snapshot = Optional.empty();
 
@@ -102,7 +105,8 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     this.pageBytes = pageBytes;
     this.readAtMillis = readAtMillis;
     this.openedTo = openedTo;
-    context.setReceiveTimeout(IDLE, new Over("no request for " + IDLE));
+    this.store = store;
+    context.watchWith(store, new Over("the replica has stopped"));
     timers.startSingleTimer(new Over("open for " + longest), longest);
     store.tell(new Store.Capture(context.messageAdapter(ShardSnapshot.class, Captured::new)));
   }
@@ -128,16 +132,34 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
 
   @Override
   public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
+    return newReceiveBuilder()
+        .onAnyMessage(this::on)
+        .onSignal(
+            PostStop.class,
+            _ -> {
+              snapshot.ifPresent(ShardSnapshot::release);
+              return this;
+            })
+        .build();
   }
 
   private Behavior<Command> on(Command command) {
     switch (command) {
       case Captured(ShardSnapshot captured) -> {
-        snapshot = Optional.of(captured);
+        snapshot = Optional.of(captured); // only now may it end, or nobody would release this
+        getContext().setReceiveTimeout(IDLE, new Over("no request for " + IDLE));
         openedTo.tell(new Opened(captured.index(), getContext().getSelf()));
       }
-      case Pull pull -> snapshot.ifPresent(held -> tell(pull, held));
+      case Pull pull -> {
+        try {
+          snapshot.ifPresent(held -> tell(pull, held));
+        } catch (EngineException e) {
+          if (e.isDamage()) {
+            store.tell(new Store.Damaged(e));
+          }
+          return on(new Over(String.valueOf(e.getMessage())));
+        }
+      }
       case Close() -> {
         return Behaviors.stopped();
       }

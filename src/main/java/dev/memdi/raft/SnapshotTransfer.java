@@ -1,71 +1,174 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.log.Log;
-import dev.memdi.raft.environment.MovePace;
+import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the bytes of the snapshot that is sent and of the snapshot that arrives. */
+/**
+ * Holds the snapshot that is sent and the snapshot that arrives. With a storage engine, a worker
+ * reads and writes their chunks. To the core, that looks like a slower network: it learns of a
+ * chunk only after that is written.
+ */
 final class SnapshotTransfer {
+  /** Further chunks are dropped, and the leader sends them again. */
+  private static final int MOST_WAITING = 16;
+
   private record Offered(Log.Base base, ShardSnapshot snapshot) {}
 
-  private @Nullable Offered offered;
-  private final int shard;
-  private final MovePace pace;
-  private SnapshotAssembler arriving;
+  private record Reading(NodeId to, long index, int chunk) {}
 
-  SnapshotTransfer(int shard, MovePace pace) {
+  /**
+   * A chunk that has arrived.
+   *
+   * @param isKept whether the core would keep it now
+   * @param deliver passes it to the core
+   */
+  record Arrival(Message.SnapshotChunk chunk, BooleanSupplier isKept, Runnable deliver) {}
+
+  private final int shard;
+  private final ReplicaEnvironment environment;
+  private final Executor worker;
+  private final Executor replicator;
+  private final Set<Reading> reading = new HashSet<>();
+  private final Queue<Arrival> waiting = new ArrayDeque<>();
+  private @Nullable Offered offered;
+  private @Nullable SnapshotAssembler arriving; // only the worker calls it
+  private @Nullable ShardSnapshot assembled;
+  private boolean writing;
+
+  /**
+   * @param worker may wait for the disk, and runs its tasks in order
+   * @param replicator runs tasks on the thread that calls this object
+   */
+  SnapshotTransfer(
+      int shard, ReplicaEnvironment environment, Executor worker, Executor replicator) {
     this.shard = shard;
-    this.pace = pace;
-    this.arriving = new SnapshotAssembler(shard);
+    this.environment = environment;
+    this.worker = worker;
+    this.replicator = replicator;
   }
 
   void offer(Log.Base base, ShardSnapshot snapshot) {
+    withdraw();
     offered = new Offered(base, snapshot);
   }
 
+  /** Releases a snapshot after the reads that have begun. */
+  void release(ShardSnapshot snapshot) {
+    worker.execute(snapshot::release);
+  }
+
   /**
-   * The chunk with its bytes; empty if it has to wait.
+   * Sends the chunk with its bytes, unless it has to wait.
    *
    * @param forMove whether the shard has all its replicas without the receiver
    */
-  Optional<Message> fill(Message.SnapshotChunk chunk, boolean forMove) {
+  void send(NodeId to, Message.SnapshotChunk chunk, boolean forMove, Consumer<Message> sender) {
     Offered current = offered;
     if (current == null || !current.base().equals(chunk.base())) {
       throw new IllegalStateException("no snapshot at " + chunk.base().index());
     }
-    Bytes bytes = current.snapshot().chunk(chunk.chunk());
-    return forMove && !pace.allows(bytes.length())
-        ? Optional.empty()
-        : Optional.of(chunk.withBytes(bytes));
+    Reading read = new Reading(to, chunk.base().index(), chunk.chunk());
+    if (!reading.add(read)) {
+      return;
+    }
+    worker.execute(() -> {
+      Bytes bytes = current.snapshot().chunk(chunk.chunk());
+      replicator.execute(() -> {
+        reading.remove(read);
+        if (!forMove || environment.pace().allows(bytes.length())) {
+          sender.accept(chunk.withBytes(bytes));
+        }
+      });
+    });
   }
 
-  /** Releases the snapshot when no follower needs it. */
+  /** Releases the snapshots that the core does not send or receive any more. */
   void releaseUnless(RaftCore core) {
-    boolean used =
-        core.role() instanceof Role.Leader leader
-            && !(leader.snapshot() instanceof Role.SnapshotState.None);
-    if (!used) {
+    if (!(core.role() instanceof Role.Leader leader)
+        || leader.snapshot() instanceof Role.SnapshotState.None) {
+      withdraw();
+    }
+    boolean receives = core.role() instanceof Role.Follower it && it.arriving().isPresent();
+    if (!receives && !writing) {
+      discardArriving();
+    }
+  }
+
+  void receive(Arrival arrival) {
+    if (waiting.size() < MOST_WAITING) {
+      waiting.add(arrival);
+      writeNext();
+    }
+  }
+
+  /** Takes the snapshot whose last chunk the core has just got. */
+  ShardSnapshot assembled() {
+    ShardSnapshot snapshot = Objects.requireNonNull(assembled);
+    assembled = null;
+    arriving = null;
+    return snapshot;
+  }
+
+  private void writeNext() {
+    while (!writing && !waiting.isEmpty()) {
+      Arrival next = waiting.remove();
+      if (next.isKept().getAsBoolean()) {
+        write(next);
+      } else {
+        next.deliver().run();
+      }
+    }
+  }
+
+  private void write(Arrival arrival) {
+    if (arrival.chunk().chunk() == 0) {
+      discardArriving();
+      arriving = new SnapshotAssembler(shard, environment.stores());
+    }
+    SnapshotAssembler assembler = Objects.requireNonNull(arriving);
+    writing = true;
+    worker.execute(() -> {
+      assembler.add(arrival.chunk().bytes());
+      Optional<ShardSnapshot> whole =
+          assembler.isComplete() ? Optional.of(assembler.snapshot()) : Optional.empty();
+      replicator.execute(() -> {
+        assembled = whole.orElse(null);
+        writing = false;
+        arrival.deliver().run();
+        writeNext();
+      });
+    });
+  }
+
+  private void discardArriving() {
+    if (arriving != null) {
+      worker.execute(arriving::discard);
+      arriving = null;
+      assembled = null;
+    }
+  }
+
+  private void withdraw() {
+    if (offered != null) {
+      release(offered.snapshot());
       offered = null;
     }
-  }
-
-  void keep(Message.SnapshotChunk chunk) {
-    if (chunk.chunk() == 0) {
-      arriving = new SnapshotAssembler(shard);
-    }
-    arriving.add(chunk.bytes());
-  }
-
-  ShardSnapshot assembled() {
-    ShardSnapshot snapshot = arriving.snapshot();
-    arriving = new SnapshotAssembler(shard);
-    return snapshot;
   }
 }

@@ -11,7 +11,9 @@ import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
+import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * results.
  */
 public final class DetachedKeys {
-  private final Table table = new Table();
+  private final Table table = new MemoryTable();
   private final WriteExecutor executor =
       new WriteExecutor(StoreRules.SOUND, table, new History(0, 0, StoreRules.SOUND));
   private long collections;

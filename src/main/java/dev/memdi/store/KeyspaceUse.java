@@ -97,6 +97,11 @@ public final class KeyspaceUse {
       }
 
       @Override
+      public void flushed(StateMachine state) {
+        next.flushed(state);
+      }
+
+      @Override
       public void installed(StateMachine state) {
         holds(shard, state);
         next.installed(state);

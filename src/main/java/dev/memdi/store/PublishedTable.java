@@ -6,7 +6,9 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.table.ElementReader;
+import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -24,15 +26,16 @@ public final class PublishedTable {
 
   private volatile @Nullable View view;
   private volatile boolean wanted;
+  private volatile long footprint;
   private volatile long replaysFrom = NO_REPLAY;
 
   /** The state after everything up to {@code appliedIndex} was applied. */
   public static final class View {
     private final long appliedIndex;
-    private final Table.View table;
+    private final Table.Cached table;
     private final StoreBounds bounds;
 
-    private View(long appliedIndex, Table.View table, StoreBounds bounds) {
+    private View(long appliedIndex, Table.Cached table, StoreBounds bounds) {
       this.appliedIndex = appliedIndex;
       this.table = table;
       this.bounds = bounds;
@@ -44,7 +47,8 @@ public final class PublishedTable {
 
     /**
      * Reads single keys; returns null if the store has to be asked. That is so for all other reads
-     * and, unless {@code hidesDue}, for keys whose deadline has passed.
+     * and, unless {@code hidesDue}, for keys whose deadline has passed. With a storage engine, it
+     * is also so for all but the recently changed keys.
      */
     public @Nullable Outcome read(
         Operation.Read read, long shardTime, boolean hidesDue, Assurance assurance) {
@@ -84,6 +88,9 @@ public final class PublishedTable {
 
     private @Nullable Result look(Key key, boolean withValue, long shardTime, boolean hidesDue) {
       StoredValue stored = table.keys().get(key.bytes().array());
+      if (table.elements() == null && (stored == null || stored.isRemoval())) {
+        return stored == null ? null : MISSING;
+      }
       if (stored != null && stored.isDue(shardTime)) {
         return hidesDue ? MISSING : null;
       }
@@ -91,6 +98,10 @@ public final class PublishedTable {
     }
 
     private @Nullable Result elements(Operation.Elements read, long shardTime, boolean hidesDue) {
+      OrderedCells elements = table.elements();
+      if (elements == null) {
+        return null;
+      }
       StoredValue stored = table.keys().get(read.key().bytes().array());
       boolean due = stored != null && stored.isDue(shardTime);
       return due && !hidesDue
@@ -98,7 +109,7 @@ public final class PublishedTable {
           : TableReader.elements(
               read,
               due ? null : stored,
-              number -> new ElementReader(table.elements(), number),
+              number -> new ElementReader(elements, number),
               bounds.pageBytes(),
               bounds.answerBytes());
     }
@@ -117,12 +128,18 @@ public final class PublishedTable {
     return replaysFrom <= index;
   }
 
+  /** The approximate heap size of the table, which is that of its delta if it has an engine. */
+  public long footprint() {
+    return footprint;
+  }
+
   void replays(long firstIndex) {
     replaysFrom = firstIndex;
   }
 
   /** The state has changed, and no answer was sent yet. */
   void changed(StateMachine state, StoreBounds bounds) {
+    footprint = state.footprint();
     if (wanted) {
       show(state, bounds);
     } else {
@@ -140,6 +157,6 @@ public final class PublishedTable {
 
   private void show(StateMachine state, StoreBounds bounds) {
     wanted = false;
-    view = new View(state.appliedIndex(), state.view(), bounds);
+    view = new View(state.appliedIndex(), state.cached(), bounds);
   }
 }

@@ -6,18 +6,24 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.OutcomeCodec;
-import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Cell;
+import dev.memdi.table.Pieces;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
+import dev.memdi.table.layered.Delta;
+import dev.memdi.table.layered.DeltaEncoder;
+import dev.memdi.table.layered.LayeredView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The whole state of a shard at one point of its log. Immutable and thread-safe. It is encoded as a
  * sequence of rows, divided into chunks. A chunk is encoded on demand, into the same bytes each
- * time and on every replica.
+ * time.
  *
  * <pre>
  *   chunk = version | shard | index | stamp | chunkBytes | number | of | rows… | CRC32C 4 bytes
@@ -26,17 +32,20 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The version is 1 if there are no collections, so that earlier versions can read it, and else
- * 2.
+ * 2. Version 3 is only on disk, for a table in a storage engine. In place of keys and elements, it
+ * has the pieces of a {@link DeltaEncoder}, each as the only row of a chunk.
  */
 public final class ShardSnapshot {
   static final int PLAIN = 1;
   static final int WITH_COLLECTIONS = 2;
+  static final int WITH_DELTA = 3;
   static final int ROW_CLOSED = 1;
   static final int ROW_SESSION = 2;
   static final int ROW_KEPT = 3;
   static final int ROW_KEY = 4;
   static final int ROW_COLLECTION = 5;
   static final int ROW_ELEMENT = 6;
+  static final int ROW_DELTA = 7;
 
   /** A row of the session data. */
   sealed interface Row {}
@@ -48,10 +57,12 @@ public final class ShardSnapshot {
   /** An outcome of the session in the rows before. */
   record Kept(long sequence, Outcome outcome) implements Row {}
 
-  /** Where chunks start: first those of sessions, then those of keys, then those of elements. */
-  private record Cut(List<Integer> sessions, List<Long> keys, List<Long> elements) {
+  /** Consecutive chunks with the same kind of rows. */
+  private record Section(int chunks, ObjIntConsumer<ByteWriter> encoder) {}
+
+  private record Cut(int version, List<Section> sections) {
     int chunks() {
-      return Math.max(1, sessions.size() + keys.size() + elements.size());
+      return Math.max(1, sections.stream().mapToInt(Section::chunks).sum());
     }
   }
 
@@ -61,10 +72,23 @@ public final class ShardSnapshot {
   private final int chunkBytes;
   private final List<Row> sessions;
   private final Table.View table;
+  private final Optional<Delta> only; // what is encoded in place of the table
+  private final SnapshotPages pages;
   private volatile @Nullable Cut cut; // computed on first use, outside the store's thread
 
   ShardSnapshot(
       int shard, long index, long stamp, int chunkBytes, List<Row> sessions, Table.View table) {
+    this(shard, index, stamp, chunkBytes, sessions, table, Optional.empty());
+  }
+
+  private ShardSnapshot(
+      int shard,
+      long index,
+      long stamp,
+      int chunkBytes,
+      List<Row> sessions,
+      Table.View table,
+      Optional<Delta> only) {
     if (chunkBytes < 1) {
       throw new IllegalArgumentException("a chunk has at least one byte: " + chunkBytes);
     }
@@ -74,6 +98,8 @@ public final class ShardSnapshot {
     this.chunkBytes = chunkBytes;
     this.sessions = List.copyOf(sessions);
     this.table = table;
+    this.only = only;
+    this.pages = new SnapshotPages(table);
   }
 
   public int shard() {
@@ -90,6 +116,21 @@ public final class ShardSnapshot {
     return stamp;
   }
 
+  /** What a storage engine may lack of this state; empty for a table in memory. */
+  public Optional<Delta> delta() {
+    return table instanceof LayeredView layered ? Optional.of(layered.delta()) : Optional.empty();
+  }
+
+  /** The snapshot for this replica's own disk. Its chunks need no storage engine and no release. */
+  public ShardSnapshot forDisk() {
+    return new ShardSnapshot(shard, index, stamp, chunkBytes, sessions, table, delta());
+  }
+
+  /** Ends the reads of chunks and pages. With a storage engine, all three wait for the disk. */
+  public void release() {
+    table.release();
+  }
+
   /** At least one, so that an empty shard can be sent too. */
   public int chunkCount() {
     return cut().chunks();
@@ -102,22 +143,19 @@ public final class ShardSnapshot {
       throw new IndexOutOfBoundsException("chunk " + number + " of " + where.chunks());
     }
     ByteWriter out = new ByteWriter(Math.min(chunkBytes, 1 << 20) + 256);
-    out.putByte(table.elements().count() == 0 ? PLAIN : WITH_COLLECTIONS);
+    out.putByte(where.version);
     out.putVarint(shard);
     out.putVarint(index);
     out.putSigned(stamp);
     out.putVarint(chunkBytes);
     out.putVarint(number);
     out.putVarint(where.chunks());
-    if (number < where.sessions.size()) {
-      int next = number + 1;
-      int end = next < where.sessions.size() ? where.sessions.get(next) : sessions.size();
-      sessions.subList(where.sessions.get(number), end).forEach(row -> encode(row, out));
-    } else if (number < where.sessions.size() + where.keys.size()) {
-      encode(table.keys(), where.keys, number - where.sessions.size(), out);
-    } else if (!where.elements.isEmpty()) {
-      int piece = number - where.sessions.size() - where.keys.size();
-      encode(table.elements(), where.elements, piece, out);
+    int rest = number;
+    for (Section section : where.sections) {
+      if (rest >= 0 && rest < section.chunks) {
+        section.encoder.accept(out, rest);
+      }
+      rest -= section.chunks;
     }
     CRC32C crc = new CRC32C();
     crc.update(out.array(), 0, out.size());
@@ -143,7 +181,7 @@ public final class ShardSnapshot {
    * bytes, or a single larger entry. Omits keys whose deadline has passed at {@code shardTime}.
    */
   public Page page(long position, int maxBytes, long shardTime) {
-    return new SnapshotPages(table, maxBytes, shardTime).at(position);
+    return pages.at(position, maxBytes, shardTime);
   }
 
   List<Row> sessions() {
@@ -152,19 +190,6 @@ public final class ShardSnapshot {
 
   Table.View table() {
     return table;
-  }
-
-  private void encode(BPlusTree.View view, List<Long> starts, int piece, ByteWriter out) {
-    long start = starts.get(piece);
-    long end = piece + 1 < starts.size() ? starts.get(piece + 1) : view.count();
-    long[] left = {end - start};
-    view.scan(
-        start,
-        stored -> {
-          encode(stored, view == table.elements(), out);
-          left[0]--;
-          return left[0] > 0;
-        });
   }
 
   private static void encode(Row row, ByteWriter out) {
@@ -204,21 +229,38 @@ public final class ShardSnapshot {
   private Cut cut() {
     Cut known = cut;
     if (known == null) {
-      known = new Cut(cutSessions(), cut(table.keys()), cut(table.elements()));
+      known = only.map(this::cutDelta).orElseGet(this::cutTable);
       cut = known;
     }
     return known;
   }
 
-  private List<Long> cut(BPlusTree.View view) {
-    List<Long> starts = new ArrayList<>();
-    for (long at = 0; at < view.count(); at = view.endOfPiece(at, chunkBytes)) {
-      starts.add(at);
-    }
-    return starts;
+  private Cut cutTable() {
+    Section elements = section(table.elementPieces(chunkBytes), true);
+    return new Cut(
+        elements.chunks == 0 ? PLAIN : WITH_COLLECTIONS,
+        List.of(cutSessions(), section(table.keyPieces(chunkBytes), false), elements));
   }
 
-  private List<Integer> cutSessions() {
+  private static Section section(Pieces pieces, boolean ofElements) {
+    return new Section(
+        pieces.count(),
+        (out, piece) -> pieces.visit(piece, stored -> encode(stored, ofElements, out)));
+  }
+
+  private Cut cutDelta(Delta delta) {
+    DeltaEncoder encoder = new DeltaEncoder(delta, chunkBytes);
+    Section pieces =
+        new Section(
+            encoder.count(),
+            (out, piece) -> {
+              out.putByte(ROW_DELTA);
+              encoder.encode(piece, out);
+            });
+    return new Cut(WITH_DELTA, List.of(cutSessions(), pieces));
+  }
+
+  private Section cutSessions() {
     List<Integer> starts = new ArrayList<>();
     ByteWriter row = new ByteWriter();
     long size = 0;
@@ -231,6 +273,13 @@ public final class ShardSnapshot {
       size += row.size();
       row.truncate(0);
     }
-    return starts;
+    int chunks = starts.size();
+    starts.add(sessions.size());
+    return new Section(
+        chunks,
+        (out, piece) ->
+            sessions
+                .subList(starts.get(piece), starts.get(piece + 1))
+                .forEach(one -> encode(one, out)));
   }
 }

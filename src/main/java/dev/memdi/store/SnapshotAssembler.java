@@ -4,10 +4,16 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OutcomeCodec;
-import dev.memdi.table.BPlusTree;
+import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.TableBuilder;
+import dev.memdi.table.layered.DeltaDecoder;
+import dev.memdi.table.layered.LayeredTable;
+import dev.memdi.table.layered.LayeredView;
+import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotAssembler {
   private final int shard;
   private final List<ShardSnapshot.Row> sessions = new ArrayList<>();
-  private final BPlusTree entries = new BPlusTree();
-  private final BPlusTree elements = new BPlusTree();
+  private final TableBuilder table;
+  private final DeltaDecoder delta;
   private @Nullable StoredValue lastKey;
   private @Nullable StoredValue lastElement;
   private @Nullable Header first;
@@ -28,9 +34,16 @@ public final class SnapshotAssembler {
 
   private record Header(int shard, long index, long stamp, int chunkBytes, int of) {}
 
-  /** Accepts only snapshots of that shard. */
-  public SnapshotAssembler(int shard) {
+  /**
+   * Accepts only snapshots of that shard.
+   *
+   * @param engine gets the rows in a new store, so that every call may wait for the disk. If empty,
+   *     they are in the heap
+   */
+  public SnapshotAssembler(int shard, Optional<ReplicaStores> engine) {
     this.shard = shard;
+    this.table = engine.map(LayeredTable::builder).orElseGet(MemoryTable::builder);
+    this.delta = new DeltaDecoder(engine);
   }
 
   /** The number of the next chunk. */
@@ -44,7 +57,7 @@ public final class SnapshotAssembler {
   }
 
   public void add(Bytes chunk) {
-    ByteReader in = checked(chunk);
+    ByteReader in = checked(chunk, ShardSnapshot.WITH_DELTA);
     Header header = header(in);
     // Reads the whole chunk before any of it takes effect.
     List<ShardSnapshot.Row> newSessions = new ArrayList<>();
@@ -52,7 +65,9 @@ public final class SnapshotAssembler {
     List<StoredValue> newElements = new ArrayList<>();
     while (in.remaining() > 0) {
       int tag = in.takeByte();
-      if (tag == ShardSnapshot.ROW_ELEMENT) {
+      if (tag == ShardSnapshot.ROW_DELTA && chunk.at(0) == ShardSnapshot.WITH_DELTA) {
+        delta.add(in); // from this node's disk, where no right chunk follows a wrong one
+      } else if (tag == ShardSnapshot.ROW_ELEMENT) {
         newElements.add(StoredValue.read(in));
       } else if (lastElement == null && newElements.isEmpty() && isKey(tag)) {
         newEntries.add(
@@ -68,14 +83,16 @@ public final class SnapshotAssembler {
     StoredValue element = checkOrder(newElements, lastElement);
 
     sessions.addAll(newSessions);
-    newEntries.forEach(entries::putLast);
-    newElements.forEach(elements::putLast);
+    if (!newEntries.isEmpty() || !newElements.isEmpty()) {
+      table.add(newEntries, newElements);
+    }
     lastKey = last;
     lastElement = element;
     first = header;
     next++;
   }
 
+  /** Call it once. */
   public ShardSnapshot snapshot() {
     if (first == null || !isComplete()) {
       throw new IllegalStateException("chunk " + next + " of the snapshot has not arrived yet");
@@ -86,30 +103,35 @@ public final class SnapshotAssembler {
         first.stamp,
         first.chunkBytes,
         sessions,
-        new Table.View(entries.view(), elements.view()));
+        delta.hasBegun() ? LayeredView.of(delta.open()) : table.build(first.index));
   }
 
-  /** Whether a chunk arrived intact, whether or not it is the next one. */
+  /** Frees what was assembled. The snapshot must not have been installed. */
+  public void discard() {
+    table.discard();
+  }
+
+  /** Whether a chunk of another replica arrived intact, whether or not it is the next one. */
   public static boolean isSound(Bytes chunk) {
     try {
-      checked(chunk);
+      checked(chunk, ShardSnapshot.WITH_COLLECTIONS);
       return true;
     } catch (MalformedBytesException e) {
       return false;
     }
   }
 
-  private static ByteReader checked(Bytes chunk) {
+  private static ByteReader checked(Bytes chunk, int latestVersion) {
     int length = chunk.length() - Integer.BYTES;
     if (length < 1) {
       throw new MalformedBytesException(
           "a chunk of %d bytes is too short to be one".formatted(chunk.length()));
     }
     int version = chunk.at(0) & 0xFF;
-    if (version < ShardSnapshot.PLAIN || version > ShardSnapshot.WITH_COLLECTIONS) {
+    if (version < ShardSnapshot.PLAIN || version > latestVersion) {
       throw new MalformedBytesException(
           "a chunk of format version %d; this node reads versions up to %d"
-              .formatted(version, ShardSnapshot.WITH_COLLECTIONS));
+              .formatted(version, latestVersion));
     }
     CRC32C crc = new CRC32C();
     crc.update(chunk.array(), 0, length);

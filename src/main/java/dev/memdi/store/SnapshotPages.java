@@ -4,15 +4,21 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.engine.EngineException;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a snapshot page by page, for the export of a shard: first all values, then all collections.
+ * It remembers where recent pages ended, since a storage engine finds a rank only by a scan.
  *
  * <pre>
  *   position of a value      = rank of its key
@@ -23,88 +29,134 @@ final class SnapshotPages {
   private static final int RANK_BITS = 31;
   private static final long RANK = (1L << RANK_BITS) - 1;
   private static final long COLLECTIONS = 1L << (2 * RANK_BITS);
+  private static final byte[] ALL = {};
+  private static final int MOST_CURSORS = 8;
 
   /** The most keys that one page looks at, so that it does not take long. */
   private static final int MOST_KEYS = 100_000;
 
-  private final Table.View table;
-  private final int maxBytes;
-  private final long shardTime;
+  /** The key at which a page begins, and the last of its elements that was read. */
+  private record Cursor(Bytes key, Optional<Bytes> after) {}
 
-  SnapshotPages(Table.View table, int maxBytes, long shardTime) {
+  private final Table.View table;
+  private final SequencedMap<Long, Cursor> cursors = new LinkedHashMap<>();
+
+  SnapshotPages(Table.View table) {
     this.table = table;
-    this.maxBytes = maxBytes;
-    this.shardTime = shardTime;
   }
 
   /** The page that starts at a position: 0, or where another one ended. */
-  ShardSnapshot.Page at(long position) {
-    return (position & COLLECTIONS) == 0
-        ? values(position)
-        : collections(position & RANK, position >>> RANK_BITS & RANK);
-  }
-
-  private ShardSnapshot.Page values(long rank) {
-    BPlusTree.View keys = table.keys();
-    long end = rank >= keys.count() ? keys.count() : keys.endOfPiece(rank, maxBytes);
-    List<Result.Entry> page = new ArrayList<>();
-    long[] left = {end - rank};
-    if (left[0] > 0) {
-      keys.scan(
-          rank,
-          stored -> {
-            if (!stored.isDue(shardTime) && !stored.isCollection()) {
-              page.add(TableReader.entry(stored, stored.value(), shardTime));
-            }
-            left[0]--;
-            return left[0] > 0;
-          });
+  synchronized ShardSnapshot.Page at(long position, int maxBytes, long shardTime) {
+    boolean collections = (position & COLLECTIONS) != 0;
+    long keys = table.keys().count(ALL);
+    PageReader page =
+        new PageReader(
+            collections ? position & RANK : position,
+            collections ? position >>> RANK_BITS & RANK : 0,
+            maxBytes,
+            shardTime);
+    if (page.rank < keys) {
+      Cursor from = cursors.containsKey(position) ? cursors.get(position) : find(page);
+      page.after = from.after;
+      table.keys().scan(from.key.array(), null, collections ? page::collection : page::value);
+      if (page.next == null && page.rank != keys) {
+        throw missingRows();
+      }
     }
-    if (end < keys.count()) {
-      return new ShardSnapshot.Page(page, false, end, false);
+    long next =
+        collections
+            ? COLLECTIONS | page.offset << RANK_BITS | page.rank
+            : Math.min(page.rank, keys);
+    if (page.next != null) {
+      cursors.putLast(next, new Cursor(page.next, page.after));
+      if (cursors.size() > MOST_CURSORS) {
+        cursors.pollFirstEntry();
+      }
+      return new ShardSnapshot.Page(page.entries, collections, next, false);
     }
-    boolean last = table.elements().count() == 0;
-    return new ShardSnapshot.Page(page, false, last ? end : COLLECTIONS, last);
+    boolean last = collections || table.elements().isEmpty(ALL);
+    return new ShardSnapshot.Page(page.entries, collections, last ? next : COLLECTIONS, last);
   }
 
-  private ShardSnapshot.Page collections(long firstRank, long firstOffset) {
-    List<Result.Entry> page = new ArrayList<>();
-    long[] next = {firstRank, firstOffset};
-    long[] bytes = {0};
-    table
-        .keys()
-        .scan(
-            firstRank,
-            stored -> {
-              if (stored.isCollection() && !stored.isDue(shardTime)) {
-                Result.Entry entry = part(stored, next[1], maxBytes - bytes[0]);
-                page.add(entry);
-                bytes[0] += entry.value().length();
-                CollectionPart part = CollectionPart.of(entry.value());
-                next[1] += part.elements().size();
-                if (next[1] < reader(stored).count()) {
-                  return false;
-                }
-              }
-              next[0]++;
-              next[1] = 0;
-              return bytes[0] < maxBytes && next[0] - firstRank < MOST_KEYS;
-            });
-    boolean last = next[0] >= table.keys().count();
-    return new ShardSnapshot.Page(page, true, COLLECTIONS | next[1] << RANK_BITS | next[0], last);
+  private Cursor find(PageReader page) {
+    StoredValue stored = table.keys().at(ALL, page.rank);
+    if (stored == null) {
+      throw missingRows();
+    }
+    return new Cursor(
+        stored.key(),
+        page.offset == 0 ? Optional.empty() : Optional.of(reader(stored).name(page.offset - 1)));
   }
 
-  private Result.Entry part(StoredValue stored, long offset, long most) {
-    ElementReader reader = reader(stored);
-    Optional<Bytes> after = offset == 0 ? Optional.empty() : Optional.of(reader.name(offset - 1));
-    Result.Elements found =
-        (Result.Elements)
-            reader.read(new ElementQuery.Page(after, Integer.MAX_VALUE), most, Long.MAX_VALUE);
-    CollectionPart part = new CollectionPart(stored.type(), offset == 0, found.elements());
-    return TableReader.entry(stored, part.toBytes(), shardTime);
+  private static EngineException missingRows() {
+    return EngineException.damage("the store has other keys than were written to it", null);
   }
 
   private ElementReader reader(StoredValue stored) {
     return new ElementReader(table.elements(), stored.number());
+  }
+
+  /** Collects one page from the keys that it visits. */
+  private final class PageReader {
+    final List<Result.Entry> entries = new ArrayList<>();
+    final long firstRank;
+    final int maxBytes;
+    final long shardTime;
+    long rank;
+    long offset;
+    long bytes;
+    Optional<Bytes> after = Optional.empty();
+    @Nullable Bytes next; // the key at which the next page begins
+
+    PageReader(long rank, long offset, int maxBytes, long shardTime) {
+      this.firstRank = rank;
+      this.rank = rank;
+      this.offset = offset;
+      this.maxBytes = maxBytes;
+      this.shardTime = shardTime;
+    }
+
+    boolean value(StoredValue stored) {
+      bytes += BPlusTree.weight(stored.cell());
+      if (bytes > maxBytes && rank > firstRank) {
+        return endAt(stored);
+      }
+      if (!stored.isDue(shardTime) && !stored.isCollection()) {
+        entries.add(TableReader.entry(stored, stored.value(), shardTime));
+      }
+      rank++;
+      return true;
+    }
+
+    boolean collection(StoredValue stored) {
+      if (bytes >= maxBytes || rank - firstRank >= MOST_KEYS) {
+        return endAt(stored);
+      }
+      if (stored.isCollection() && !stored.isDue(shardTime)) {
+        ElementReader reader = reader(stored);
+        var query = new ElementQuery.Page(after, Integer.MAX_VALUE);
+        var found = (Result.Elements) reader.read(query, maxBytes - bytes, Long.MAX_VALUE);
+        Bytes part = new CollectionPart(stored.type(), offset == 0, found.elements()).toBytes();
+        entries.add(TableReader.entry(stored, part, shardTime));
+        bytes += part.length();
+        offset += found.elements().size();
+        if (found.more()) {
+          after = Optional.of(found.elements().getLast().name());
+          return endAt(stored);
+        }
+        if (offset != reader.count()) {
+          throw missingRows();
+        }
+      }
+      rank++;
+      offset = 0;
+      after = Optional.empty();
+      return true;
+    }
+
+    private boolean endAt(StoredValue stored) {
+      next = stored.key();
+      return false;
+    }
   }
 }

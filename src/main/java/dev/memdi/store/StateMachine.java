@@ -11,7 +11,11 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
+import dev.memdi.table.layered.Delta;
+import dev.memdi.table.layered.LayeredTable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,8 +28,8 @@ import java.util.List;
 public final class StateMachine {
   private final int shard;
   private final StoreRules rules;
-  private final Table table = new Table();
-  private final TableReader reader = new TableReader(table, this::unchanged);
+  private final Table table;
+  private final TableReader reader;
   private final Sessions sessions;
   private final History history;
   private final WriteExecutor executor;
@@ -47,6 +51,13 @@ public final class StateMachine {
    * Creates an empty state, before the first entry, with a history of at most {@code historyBytes}.
    */
   public StateMachine(int shard, long historyBytes, StoreRules rules) {
+    this(shard, historyBytes, rules, new MemoryTable());
+  }
+
+  /** Like the other constructor, with an empty table of any kind. */
+  public StateMachine(int shard, long historyBytes, StoreRules rules, Table table) {
+    this.table = table;
+    this.reader = new TableReader(table, this::unchanged);
     this.shard = shard;
     this.rules = rules;
     this.sessions = new Sessions(rules);
@@ -194,12 +205,16 @@ public final class StateMachine {
     return history.read(shard, prefix, from, appliedIndex, maxBytes);
   }
 
-  /** An immutable view of the current table. */
-  Table.View view() {
-    return table.view();
+  Table.Cached cached() {
+    return table.cached();
   }
 
-  /** An immutable snapshot of the current state. */
+  /** A storage engine has got the delta of a saved snapshot, so the heap need not hold it. */
+  public void flushed(Delta delta) {
+    ((LayeredTable) table).flushed(delta);
+  }
+
+  /** An immutable snapshot of the current state. The caller releases it. */
   public ShardSnapshot capture(int chunkBytes) {
     List<ShardSnapshot.Row> sessionRows = new ArrayList<>();
     if (rules.snapshotsIncludeSessions()) {
@@ -208,7 +223,8 @@ public final class StateMachine {
       }
       sessions.open().forEach((incarnation, one) -> addTo(sessionRows, incarnation, one));
     }
-    return new ShardSnapshot(shard, appliedIndex, stamp, chunkBytes, sessionRows, table.view());
+    return new ShardSnapshot(
+        shard, appliedIndex, stamp, chunkBytes, sessionRows, table.view(appliedIndex));
   }
 
   /**

@@ -7,6 +7,12 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
+import dev.memdi.engine.EngineException;
+import dev.memdi.table.MemoryTable;
+import dev.memdi.table.Table;
+import dev.memdi.table.layered.Delta;
+import dev.memdi.table.layered.LayeredTable;
+import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +71,14 @@ public final class Store extends AbstractBehavior<Store.Command> {
   /** Replaces the state, unless it is newer than the snapshot. */
   public record Install(ShardSnapshot snapshot) implements Command {}
 
+  /**
+   * The delta of a saved snapshot is in the storage engine. {@code then} runs after it is dropped.
+   */
+  public record Flushed(Delta delta, Runnable then) implements Command {}
+
+  /** A reader of a snapshot has found that the storage engine is damaged. The store fails. */
+  public record Damaged(EngineException cause) implements Command {}
+
   /** From now on, the history for watches takes at most that many bytes. */
   public record LimitHistory(long bytes) implements Command {}
 
@@ -99,13 +113,15 @@ public final class Store extends AbstractBehavior<Store.Command> {
   /**
    * Creates a store with an empty state. {@code proposer} appends a burst of the store's own to the
    * shard's log if it can, and need not report when it can't. {@code delivery} sends the answers.
-   * The store publishes its table at {@code publishedTable}.
+   * The store publishes its table at {@code publishedTable}. With an {@code engine} it waits for
+   * the disk, so it must run on the blocking dispatcher.
    */
   public static Behavior<Command> create(
       int shard,
       Clock clock,
       StoreRules rules,
       StoreBounds bounds,
+      Optional<ReplicaStores> engine,
       Consumer<Burst> proposer,
       AnswerDelivery delivery,
       PublishedTable publishedTable,
@@ -119,6 +135,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
                 clock,
                 rules,
                 bounds,
+                engine.<Table>map(LayeredTable::new).orElseGet(MemoryTable::new),
                 proposer,
                 delivery,
                 publishedTable,
@@ -132,6 +149,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
       Clock clock,
       StoreRules rules,
       StoreBounds bounds,
+      Table table,
       Consumer<Burst> proposer,
       AnswerDelivery delivery,
       PublishedTable publishedTable,
@@ -144,7 +162,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.bounds = bounds;
     this.listener = listener;
     this.publishedTable = publishedTable;
-    this.state = new StateMachine(shard, bounds.historyBytes(), rules);
+    this.state = new StateMachine(shard, bounds.historyBytes(), rules, table);
     this.replies = new AnswerBatcher(shard, bounds.pieceBytes(), delivery);
 
     this.watches = new PendingWatches(shard, bounds, delivery);
@@ -177,6 +195,13 @@ public final class Store extends AbstractBehavior<Store.Command> {
       case Capture(ActorRef<ShardSnapshot> replyTo) ->
           replyTo.tell(state.capture(bounds.chunkBytes()));
       case Install(ShardSnapshot snapshot) -> install(snapshot);
+      case Flushed(Delta delta, Runnable then) -> {
+        state.flushed(delta);
+        publishedTable.changed(state, bounds);
+        listener.flushed(state);
+        then.run();
+      }
+      case Damaged(EngineException cause) -> throw cause;
       case LimitHistory(long bytes) -> state.limitHistory(bytes);
       case ReadChanges(Bytes prefix, long from, ActorRef<Changes> replyTo) -> {
         watches.ask(state, prefix, from, replyTo, clock.nanos());

@@ -10,6 +10,9 @@ public interface StoreListener {
   /** Entries of these indices, both inclusive, were applied; {@code state} is read-only. */
   default void applied(long firstIndex, long lastIndex, StateMachine state) {}
 
+  /** A flush has moved a part of the state from the heap to a storage engine. */
+  default void flushed(StateMachine state) {}
+
   /** A snapshot replaced the state; {@code state} is read-only. */
   default void installed(StateMachine state) {}
 }

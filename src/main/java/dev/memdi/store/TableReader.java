@@ -11,6 +11,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,6 +10,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,6 +16,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

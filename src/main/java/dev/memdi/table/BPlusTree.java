@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * View} shares are copied before they are changed. So a view of millions of keys costs nothing to
  * create, and its readers are not affected by writes.
  */
-public final class BPlusTree implements OrderedCells {
+public final class BPlusTree implements RankedCells {
   /** The most that an entry adds to a snapshot besides its key and value. */
   static final int OVERHEAD = 32;
 
@@ -17,13 +17,14 @@ public final class BPlusTree implements OrderedCells {
   }
 
   /** The tree at the time when the view was created. Immutable and thread-safe. */
-  public static final class View implements OrderedCells {
+  public static final class View implements RankedCells {
     private final TreeNode root;
 
     private View(TreeNode root) {
       this.root = root;
     }
 
+    @Override
     public long count() {
       return root.count();
     }
@@ -75,13 +76,24 @@ public final class BPlusTree implements OrderedCells {
     return (long) OVERHEAD + cell.length - Cell.keyAt(cell);
   }
 
+  @Override
   public long count() {
     return root.count();
   }
 
+  /** The sum of the weights of all entries. */
+  public long weight() {
+    return root.weight();
+  }
+
+  /** The bytes of the keys and values of {@code count} entries with that weight. */
+  public static long bytes(long weight, long count) {
+    return weight - OVERHEAD * count;
+  }
+
   /** The bytes of all keys and values. */
   public long bytes() {
-    return root.weight() - OVERHEAD * root.count();
+    return bytes(root.weight(), root.count());
   }
 
   @Override

@@ -20,10 +20,54 @@ public final class Deadlines {
     boolean visit(byte[] key);
   }
 
-  private final BPlusTree entries = new BPlusTree();
+  /** Holds the entries. */
+  public interface Rows {
+    void add(StoredValue row);
+
+    void remove(byte[] key);
+
+    /** Visits the rows from the first on, until the visitor stops. */
+    void scan(BPlusTree.Visitor visitor);
+
+    /** The table gets other contents: forgets the rows in the heap. */
+    void reset();
+  }
+
+  private record RowsInTree(BPlusTree tree) implements Rows {
+    @Override
+    public void add(StoredValue row) {
+      tree.put(row);
+    }
+
+    @Override
+    public void remove(byte[] key) {
+      tree.remove(key);
+    }
+
+    @Override
+    public void scan(BPlusTree.Visitor visitor) {
+      tree.scan(FIRST, true, visitor);
+    }
+
+    @Override
+    public void reset() {
+      tree.clear();
+    }
+  }
+
+  private final Rows entries;
+
+  /** Deadlines in the heap. */
+  public Deadlines() {
+    this(new RowsInTree(new BPlusTree()));
+  }
+
+  public Deadlines(Rows entries) {
+    this.entries = entries;
+  }
 
   public void add(byte[] key, long deadline) {
-    entries.put(stored(key, deadline));
+    entries.add(stored(key, deadline));
   }
 
   /** The entry that is stored for a key in addition to the table's. */
@@ -39,30 +83,24 @@ public final class Deadlines {
   /** The earliest deadline, or {@link StoredValue#NO_DEADLINE}. */
   public long next() {
     long[] next = {StoredValue.NO_DEADLINE};
-    entries.scan(
-        FIRST,
-        true,
-        entry -> {
-          next[0] = deadline(entry.key().array());
-          return false;
-        });
+    entries.scan(entry -> {
+      next[0] = deadline(entry.key().array());
+      return false;
+    });
     return next[0];
   }
 
   /** Visits the keys whose deadline is at or before {@code shardTime}, earliest first. */
   public void due(long shardTime, Visitor visitor) {
-    entries.scan(
-        FIRST,
-        true,
-        stored -> {
-          byte[] entry = stored.key().array();
-          return deadline(entry) <= shardTime
-              && visitor.visit(Arrays.copyOfRange(entry, Long.BYTES, entry.length));
-        });
+    entries.scan(stored -> {
+      byte[] entry = stored.key().array();
+      return deadline(entry) <= shardTime
+          && visitor.visit(Arrays.copyOfRange(entry, Long.BYTES, entry.length));
+    });
   }
 
   public void clear() {
-    entries.clear();
+    entries.reset();
   }
 
   private static byte[] entry(byte[] key, long deadline) {

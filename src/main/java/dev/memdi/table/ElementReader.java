@@ -7,22 +7,28 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Answers queries about one part of a collection, from a tree of {@link Elements} or its view. */
 public final class ElementReader {
+  /** The most elements of a sample that one pass over the collection finds. */
+  private static final int SAMPLED_AT_ONCE = 1 << 14;
+
   private final OrderedCells cells;
   private final long number;
-  private final int part;
+  private final byte[] start;
 
   /** Reads the collection with that number. */
   public ElementReader(OrderedCells cells, long number) {
     this.cells = cells;
     this.number = number;
-    this.part = Elements.MAIN;
+    this.start = Elements.start(number, Elements.MAIN);
   }
 
   /** The result for a key that does not exist. */
@@ -32,38 +38,22 @@ public final class ElementReader {
         : new Result.Elements(List.of(), false);
   }
 
-  private long first() {
-    return cells.rank(Elements.start(number, part));
-  }
-
-  private long end() {
-    return cells.rank(Elements.start(number, part + 1));
-  }
-
   /** The number of elements. */
   public long count() {
-    return end() - first();
+    return cells.count(start);
   }
 
   public boolean isEmpty() {
-    boolean[] found = {false};
-    cells.scan(
-        Elements.start(number, part),
-        true,
-        stored -> {
-          found[0] = Elements.numberOf(stored) == number;
-          return false;
-        });
-    return !found[0];
+    return cells.isEmpty(start);
   }
 
   /** The size of all elements, never less than that of their names and values. */
   public long weight() {
-    return cells.weightOf(end()) - cells.weightOf(first());
+    return cells.totalWeight(start);
   }
 
   public @Nullable StoredValue get(Bytes name) {
-    return cells.get(Elements.key(number, part, name));
+    return cells.get(Elements.key(number, Elements.MAIN, name));
   }
 
   /**
@@ -105,9 +95,9 @@ public final class ElementReader {
     }
     List<Element> found = new ArrayList<>();
     long[] bytes = {0};
-    visit(
-        first(),
-        end(),
+    cells.scan(
+        start,
+        OrderedCells.behind(start),
         stored -> {
           Element element = element(stored, values);
           bytes[0] += SizeEstimate.of(element);
@@ -119,37 +109,21 @@ public final class ElementReader {
   }
 
   private Result page(@Nullable Bytes after, int limit, long pageBytes) {
-    long end = end();
-    long from = after == null ? first() : cells.rank(Elements.key(number, part, after));
-    if (after != null && get(after) != null) {
-      from++;
-    }
+    byte[] from =
+        after == null ? start : OrderedCells.after(Elements.key(number, Elements.MAIN, after));
     List<Element> found = new ArrayList<>();
     long[] bytes = {0};
-    visit(
+    boolean[] more = {false};
+    cells.scan(
         from,
-        end,
+        OrderedCells.behind(start),
         stored -> {
           Element element = element(stored, true);
           bytes[0] += SizeEstimate.of(element);
-          return (found.isEmpty() || bytes[0] <= pageBytes)
-              && found.add(element)
-              && found.size() < limit;
+          more[0] = !found.isEmpty() && (bytes[0] > pageBytes || found.size() >= limit);
+          return !more[0] && found.add(element);
         });
-    return new Result.Elements(found, from + found.size() < end);
-  }
-
-  /** Visits the entries between two ranks. */
-  private void visit(long from, long end, BPlusTree.Visitor visitor) {
-    long[] left = {end - from};
-    if (left[0] > 0) {
-      cells.scan(
-          from,
-          stored -> {
-            left[0]--;
-            return visitor.visit(stored) && left[0] > 0;
-          });
-    }
+    return new Result.Elements(found, more[0]);
   }
 
   private Result sample(ElementQuery.Sample sample, long answerBytes) {
@@ -161,42 +135,48 @@ public final class ElementReader {
       return all(true, answerBytes);
     }
     List<Element> found = new ArrayList<>();
-    TreeSet<Long> ranks = new TreeSet<>();
+    Set<Long> taken = new HashSet<>();
     long bytes = 0;
-    long first = first();
-    for (int i = 0; i < sample.count(); i++) {
-      // Floyd's algorithm: each set of ranks is equally likely
-      long among = sample.distinct() ? size - sample.count() + i + 1 : size;
-      long rank = Long.remainderUnsigned(mixed(sample.seed() + i), among);
-      if (sample.distinct() && !ranks.add(rank)) {
-        rank = among - 1;
-        ranks.add(rank);
+    while (found.size() < sample.count()) {
+      long[] ranks = new long[Math.min(SAMPLED_AT_ONCE, sample.count() - found.size())];
+      for (int i = 0; i < ranks.length; i++) {
+        ranks[i] = rank(sample, found.size() + i, size, taken);
       }
-      Element element = at(first + rank);
-      bytes += SizeEstimate.of(element);
+      long[] ascending = ranks.clone();
+      Arrays.sort(ascending);
+      List<Element> selected = new ArrayList<>(ranks.length);
+      long[] sum = {bytes};
+      cells.select(
+          start,
+          ascending,
+          stored ->
+              selected.add(element(stored, true))
+                  && (sum[0] += SizeEstimate.of(selected.getLast())) <= answerBytes);
+      bytes = sum[0];
       if (bytes > answerBytes) {
         return tooLarge(bytes, answerBytes);
       }
-      found.add(element);
+      for (long rank : ranks) {
+        found.add(selected.get(Arrays.binarySearch(ascending, rank)));
+      }
     }
     return new Result.Elements(found, false);
   }
 
-  /** The name of the element with that rank in the collection. */
-  public Bytes name(long rank) {
-    return at(first() + rank).name();
+  /** The rank of a sample's next element. By Floyd's algorithm, each set is equally likely. */
+  private static long rank(ElementQuery.Sample sample, int number, long size, Set<Long> taken) {
+    long among = sample.distinct() ? size - sample.count() + number + 1 : size;
+    long rank = Long.remainderUnsigned(mixed(sample.seed() + number), among);
+    if (sample.distinct() && !taken.add(rank)) {
+      rank = among - 1;
+      taken.add(rank);
+    }
+    return rank;
   }
 
-  /** The element with that rank in the tree. */
-  private Element at(long rank) {
-    List<Element> found = new ArrayList<>(1);
-    cells.scan(
-        rank,
-        stored -> {
-          found.add(element(stored, true));
-          return false;
-        });
-    return found.getFirst();
+  /** The name of the element with that rank in the collection. */
+  public Bytes name(long rank) {
+    return Elements.nameOf(Objects.requireNonNull(cells.at(start, rank)));
   }
 
   /** Spreads the bits of a seed, as in SplitMix64. */

@@ -15,16 +15,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Hashes and sets have one part, {@link #MAIN}. The number leaves room for types that need a
  * second order of the same elements.
  */
-public final class Elements {
+public abstract class Elements {
   /** The elements by their names. */
   public static final int MAIN = 0;
 
-  private static final int PREFIX = Long.BYTES + 1;
+  /** The length of the number and the part. */
+  protected static final int PREFIX = Long.BYTES + 1;
 
   /** The heap for an element besides its name and value: array, revision, lengths and place. */
   private static final int HEAP = 16 + Long.BYTES + Integer.BYTES + PREFIX + 12 + 4;
-
-  private final BPlusTree tree = new BPlusTree();
 
   /** The key of an element in the tree. */
   public static byte[] key(long number, int part, Bytes name) {
@@ -35,16 +34,6 @@ public final class Elements {
     return key;
   }
 
-  /** The number of the collection that an entry belongs to. */
-  public static long numberOf(StoredValue stored) {
-    long number = 0;
-    int at = Cell.keyAt(stored.cell());
-    for (int i = 0; i < Long.BYTES; i++) {
-      number = number << Byte.SIZE | (stored.cell()[at + i] & 0xFF);
-    }
-    return number;
-  }
-
   /** The name of the element of an entry. */
   public static Bytes nameOf(StoredValue stored) {
     byte[] cell = stored.cell();
@@ -53,58 +42,36 @@ public final class Elements {
   }
 
   /** The key below all elements of a part; the next part follows its last element. */
-  static byte[] start(long number, int part) {
+  protected static byte[] start(long number, int part) {
     return key(number, part, Bytes.EMPTY);
   }
 
-  /** Returns the previous value. */
-  public @Nullable StoredValue put(StoredValue stored) {
-    return tree.put(stored);
+  /** What the keys of all elements of a collection begin with. */
+  public static byte[] prefix(long number) {
+    byte[] prefix = new byte[Long.BYTES];
+    putNumber(number, prefix);
+    return prefix;
   }
 
   /** Returns the previous value. */
-  public @Nullable StoredValue remove(byte[] key) {
-    return tree.remove(key);
-  }
+  public abstract @Nullable StoredValue put(StoredValue stored);
+
+  /** Returns the previous value. */
+  public abstract @Nullable StoredValue remove(byte[] key);
 
   /** Removes all elements of a collection. */
-  public void removeAll(long number) {
-    byte[] from = new byte[Long.BYTES];
-    byte[] to = new byte[Long.BYTES];
-    putNumber(number, from);
-    putNumber(number + 1, to);
-    tree.removeRange(from, to);
-  }
+  public abstract void removeAll(long number);
 
-  public OrderedCells cells() {
-    return tree;
-  }
+  public abstract OrderedCells cells();
 
-  /** The bytes of all names and values. */
-  public long bytes() {
-    return tree.bytes() - PREFIX * tree.count();
-  }
-
-  /** The approximate heap size of all elements. */
-  public long footprint() {
-    return footprint(tree.weightOf(tree.count()), tree.count());
+  /** The bytes of the names and values of {@code count} elements with that weight in the tree. */
+  public static long bytes(long weight, long count) {
+    return BPlusTree.bytes(weight, count) - PREFIX * count;
   }
 
   /** The approximate heap size of {@code count} elements with that weight in the tree. */
   static long footprint(long weight, long count) {
     return weight + (HEAP - PREFIX - BPlusTree.OVERHEAD) * count;
-  }
-
-  public BPlusTree.View view() {
-    return tree.view();
-  }
-
-  public void restore(BPlusTree.View view) {
-    tree.restore(view);
-  }
-
-  public void clear() {
-    tree.clear();
   }
 
   private static void putNumber(long number, byte[] key) {

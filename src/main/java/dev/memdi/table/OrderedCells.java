@@ -1,20 +1,85 @@
 package dev.memdi.table;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Entries that are found by key and by rank, in a tree or in one of its views. */
+/** Entries in the order of their keys. The methods that take a prefix scan, unless overridden. */
 public interface OrderedCells {
   @Nullable StoredValue get(byte[] key);
 
-  /** The number of keys below {@code key}. */
-  long rank(byte[] key);
+  /**
+   * Visits the entries from {@code from} on and before {@code to}, until the visitor stops.
+   *
+   * @param to null for all that follow
+   */
+  void scan(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor);
 
-  /** The sum of the weights of the first {@code rank} entries. */
-  long weightOf(long rank);
+  /** Whether no key starts with the prefix. */
+  default boolean isEmpty(byte[] prefix) {
+    boolean[] empty = {true};
+    scan(prefix, behind(prefix), _ -> empty[0] = false);
+    return empty[0];
+  }
 
-  /** Visits the entries from {@code from} on, until the visitor stops. */
-  void scan(byte[] from, boolean inclusive, BPlusTree.Visitor visitor);
+  /** The number of keys that start with the prefix. */
+  default long count(byte[] prefix) {
+    long[] count = {0};
+    scan(prefix, behind(prefix), _ -> ++count[0] > 0);
+    return count[0];
+  }
 
-  /** Visits the entries from the one with that rank on. */
-  void scan(long rank, BPlusTree.Visitor visitor);
+  /** The sum of the {@linkplain BPlusTree#weight weights} of the entries with the prefix. */
+  default long totalWeight(byte[] prefix) {
+    long[] weight = {0};
+    scan(prefix, behind(prefix), stored -> (weight[0] += BPlusTree.weight(stored.cell())) > 0);
+    return weight[0];
+  }
+
+  /**
+   * Visits the entries that have these ranks among those with the prefix, until the visitor stops.
+   *
+   * @param ranks ascending, and at least one; a repeated rank is visited again
+   */
+  default void select(byte[] prefix, long[] ranks, BPlusTree.Visitor visitor) {
+    long[] rank = {0};
+    int[] next = {0};
+    scan(
+        prefix,
+        behind(prefix),
+        stored -> {
+          for (; next[0] < ranks.length && ranks[next[0]] == rank[0]; next[0]++) {
+            if (!visitor.visit(stored)) {
+              return false;
+            }
+          }
+          rank[0]++;
+          return next[0] < ranks.length;
+        });
+  }
+
+  /** The entry that has this rank among those with the prefix; null if there are too few. */
+  default @Nullable StoredValue at(byte[] prefix, long rank) {
+    List<StoredValue> found = new ArrayList<>(1);
+    select(prefix, new long[] {rank}, found::add);
+    return found.isEmpty() ? null : found.getFirst();
+  }
+
+  /** The first key after all keys that start with {@code prefix}, or null if there can be none. */
+  static byte @Nullable [] behind(byte[] prefix) {
+    for (int i = prefix.length - 1; i >= 0; i--) {
+      if (prefix[i] != (byte) 0xFF) {
+        byte[] behind = Arrays.copyOf(prefix, i + 1);
+        behind[i]++;
+        return behind;
+      }
+    }
+    return null;
+  }
+
+  /** The first key after {@code key}. */
+  static byte[] after(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
 }

@@ -20,6 +20,7 @@ record PackageImports(String name, List<String> mayImport) {
       List.of(
           row("api"),
           row("compression"),
+          row("engine"),
           row("json", "api"),
           row("config", "api"),
           row("access", "api", "config"),
@@ -43,12 +44,22 @@ record PackageImports(String name, List<String> mayImport) {
           row("routing", "api", "access", "config", "cluster", "raft", "raft.core", "leaderless"),
           row("admin", "api", "access", "config", "cluster", "raft", "raft.core", "routing"),
           row("pubsub", "api", "cluster"),
-          row("raft", "raft.core", "durable", "store", "cluster", "config", "api"),
+          row(
+              "raft",
+              "raft.core",
+              "durable",
+              "engine",
+              "store",
+              "table",
+              "cluster",
+              "config",
+              "api"),
           row("raft.core", "api"),
           row(
               "leaderless",
               "leaderless.core",
               "durable",
+              "engine",
               "store",
               "table",
               "cluster",
@@ -57,8 +68,8 @@ record PackageImports(String name, List<String> mayImport) {
           row("leaderless.core", "api"),
           row("placement.core", "api"),
           row("durable", "api", "config", "compression"),
-          row("store", "table", "api", "config"),
-          row("table", "api"),
+          row("store", "engine", "table", "api", "config"),
+          row("table", "api", "engine"),
           row(
               "cli",
               "api",
@@ -109,8 +120,10 @@ record PackageImports(String name, List<String> mayImport) {
               "raft.core",
               "routing",
               "store",
+              "table",
+              "engine",
               "tls"),
-          row("testkit", ROOT, "api", "routing"));
+          row("testkit", ROOT, "api", "engine", "routing"));
 
   static List<PackageImports> all() {
     String[] names = TABLE.stream().map(PackageImports::name).toArray(String[]::new);

@@ -60,6 +60,7 @@ class DirectReadsTest {
               clock,
               StoreRules.SOUND,
               StoreBounds.DEFAULT,
+              Optional.empty(),
               burst -> {},
               AnswerDelivery.DIRECT,
               publishedTable,

@@ -72,7 +72,8 @@ final class LoneReplicator {
                 all.getRef()::tell,
                 () -> {},
                 () -> all.getRef().tell("discard"),
-                why -> all.getRef().tell(why))));
+                why -> all.getRef().tell(why),
+                Optional.empty())));
   }
 
   /** The recipient of answers. */

@@ -37,6 +37,7 @@ class ReplayHoldbackTest {
               new Stage.HandClock(),
               StoreRules.SOUND,
               StoreBounds.DEFAULT,
+              Optional.empty(),
               _ -> {},
               AnswerDelivery.DIRECT,
               table,

@@ -83,6 +83,7 @@ class ReplicatorLogTest {
                 new Stage.HandClock(),
                 StoreRules.SOUND,
                 StoreBounds.DEFAULT,
+                Optional.empty(),
                 burst -> {},
                 AnswerDelivery.DIRECT,
                 new PublishedTable(),

@@ -120,7 +120,8 @@ public final class Stage {
         new CacheBudget(SETTINGS.limits(), raft, SETTINGS.store().historyBytes()),
         new MovePace(clock, () -> Long.MAX_VALUE),
         /* revisions= */ Optional.empty(),
-        log);
+        log,
+        Optional.empty());
   }
 
   public static ShardBootstrap.InitialVoters initialVoters(Peer... peers) {

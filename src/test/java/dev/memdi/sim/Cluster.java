@@ -17,6 +17,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.catalog.CatalogActors;
+import dev.memdi.node.parts.KeyspaceEngines;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.node.storage.KeyspaceRecords;
@@ -178,31 +179,39 @@ final class Cluster {
     if (directories.filter(all -> all.options(machine.name()).isEarlierRelease).isPresent()) {
       ofEarlierRelease.add(id);
     }
+    run(machine, id, parts(machine, id));
+  }
+
+  private NodeParts parts(SimNode machine, NodeId id) {
+    String name = id.name();
     String address = machine.address().host().get() + ":" + machine.address().port().get();
     Clock clock = new SimClock(machine);
-    NodeParts parts =
-        new NodeParts(
-            new Peer(id, address),
-            LiveSettings.fixed(settingsOf(name)),
-            clock,
-            machine.random(),
-            scenario.bug().rules(),
-            scenario.bug().storeRules(),
-            watchers.replicaListener(name, machine.name(), clock::nanos),
-            shard -> watchers.storeListener(name, shard),
-            () -> new Status.Node(id, "", Duration.ZERO, true, "", List.of()),
-            () -> new Status.NodeLosses(id, 0, 0, List.of()),
-            new DataMemory(Long.MAX_VALUE),
-            ClusterLimits.none(),
-            () -> 0,
-            new NoMembership(),
-            DirectTransport.NONE,
-            KeyspaceRecords.NONE,
-            /* orderlyStart= */ hasCatalog, // otherwise all initial voters compete, which is harder
-            hasCatalog,
-            storedCatalog(machine),
-            scenario.bug().generations(),
-            Optional.empty());
+    return new NodeParts(
+        new Peer(id, address),
+        LiveSettings.fixed(settingsOf(name)),
+        clock,
+        machine.random(),
+        scenario.bug().rules(),
+        scenario.bug().storeRules(),
+        watchers.replicaListener(name, machine.name(), clock::nanos),
+        shard -> watchers.storeListener(name, shard),
+        () -> new Status.Node(id, "", Duration.ZERO, true, "", List.of()),
+        () -> new Status.NodeLosses(id, 0, 0, List.of()),
+        new DataMemory(Long.MAX_VALUE),
+        ClusterLimits.none(),
+        () -> 0,
+        new NoMembership(),
+        DirectTransport.NONE,
+        KeyspaceRecords.NONE,
+        /* orderlyStart= */ hasCatalog, // otherwise all initial voters compete, which is harder
+        hasCatalog,
+        storedCatalog(machine),
+        scenario.bug().generations(),
+        Optional.empty(),
+        KeyspaceEngines.NONE);
+  }
+
+  private void run(SimNode machine, NodeId id, NodeParts parts) {
     machine.start(
         Behaviors.<NodeGuardian.Sessions>setup(context -> {
           ActorRef<NodeGuardian.Command> guardian =

@@ -15,6 +15,7 @@ import dev.memdi.node.parts.SystemClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -120,6 +121,7 @@ class LogReplayTest {
             new SystemClock(),
             rules,
             StoreBounds.DEFAULT.withChunkBytes(1000),
+            Optional.empty(),
             _ -> {},
             AnswerDelivery.DIRECT,
             table,

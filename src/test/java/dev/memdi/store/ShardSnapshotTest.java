@@ -12,12 +12,14 @@ import dev.memdi.api.codec.MalformedBytesException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ShardSnapshotTest {
   private final TestShard shard = new TestShard();
-  private final SnapshotAssembler assembler = new SnapshotAssembler(TestShard.SHARD);
+  private final SnapshotAssembler assembler =
+      new SnapshotAssembler(TestShard.SHARD, Optional.empty());
 
   @BeforeEach
   void someKeys() {
@@ -90,9 +92,10 @@ class ShardSnapshotTest {
     for (int bit = 0; bit < good.length() * 8; bit++) {
       byte[] damaged = good.array().clone();
       damaged[bit / 8] ^= (byte) (1 << bit % 8);
+      boolean isUnknownVersion = damaged[0] < 1 || damaged[0] > ShardSnapshot.WITH_DELTA;
       assertThatThrownBy(() -> assembler.add(Bytes.wrap(damaged)))
           .isInstanceOf(MalformedBytesException.class)
-          .hasMessageMatching(bit < 8 ? ".*version.*" : ".*damaged chunk.*");
+          .hasMessageMatching(isUnknownVersion ? ".*version.*" : ".*damaged chunk.*");
     }
     assertThat(assembler.next()).isEqualTo(1);
     for (int i = 1; i < snapshot.chunkCount(); i++) {

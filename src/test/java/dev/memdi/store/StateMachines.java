@@ -3,6 +3,7 @@ package dev.memdi.store;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Outcome;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /** Lets tests apply entries to state machines, and compare their states. */
 public final class StateMachines {
@@ -23,7 +24,10 @@ public final class StateMachines {
 
   /** A fingerprint of the whole state: equal for equal states, whatever led to them. */
   public static long digest(StateMachine state) {
-    return digest(state.capture(CHUNK_BYTES));
+    ShardSnapshot snapshot = state.capture(CHUNK_BYTES);
+    long digest = digest(snapshot);
+    snapshot.release();
+    return digest;
   }
 
   /** The fingerprint of the snapshot's state, whatever the size of its chunks. */
@@ -35,7 +39,7 @@ public final class StateMachines {
             snapshot.stampMillis(),
             CHUNK_BYTES,
             snapshot.sessions(),
-            snapshot.table());
+            snapshot.delta().isEmpty() ? snapshot.table() : inMemory(snapshot).table());
     long digest = ODD;
     for (int i = 0; i < same.chunkCount(); i++) {
       Bytes chunk = same.chunk(i);
@@ -44,5 +48,14 @@ public final class StateMachines {
       digest ^= digest >>> 29;
     }
     return digest;
+  }
+
+  /** The same state in the heap, by way of the chunks that a follower would get. */
+  public static ShardSnapshot inMemory(ShardSnapshot snapshot) {
+    SnapshotAssembler assembler = new SnapshotAssembler(snapshot.shard(), Optional.empty());
+    while (!assembler.isComplete()) {
+      assembler.add(snapshot.chunk(assembler.next()));
+    }
+    return assembler.snapshot();
   }
 }

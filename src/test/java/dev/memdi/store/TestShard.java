@@ -176,7 +176,7 @@ final class TestShard {
   }
 
   static ShardSnapshot travelled(ShardSnapshot snapshot) {
-    SnapshotAssembler assembler = new SnapshotAssembler(snapshot.shard());
+    SnapshotAssembler assembler = new SnapshotAssembler(snapshot.shard(), Optional.empty());
     for (int i = 0; i < snapshot.chunkCount(); i++) {
       assembler.add(snapshot.chunk(i));
     }

@@ -79,6 +79,7 @@ final class TestStore {
                 clock,
                 rules,
                 settings,
+                Optional.empty(),
                 this::propose,
                 AnswerDelivery.DIRECT,
                 publishedTable,

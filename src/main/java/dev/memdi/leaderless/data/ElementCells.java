@@ -11,7 +11,7 @@ import dev.memdi.leaderless.core.version.VisibleVersions;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
-import dev.memdi.table.OrderedCells;
+import dev.memdi.table.RankedCells;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The elements of one collection in a partition's table, in the form that an {@link ElementReader}
  * knows from shards.
  */
-public final class ElementCells implements OrderedCells {
+public final class ElementCells implements RankedCells {
   /** The only collection that a reader finds here. */
   private static final long NUMBER = 0;
 
@@ -123,6 +123,11 @@ public final class ElementCells implements OrderedCells {
   public @Nullable StoredValue get(byte[] key) {
     Key row = new Key(row(key));
     return element(row, table.get(row)).orElse(null);
+  }
+
+  @Override
+  public long count() {
+    return table.rank(end);
   }
 
   @Override

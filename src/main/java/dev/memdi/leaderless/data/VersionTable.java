@@ -11,7 +11,7 @@ import dev.memdi.leaderless.wire.StatesCodec;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Deadlines;
 import dev.memdi.table.HeapUse;
-import dev.memdi.table.OrderedCells;
+import dev.memdi.table.RankedCells;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -198,11 +198,11 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
 
   @Override
   public View view() {
-    OrderedCells cells = tree.view();
+    RankedCells cells = tree.view();
     return new Contents(cells, key -> versions(cells.get(key.bytes().array())));
   }
 
-  private record Contents(OrderedCells cells, Function<Key, List<Version>> reader) implements View {
+  private record Contents(RankedCells cells, Function<Key, List<Version>> reader) implements View {
     @Override
     public List<Version> get(Key key) {
       return reader.apply(key);

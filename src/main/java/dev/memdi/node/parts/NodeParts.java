@@ -66,7 +66,8 @@ public record NodeParts(
     boolean hasCatalog,
     Optional<CatalogFiles> catalogFiles,
     GenerationRules generations,
-    Optional<Function<ClusterView, NodeDescription>> description) {
+    Optional<Function<ClusterView, NodeDescription>> description,
+    KeyspaceEngines engines) {
   /** The name of the system actor that is the parent of a node's actors. */
   public static final String GUARDIAN = "memdi";
 

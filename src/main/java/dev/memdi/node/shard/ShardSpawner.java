@@ -22,6 +22,7 @@ import dev.memdi.routing.ShardSession;
 import dev.memdi.store.KeyspaceUse;
 import dev.memdi.store.Store;
 import dev.memdi.store.StoreBounds;
+import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -143,15 +144,23 @@ public final class ShardSpawner {
       KeyspaceUse use,
       DirectReads direct,
       Consumer<LeaderChange> leaders) {
+    Optional<ReplicaStores> engine = parts.engines().storesOf(keyspace.name(), shard);
     return context.spawn(
         ShardReplica.create(
-            environment(keyspace, initialVoters, use), shard, stores(use), direct, leaders),
+            environment(keyspace, initialVoters, use, engine),
+            shard,
+            stores(use, engine),
+            direct,
+            leaders),
         ReplicaRefs.replicaName(shard),
         DispatcherSelector.sameAsParent());
   }
 
   private ReplicaEnvironment environment(
-      Keyspace keyspace, Optional<ShardBootstrap.InitialVoters> initialVoters, KeyspaceUse use) {
+      Keyspace keyspace,
+      Optional<ShardBootstrap.InitialVoters> initialVoters,
+      KeyspaceUse use,
+      Optional<ReplicaStores> engine) {
     return new ReplicaEnvironment(
         parts.self(),
         parts.clock(),
@@ -170,7 +179,8 @@ public final class ShardSpawner {
         pace,
         // The catalog has an ID for each life, and its revisions number the operations.
         keyspace.name().equals(Keyspace.SYSTEM) ? Optional.empty() : Optional.of(revisions),
-        log(parts.settings(), keyspace));
+        log(parts.settings(), keyspace),
+        engine);
   }
 
   private static Optional<DurableLog.Plugins> log(Settings settings, Keyspace keyspace) {
@@ -180,7 +190,7 @@ public final class ShardSpawner {
         : Optional.empty();
   }
 
-  private ShardReplica.StoreFactory stores(KeyspaceUse use) {
+  private ShardReplica.StoreFactory stores(KeyspaceUse use, Optional<ReplicaStores> engine) {
     Limits limits = parts.settings().limits();
     StoreBounds bounds =
         StoreBounds.DEFAULT
@@ -193,6 +203,7 @@ public final class ShardSpawner {
             parts.clock(),
             parts.storeRules(),
             bounds,
+            engine,
             proposer,
             sender::send,
             publishedTable,

@@ -16,6 +16,7 @@ import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.store.DataMemory;
 import dev.memdi.store.KeyspaceUse;
+import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -35,6 +36,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * @param pace bounds what the node sends for moves
  * @param revisions empty if the log of the shard never skips indices
  * @param log stores the logs of replicas, if they outlive the process
+ * @param stores those of this replica, if the keyspace has a storage engine; it then has a log too
  */
 public record ReplicaEnvironment(
     Peer self,
@@ -53,7 +55,8 @@ public record ReplicaEnvironment(
     CacheBudget caches,
     MovePace pace,
     Optional<RevisionClock> revisions,
-    Optional<DurableLog.Plugins> log) {
+    Optional<DurableLog.Plugins> log,
+    Optional<ReplicaStores> stores) {
   /** Chunks of a snapshot that are sent to one follower ahead of its answers. */
   private static final int SNAPSHOT_WINDOW = 4;
 

@@ -1,5 +1,6 @@
 package dev.memdi.raft.storage;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Durability;
 import dev.memdi.config.RaftSettings;
@@ -24,6 +25,18 @@ public final class LogWriter {
   /** Up to this size, the entries of an old log are written again, instead of a snapshot. */
   private static final long MOST_REWRITTEN = 4 << 20;
 
+  private record Chunks(ShardSnapshot snapshot) implements Chunked.Chunks {
+    @Override
+    public int count() {
+      return snapshot.chunkCount();
+    }
+
+    @Override
+    public Bytes chunk(int number) {
+      return snapshot.chunk(number);
+    }
+  }
+
   private final ActorRef<DurableLog.Command<LogEvent>> log;
   private final ActorRef<DurableLog.Reply> replyTo;
   private final DurableChange.Created created;
@@ -34,14 +47,18 @@ public final class LogWriter {
   private final SnapshotOnDisk onDisk;
   private final ReplicaListener listener;
   private final int shard;
+  private final Optional<Flusher> flusher;
   private RaftCore core;
   private long open = -1; // the ticket of the latest write
   private boolean exposed;
   private boolean capturing;
+  private boolean stopping;
+  private boolean owesLastSnapshot;
 
   /**
    * @param retainedSegments the journal segments that this log still needs
    * @param initialState what the log contains
+   * @param flusher empty if the table is in memory
    */
   public LogWriter(
       ActorRef<DurableLog.Command<LogEvent>> log,
@@ -50,7 +67,9 @@ public final class LogWriter {
       ReplicaEnvironment environment,
       int shard,
       InitialState initialState,
-      long runId) {
+      long runId,
+      Optional<Flusher> flusher) {
+    this.flusher = flusher;
     this.log = log;
     this.replyTo = replyTo;
     this.listener = environment.listener();
@@ -98,9 +117,37 @@ public final class LogWriter {
    * before.
    */
   public void settle() {
+    stopping = true;
+    owesLastSnapshot = flusher.isPresent();
     if (exposed && core.logComplete()) {
       note(new DurableChange.Settled());
     }
+  }
+
+  /**
+   * Whether a stopping replica with a storage engine needs its last snapshot now, so that its next
+   * start replays nothing. If so, the log then waits for it.
+   */
+  public boolean wantsLastSnapshot() {
+    boolean wants = owesLastSnapshot && !isSaving();
+    if (wants) {
+      owesLastSnapshot = false;
+      capturing = true;
+    }
+    return wants;
+  }
+
+  /**
+   * Whether the log in memory must not be compacted now. A store with an engine may lag, and its
+   * snapshot would then always come too late for the entries that follow it.
+   */
+  public boolean pinsEntries() {
+    return flusher.isPresent() && capturing;
+  }
+
+  /** Whether a snapshot for a storage engine is under way. */
+  private boolean isSaving() {
+    return flusher.isPresent() && (capturing || onDisk.isSaving());
   }
 
   private void note(DurableChange change) {
@@ -112,7 +159,7 @@ public final class LogWriter {
 
   /** Whether the log has confirmed every write. */
   public boolean isIdle() {
-    return writeAhead.isIdle();
+    return writeAhead.isIdle() && !owesLastSnapshot && !isSaving();
   }
 
   /** The size of the changes that wait to be written, in bytes. */
@@ -126,10 +173,12 @@ public final class LogWriter {
    * again.
    */
   public boolean wantsSnapshot(RaftSettings.Snapshot limits) {
+    long most = flusher.isPresent() ? Flusher.limit(limits) : limits.logBytes();
+    boolean anySize = isOld(limits) || (flusher.isPresent() && flusher.get().isDue(limits));
     boolean wants =
         !capturing
-            && writeAhead.isSnapshotDue(
-                isOld(limits) ? -1 : limits.logBytes(), limits.logEntries());
+            && writeAhead.isSnapshotDue(anySize ? -1 : most, limits.logEntries())
+            && (flusher.isEmpty() || !(isSaving() || flusher.get().isBusy(clock.nanos())));
     if (wants) {
       capturing = true;
       retainedSegments.settled();
@@ -186,19 +235,7 @@ public final class LogWriter {
     DurableState head =
         core.rules().kept(DurableState.of(created, core, snapshot.index(), exposed));
     onDisk.begun(head.log().baseIndex());
-    return new Chunked(
-        head,
-        new Chunked.Chunks() {
-          @Override
-          public int count() {
-            return snapshot.chunkCount();
-          }
-
-          @Override
-          public dev.memdi.api.Bytes chunk(int number) {
-            return snapshot.chunk(number);
-          }
-        });
+    return new Chunked(head, new Chunks(snapshot.forDisk()));
   }
 
   /**
@@ -217,10 +254,12 @@ public final class LogWriter {
       case DurableLog.SnapshotSaved kept -> {
         retainedSegments.settled(); // requests since then were about the old log
         onDisk.ended(true);
+        flusher.ifPresent(it -> it.saved(kept.ticket(), !stopping));
         yield writeAhead.snapshotSaved(kept.ticket());
       }
       case DurableLog.SnapshotFailed not -> {
         onDisk.ended(false);
+        flusher.ifPresent(it -> it.notSaved(not.ticket(), clock.nanos()));
         if (!writeAhead.snapshotFailed(not.ticket())) {
           throw new SnapshotNotSavedException(not.cause());
         }
@@ -242,6 +281,9 @@ public final class LogWriter {
     if (next.isPresent()) {
       open = next.get().ticket();
       listener.writing(shard, true);
+      if (next.get().snapshot().map(Chunked::chunks).orElse(null) instanceof Chunks(var saved)) {
+        flusher.ifPresent(it -> it.saving(open, saved));
+      }
       log.tell(command(next.get()));
     }
     return Optional.empty();

@@ -3,6 +3,8 @@ package dev.memdi.raft.storage;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
+import dev.memdi.table.layered.ReplicaStores;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -20,9 +22,12 @@ public final class SnapshotLoader {
 
   /** The loader calls {@code whenLoaded} on its own thread. It stops by itself only if it fails. */
   public static Behavior<Next> create(
-      int shard, Chunked.Chunks chunks, Consumer<ShardSnapshot> whenLoaded) {
+      int shard,
+      Optional<ReplicaStores> engine,
+      Chunked.Chunks chunks,
+      Consumer<ShardSnapshot> whenLoaded) {
     return Behaviors.setup(context -> {
-      SnapshotAssembler assembler = new SnapshotAssembler(shard);
+      SnapshotAssembler assembler = new SnapshotAssembler(shard, engine);
       context.getSelf().tell(new Next());
       return Behaviors.receive(Next.class)
           .onAnyMessage(next -> {

@@ -36,6 +36,10 @@ final class SnapshotOnDisk {
     index = newest;
   }
 
+  boolean isSaving() {
+    return unconfirmed > 0;
+  }
+
   /** The index, or empty while it is uncertain. */
   OptionalLong index() {
     return unconfirmed > 0 || index == UNCERTAIN ? OptionalLong.empty() : OptionalLong.of(index);

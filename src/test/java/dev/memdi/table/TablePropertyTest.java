@@ -1,10 +1,9 @@
-package dev.memdi.store;
+package dev.memdi.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
-import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +19,7 @@ import net.jqwik.api.constraints.LongRange;
 class TablePropertyTest {
   private static final byte[] HIGH = {(byte) 0xFF};
 
-  private final Table table = new Table();
+  private final Table table = new MemoryTable();
   private final TreeMap<Key, StoredValue> model = new TreeMap<>();
 
   @Property(tries = 200)
@@ -51,8 +50,8 @@ class TablePropertyTest {
       check(table, key(random), random.nextLong(deadlines) - deadlines / 2);
     }
 
-    Table restored = new Table();
-    restored.restore(table.view());
+    Table restored = new MemoryTable();
+    restored.restore(table.view(0));
     check(restored, key(random), Long.MAX_VALUE - 1);
   }
 

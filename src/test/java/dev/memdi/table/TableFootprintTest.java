@@ -1,11 +1,10 @@
-package dev.memdi.store;
+package dev.memdi.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.OtherJvm;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
-import dev.memdi.table.StoredValue;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.assertj.core.data.Percentage;
@@ -37,7 +36,7 @@ class TableFootprintTest {
   }
 
   private static void measure(int valueBytes, boolean hasDeadline) {
-    Table table = new Table();
+    Table table = new MemoryTable();
     long before = usedHeap();
     SplittableRandom random = new SplittableRandom(SEED);
     long keys = 0;

@@ -1,0 +1,132 @@
+package dev.memdi.table;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A table that is wholly in the heap. */
+public final class MemoryTable extends Table {
+  private record Trees(BPlusTree.View keys, BPlusTree.View elements) implements View {
+    @Override
+    public Pieces keyPieces(int bytes) {
+      return Pieces.of(keys, bytes);
+    }
+
+    @Override
+    public Pieces elementPieces(int bytes) {
+      return Pieces.of(elements, bytes);
+    }
+  }
+
+  private final BPlusTree tree = new BPlusTree();
+  private final BPlusTree elementTree = new BPlusTree();
+  private final Elements elements = new ElementsInTree();
+  private long footprint;
+
+  public MemoryTable() {
+    super(new Deadlines());
+  }
+
+  public static TableBuilder builder() {
+    return new TableBuilder() {
+      private final BPlusTree allKeys = new BPlusTree();
+      private final BPlusTree allElements = new BPlusTree();
+
+      @Override
+      public void add(List<StoredValue> keys, List<StoredValue> elements) {
+        keys.forEach(allKeys::putLast);
+        elements.forEach(allElements::putLast);
+      }
+
+      @Override
+      public View build(long index) {
+        return new Trees(allKeys.view(), allElements.view());
+      }
+    };
+  }
+
+  @Override
+  public long count() {
+    return tree.count();
+  }
+
+  @Override
+  public long bytes() {
+    return tree.bytes() + Elements.bytes(elementTree.weight(), elementTree.count());
+  }
+
+  @Override
+  public long footprint() {
+    return footprint + Elements.footprint(elementTree.weight(), elementTree.count());
+  }
+
+  @Override
+  public Elements elements() {
+    return elements;
+  }
+
+  @Override
+  protected OrderedCells keys() {
+    return tree;
+  }
+
+  @Override
+  protected @Nullable StoredValue putKey(byte[] key, StoredValue stored) {
+    StoredValue before = tree.put(key, stored);
+    footprint += HeapUse.of(stored) - (before == null ? 0 : HeapUse.of(before));
+    return before;
+  }
+
+  @Override
+  protected @Nullable StoredValue removeKey(byte[] key) {
+    StoredValue before = tree.remove(key);
+    footprint -= before == null ? 0 : HeapUse.of(before);
+    return before;
+  }
+
+  @Override
+  public View view(long index) {
+    return new Trees(tree.view(), elementTree.view());
+  }
+
+  @Override
+  public Cached cached() {
+    return new Cached(tree.view(), elementTree.view());
+  }
+
+  @Override
+  protected void replace(View view, Deadlines deadlines) {
+    Trees trees = (Trees) view;
+    tree.restore(trees.keys);
+    elementTree.restore(trees.elements);
+    footprint = 0;
+    trees.keys.scan(stored -> {
+      footprint += HeapUse.of(stored);
+      if (stored.hasDeadline()) {
+        deadlines.add(stored.key().array(), stored.deadline());
+      }
+      return true;
+    });
+  }
+
+  private final class ElementsInTree extends Elements {
+    @Override
+    public @Nullable StoredValue put(StoredValue stored) {
+      return elementTree.put(stored);
+    }
+
+    @Override
+    public @Nullable StoredValue remove(byte[] key) {
+      return elementTree.remove(key);
+    }
+
+    @Override
+    public void removeAll(long number) {
+      elementTree.removeRange(prefix(number), prefix(number + 1));
+    }
+
+    @Override
+    public OrderedCells cells() {
+      return elementTree;
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package dev.memdi.table;
+
+import org.jspecify.annotations.Nullable;
+
+/** Entries that are also found by rank, so that counts and weights need no scan. */
+public interface RankedCells extends OrderedCells {
+  /** The number of all entries. */
+  long count();
+
+  /** The number of keys below {@code key}. */
+  long rank(byte[] key);
+
+  /** The sum of the weights of the first {@code rank} entries. */
+  long weightOf(long rank);
+
+  /** Visits the entries from {@code from} on, until the visitor stops. */
+  void scan(byte[] from, boolean inclusive, BPlusTree.Visitor visitor);
+
+  /** Visits the entries from the one with that rank on. */
+  void scan(long rank, BPlusTree.Visitor visitor);
+
+  @Override
+  default void scan(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
+    if (to == null) {
+      scan(from, true, visitor);
+    } else {
+      scan(from, true, stored -> Cell.compare(stored.cell(), to) < 0 && visitor.visit(stored));
+    }
+  }
+
+  @Override
+  default long count(byte[] prefix) {
+    return end(prefix) - rank(prefix);
+  }
+
+  @Override
+  default long totalWeight(byte[] prefix) {
+    return weightOf(end(prefix)) - weightOf(rank(prefix));
+  }
+
+  @Override
+  default void select(byte[] prefix, long[] ranks, BPlusTree.Visitor visitor) {
+    long first = rank(prefix);
+    long count = end(prefix) - first;
+    boolean[] goesOn = {true};
+    for (int i = 0; i < ranks.length && ranks[i] < count && goesOn[0]; i++) {
+      scan(
+          first + ranks[i],
+          stored -> {
+            goesOn[0] = visitor.visit(stored);
+            return false;
+          });
+    }
+  }
+
+  private long end(byte[] prefix) {
+    byte[] behind = OrderedCells.behind(prefix);
+    return behind == null ? count() : rank(behind);
+  }
+}

@@ -1,0 +1,204 @@
+package dev.memdi.table;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of a shard with their values, ordered by key, the elements of collections, and the
+ * deadlines in order of time.
+ */
+public abstract class Table {
+
+  /** The contents of a table at one moment. Thread-safe. */
+  public interface View {
+    OrderedCells keys();
+
+    /** The elements of its collections. */
+    OrderedCells elements();
+
+    Pieces keyPieces(int bytes);
+
+    Pieces elementPieces(int bytes);
+
+    /** Ends the reads. Call it once for each view, since an engine keeps old data for it. */
+    default void release() {}
+  }
+
+  /**
+   * What the heap has of a table at one moment. Thread-safe.
+   *
+   * @param elements null if the heap has only the recent changes of keys, with their removals
+   */
+  public record Cached(OrderedCells keys, @Nullable OrderedCells elements) {}
+
+  private final Deadlines deadlines;
+  private long nextDeadline = StoredValue.NO_DEADLINE; // cached, since every command needs it
+
+  protected Table(Deadlines deadlines) {
+    this.deadlines = deadlines;
+  }
+
+  public abstract long count();
+
+  /** The bytes of all keys, elements and values. */
+  public abstract long bytes();
+
+  /** The approximate heap size of the keys and elements. */
+  public abstract long footprint();
+
+  public abstract Elements elements();
+
+  /** The current contents, which are the state at that log index. */
+  public abstract View view(long index);
+
+  public abstract Cached cached();
+
+  protected abstract OrderedCells keys();
+
+  /** Returns the previous value. */
+  protected abstract @Nullable StoredValue putKey(byte[] key, StoredValue stored);
+
+  /** Returns the previous value. */
+  protected abstract @Nullable StoredValue removeKey(byte[] key);
+
+  /** Replaces the contents. {@code deadlines} were cleared. */
+  protected abstract void replace(View view, Deadlines deadlines);
+
+  public @Nullable StoredValue get(Key key) {
+    return keys().get(key.bytes().array());
+  }
+
+  /** Returns the previous value. */
+  public @Nullable StoredValue put(StoredValue stored) {
+    return put(stored.key().array(), stored);
+  }
+
+  /** Like {@link #put(StoredValue)}, for a caller that has the key of {@code stored} at hand. */
+  public @Nullable StoredValue put(byte[] key, StoredValue stored) {
+    StoredValue before = putKey(key, stored);
+    long was = before == null ? StoredValue.NO_DEADLINE : before.deadline();
+    if (was != stored.deadline()) {
+      unschedule(key, was);
+      if (stored.hasDeadline()) {
+        deadlines.add(key, stored.deadline());
+        nextDeadline = Math.min(nextDeadline, stored.deadline());
+      }
+    }
+    return before;
+  }
+
+  /** Returns the previous value. */
+  public @Nullable StoredValue remove(Key key) {
+    byte[] bytes = key.bytes().array();
+    StoredValue before = removeKey(bytes);
+    if (before != null) {
+      unschedule(bytes, before.deadline());
+    }
+    return before;
+  }
+
+  /** Replaces the contents by those of a view of the same kind of table. */
+  public void restore(View view) {
+    deadlines.clear();
+    replace(view, deadlines);
+    nextDeadline = deadlines.next();
+  }
+
+  /** Adds the contents of a view; keys that are in both get its values. */
+  public void add(View view) {
+    byte[] first = {};
+    view.keys()
+        .scan(
+            first,
+            null,
+            stored -> {
+              put(stored);
+              return true;
+            });
+    view.elements()
+        .scan(
+            first,
+            null,
+            stored -> {
+              elements().put(stored);
+              return true;
+            });
+  }
+
+  /** The earliest deadline, or {@link StoredValue#NO_DEADLINE}. */
+  public long nextDeadline() {
+    return nextDeadline;
+  }
+
+  /**
+   * At most {@code limit} keys whose deadline is at or before {@code shardTime}, earliest first.
+   */
+  public List<Key> due(long shardTime, int limit) {
+    List<Key> due = new ArrayList<>();
+    if (nextDeadline <= shardTime) {
+      deadlines.due(
+          shardTime,
+          key -> {
+            due.add(new Key(Bytes.wrap(key)));
+            return due.size() < limit;
+          });
+    }
+    return due;
+  }
+
+  /** Whether any key with the prefix has expired at {@code shardTime}. */
+  public boolean hasDue(Bytes prefix, long shardTime) {
+    boolean[] found = new boolean[1];
+    if (nextDeadline <= shardTime) {
+      deadlines.due(
+          shardTime,
+          key -> {
+            found[0] = Bytes.wrap(key).startsWith(prefix);
+            return !found[0];
+          });
+    }
+    return found[0];
+  }
+
+  /** The number of keys with the prefix that have expired at {@code shardTime}. */
+  public long countDue(Bytes prefix, long shardTime) {
+    long[] count = new long[1];
+    if (nextDeadline <= shardTime) {
+      deadlines.due(
+          shardTime,
+          key -> {
+            count[0] += Bytes.wrap(key).startsWith(prefix) ? 1 : 0;
+            return true;
+          });
+    }
+    return count[0];
+  }
+
+  /** The number of keys that start with {@code prefix}. */
+  public long count(Bytes prefix) {
+    return prefix.isEmpty() ? count() : keys().count(prefix.array());
+  }
+
+  /**
+   * Visits the keys that start with {@code prefix}, in order, until the visitor stops. Starts after
+   * {@code after} if that is given.
+   */
+  public void scan(Bytes prefix, @Nullable Key after, BPlusTree.Visitor visitor) {
+    boolean inside = after != null && after.bytes().compareTo(prefix) >= 0;
+    byte[] from =
+        after != null && inside ? OrderedCells.after(after.bytes().array()) : prefix.array();
+    keys().scan(from, OrderedCells.behind(prefix.array()), visitor);
+  }
+
+  private void unschedule(byte[] key, long deadline) {
+    if (deadline != StoredValue.NO_DEADLINE) {
+      deadlines.remove(key, deadline);
+      if (deadline == nextDeadline) {
+        nextDeadline = deadlines.next();
+      }
+    }
+  }
+}

@@ -1,0 +1,15 @@
+package dev.memdi.table;
+
+import java.util.List;
+
+/** Builds the contents of a table from the rows of a snapshot. Not thread-safe. */
+public interface TableBuilder {
+  /** Adds keys and elements. Each list ascends, and lies above what was added before. */
+  void add(List<StoredValue> keys, List<StoredValue> elements);
+
+  /** The contents, for {@link Table#restore}. They are the state at that log index. */
+  Table.View build(long index);
+
+  /** Frees what was added or built. No table may have restored it. */
+  default void discard() {}
+}

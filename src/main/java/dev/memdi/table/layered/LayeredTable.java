@@ -1,0 +1,155 @@
+package dev.memdi.table.layered;
+
+import dev.memdi.table.BPlusTree;
+import dev.memdi.table.Deadlines;
+import dev.memdi.table.Elements;
+import dev.memdi.table.OrderedCells;
+import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
+import dev.memdi.table.TableBuilder;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table in a storage engine, with its recent changes in the heap. Each write reads the old value,
+ * so the number of keys and their bytes are exact.
+ */
+public final class LayeredTable extends Table {
+  private final LayeredStore store;
+  private final LayeredTree keys;
+  private final LayeredElements elements;
+  private Size size = Size.NONE;
+
+  public LayeredTable(ReplicaStores stores) {
+    this(new LayeredStore(stores));
+  }
+
+  private LayeredTable(LayeredStore store) {
+    super(new Deadlines(new LayeredDeadlines(store)));
+    this.store = store;
+    this.keys = store.tree(RowKind.KEY);
+    this.elements = new LayeredElements(store);
+  }
+
+  /** Fills a new store. What {@code build} returns is durable, but no snapshot names it yet. */
+  public static TableBuilder builder(ReplicaStores stores) {
+    return new Builder(stores);
+  }
+
+  /** See {@link LayeredStore#flushed}. */
+  public void flushed(Delta delta) {
+    store.flushed(delta);
+  }
+
+  @Override
+  public long count() {
+    return size.count();
+  }
+
+  @Override
+  public long bytes() {
+    Size inElements = elements.total();
+    return BPlusTree.bytes(size.weight(), size.count())
+        + Elements.bytes(inElements.weight(), inElements.count());
+  }
+
+  @Override
+  public long footprint() {
+    return store.deltaBytes();
+  }
+
+  @Override
+  public Elements elements() {
+    return elements;
+  }
+
+  @Override
+  protected OrderedCells keys() {
+    return keys;
+  }
+
+  @Override
+  protected @Nullable StoredValue putKey(byte[] key, StoredValue stored) {
+    StoredValue before = keys.put(key, stored);
+    size = size.replacing(before, stored);
+    return before;
+  }
+
+  @Override
+  protected @Nullable StoredValue removeKey(byte[] key) {
+    StoredValue before = keys.remove(key);
+    size = size.replacing(before, null);
+    return before;
+  }
+
+  @Override
+  public LayeredView view(long index) {
+    return new LayeredView(store.view(index, counters()));
+  }
+
+  @Override
+  public Cached cached() {
+    return new Cached(store.delta(RowKind.KEY).view(), null);
+  }
+
+  @Override
+  protected void replace(View view, Deadlines deadlines) {
+    LayeredView other = (LayeredView) view;
+    store.restore(other.delta());
+    size = other.keySize();
+    elements.restore(other.elementSize());
+  }
+
+  private List<Long> counters() {
+    return LayeredView.counters(size, elements.total());
+  }
+
+  private static final class Builder implements TableBuilder {
+    private final ReplicaStores stores;
+    private final LayeredTable table;
+    private final Deadlines deadlines;
+    private ReplicaStores.@Nullable Named filled;
+
+    Builder(ReplicaStores stores) {
+      this.stores = stores;
+      this.table = new LayeredTable(stores);
+      this.deadlines = new Deadlines(new LayeredDeadlines(table.store));
+    }
+
+    @Override
+    public void add(List<StoredValue> keys, List<StoredValue> elements) {
+      for (StoredValue stored : keys) {
+        table.keys.write(stored);
+        table.size = table.size.replacing(null, stored);
+        if (stored.hasDeadline()) {
+          deadlines.add(stored.key().array(), stored.deadline());
+        }
+      }
+      elements.forEach(table.elements::add);
+      Delta added = capture(0);
+      added.write();
+      table.store.drop(added);
+    }
+
+    @Override
+    public View build(long index) {
+      Delta markers = capture(index);
+      markers.flush();
+      table.store.drop(markers);
+      return LayeredView.of(capture(index));
+    }
+
+    @Override
+    public void discard() {
+      if (filled != null) {
+        stores.delete(filled);
+      }
+    }
+
+    private Delta capture(long index) {
+      Delta delta = table.store.capture(index, table.counters());
+      filled = delta.store();
+      return delta;
+    }
+  }
+}
