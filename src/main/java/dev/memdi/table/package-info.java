@@ -1,7 +1,8 @@
 /**
- * Keys and their values in memory: an ordered tree, whose views other threads can read.
+ * Keys and their values: an ordered tree, whose views other threads can read.
  *
  * <pre>
+ *   Table          the keys, elements and deadlines of a shard; MemoryTable, or one in layered
  *   BPlusTree      key -> StoredValue, in order of the keys; a View of it never changes
  *    `- TreeNode   a LeafNode or an InnerNode
  *        `- Cell   a key with its value, revision and deadline in one array

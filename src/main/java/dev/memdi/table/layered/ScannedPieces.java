@@ -78,9 +78,9 @@ final class ScannedPieces implements Pieces {
   }
 
   private boolean hasRowFrom(byte[] key) {
-    boolean[] found = {false};
-    rows.scan(key, null, _ -> !(found[0] = true));
-    return found[0];
+    boolean[] none = {true};
+    rows.scan(key, null, _ -> none[0] = false);
+    return !none[0];
   }
 
   private Cursor nearest(int piece) {
