@@ -41,6 +41,7 @@
     <grpc.version>1.85.1</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <!-- tests -->
@@ -329,6 +330,15 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- The storage engine rocksdb. This jar has the native code for Linux with glibc, on five kinds of
+         CPU. The one for all systems is three times as large. -->
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>${rocksdb.version}</version>
+      <classifier>linux64</classifier>
       <optional>true</optional>
     </dependency>
     <!-- The line editor of memdi cli. -->

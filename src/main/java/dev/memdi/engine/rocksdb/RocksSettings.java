@@ -1,0 +1,116 @@
+package dev.memdi.engine.rocksdb;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.List;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
+import org.rocksdb.Env;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.Priority;
+import org.rocksdb.TablePropertiesCollectorFactory;
+import org.rocksdb.WriteBufferManager;
+
+/** The options of a node's stores, and the memory that they share. */
+final class RocksSettings implements AutoCloseable {
+  private static final long MIB = 1 << 20;
+
+  /** Pinned, so that the release before can read what a newer library has written. */
+  private static final int FORMAT_VERSION = 7;
+
+  private final LRUCache cache;
+  private final WriteBufferManager memtables;
+  private final BloomFilter filter = new BloomFilter(10);
+  private final Options options = new Options();
+
+  RocksSettings(long memoryBytes) {
+    // Few shards, so that one has room for a large value. Data can't evict the indexes and filters
+    // from their half.
+    cache = new LRUCache(memoryBytes, 3, false, 0.5);
+    // The cache shrinks by what the memtables take. Above their limit, a store that is written
+    // flushes. It does not wait for the others, since an idle one would never flush.
+    memtables = new WriteBufferManager(memoryBytes / 2, cache, false);
+    options
+        .setWriteBufferManager(memtables)
+        .setWriteBufferSize(Math.clamp(memoryBytes / 8, MIB, 32 * MIB))
+        .setArenaBlockSize(MIB / 4)
+        .setAvoidFlushDuringShutdown(true)
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setTableFormatConfig(
+            new BlockBasedTableConfig()
+                .setFormatVersion(FORMAT_VERSION)
+                .setBlockCache(cache)
+                .setFilterPolicy(filter)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setPinTopLevelIndexAndFilter(true));
+    setCompactions();
+    limitFiles();
+  }
+
+  /** Options for one store, which the caller closes. */
+  Options newOptions() {
+    return new Options(options);
+  }
+
+  long memoryBytes() {
+    return cache.getUsage();
+  }
+
+  @Override
+  public void close() {
+    options.close();
+    filter.close();
+    memtables.close();
+    cache.close();
+  }
+
+  private void setCompactions() {
+    // All stores of the process share these threads.
+    int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 2, 8);
+    Env.getDefault()
+        .incBackgroundThreadsIfNeeded(threads, Priority.LOW)
+        .incBackgroundThreadsIfNeeded(threads / 2, Priority.HIGH);
+    options
+        .setMaxBackgroundJobs(threads + 1)
+        .setMaxFileOpeningThreads(1)
+        // The size of level 0 when it is compacted: four flushes.
+        .setMaxBytesForLevelBase(64 * MIB)
+        // A compaction needs this much free disk. The default is 1.6 GiB.
+        .setMaxCompactionBytes(512 * MIB)
+        // Even a single deletion reaches the last level, and frees its space.
+        .setTtl(Duration.ofDays(1).toSeconds())
+        .setMaxCompactionTriggerWakeupSeconds(Duration.ofHours(1).toSeconds());
+    // A file is compacted at once if half of its keys are deleted, or nearly all of a long run.
+    try (var tombstones =
+        TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(50_000, 45_000, 0.5)) {
+      options.setTablePropertiesCollectorFactory(List.of(tombstones));
+    }
+  }
+
+  private void limitFiles() {
+    long ofProcess =
+        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+            ? unix.getMaxFileDescriptorCount()
+            : Long.MAX_VALUE;
+    options
+        .setMaxOpenFiles(Math.clamp(ofProcess / 64, 32, 4096))
+        .setTableCacheNumshardbits(2)
+        .setAllowFAllocate(false)
+        .setMaxManifestFileSize(4 * MIB)
+        .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+        .setMaxLogFileSize(MIB)
+        .setKeepLogFileNum(2)
+        .setStatsDumpPeriodSec(0)
+        .setStatsPersistPeriodSec(0)
+        // Writes out a little at a time, so that the fsyncs of the log don't wait for a whole file.
+        .setBytesPerSync(MIB);
+  }
+}

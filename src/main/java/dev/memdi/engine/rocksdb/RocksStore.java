@@ -1,0 +1,258 @@
+package dev.memdi.engine.rocksdb;
+
+import dev.memdi.engine.EngineStore;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Env;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+import org.rocksdb.SstFileManager;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/** One RocksDB. No lock is held while a visitor runs, so a scan never holds up {@link #close}. */
+final class RocksStore implements EngineStore {
+  /** RocksDB checks its limits of memory only between batches. */
+  private static final int BATCH_BYTES = 1 << 20;
+
+  /** A scan puts only this much into the cache. */
+  private static final int CACHED_SCAN_BYTES = 32 << 10;
+
+  /** Native objects that must be freed before the database. */
+  private interface Borrowed {
+    void free();
+  }
+
+  private final Path path;
+  private final NativeGuard guard;
+  private final Runnable onClose;
+  private final SstFileManager files;
+  private final RocksDB db;
+  private final Options options;
+  private final Set<Borrowed> borrowed = ConcurrentHashMap.newKeySet();
+
+  RocksStore(Path path, boolean create, RocksSettings settings, Runnable onClose) {
+    this.path = path;
+    this.onClose = onClose;
+    guard = new NativeGuard("the store " + path);
+    files = guard.call(() -> new SstFileManager(Env.getDefault()));
+    Options own = settings.newOptions().setCreateIfMissing(create).setSstFileManager(files);
+    options = own;
+    try {
+      db = guard.call(() -> RocksDB.open(own, path.toString()));
+    } catch (RuntimeException e) {
+      own.close();
+      files.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    return guard.<byte @Nullable []>call(() -> db.get(key));
+  }
+
+  @Override
+  public void scan(byte[] from, byte[] to, Visitor visitor) {
+    scan(null, from, to, visitor);
+  }
+
+  @Override
+  public void write(List<Change> ascending) {
+    guard.run(() -> {
+      try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+          WriteBatch batch = new WriteBatch()) {
+        long bytes = 0;
+        for (Change change : ascending) {
+          if (bytes >= BATCH_BYTES) {
+            db.write(unlogged, batch);
+            batch.clear();
+            bytes = 0;
+          }
+          byte[] value = change.value();
+          if (value == null) {
+            batch.delete(change.key());
+          } else {
+            batch.put(change.key(), value);
+          }
+          bytes += change.key().length + (value == null ? 0 : value.length);
+        }
+        db.write(unlogged, batch);
+      }
+    });
+  }
+
+  @Override
+  public void deleteRange(byte[] from, byte[] to) {
+    guard.run(() -> {
+      if (Arrays.compareUnsigned(from, to) < 0) {
+        try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
+          db.deleteRange(unlogged, from, to);
+        }
+      }
+    });
+  }
+
+  @Override
+  public void sync() {
+    guard.run(() -> {
+      try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
+        db.flush(waiting);
+      }
+    });
+  }
+
+  @Override
+  public View view() {
+    return guard.call(() -> borrow(new RocksView()));
+  }
+
+  @Override
+  public long diskBytes() {
+    return guard.peek(files::getTotalSize);
+  }
+
+  @Override
+  public void close() {
+    // Ends a write or a sync that waits for compactions.
+    guard.ifOpen(() -> db.cancelAllBackgroundWork(false));
+    guard.close(() -> {
+      borrowed.forEach(Borrowed::free);
+      borrowed.clear();
+      db.close();
+      options.close();
+      files.close();
+      onClose.run();
+    });
+  }
+
+  private void scan(@Nullable RocksView view, byte[] from, byte[] to, Visitor visitor) {
+    Cursor cursor = new Cursor(view, from, to);
+    NativeGuard.Call<Boolean> step =
+        view == null ? cursor::next : () -> view.own.call(cursor::next);
+    try {
+      boolean more = true;
+      while (more) {
+        more = guard.call(step) && visitor.visit(cursor.key, cursor.value);
+      }
+    } finally {
+      giveBack(cursor);
+    }
+  }
+
+  private <T extends Borrowed> T borrow(T objects) {
+    borrowed.add(objects);
+    return objects;
+  }
+
+  private void giveBack(Borrowed objects) {
+    guard.ifOpen(() -> {
+      if (borrowed.remove(objects)) {
+        objects.free();
+      }
+    });
+  }
+
+  /** Its calls take the store's guard first, and then its own. */
+  private final class RocksView implements View, Borrowed {
+    private final NativeGuard own = new NativeGuard("a view of the store " + path);
+    private final Snapshot snapshot = db.getSnapshot();
+    private final ReadOptions reads = new ReadOptions().setSnapshot(snapshot);
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+      return guard.<byte @Nullable []>call(
+          () -> own.<byte @Nullable []>call(() -> db.get(reads, key)));
+    }
+
+    @Override
+    public void scan(byte[] from, byte[] to, Visitor visitor) {
+      RocksStore.this.scan(this, from, to, visitor);
+    }
+
+    @Override
+    public void close() {
+      giveBack(this);
+    }
+
+    @Override
+    public void free() {
+      own.close(() -> {
+        reads.close();
+        db.releaseSnapshot(snapshot);
+      });
+    }
+  }
+
+  private final class Cursor implements Borrowed {
+    private final @Nullable RocksView view;
+    private final byte[] to;
+    private @Nullable Rows rows;
+    private long cacheLeft = CACHED_SCAN_BYTES;
+    private boolean caches = true;
+    private byte[] key;
+    private byte[] value = {};
+
+    Cursor(@Nullable RocksView view, byte[] from, byte[] to) {
+      this.view = view;
+      this.key = from;
+      this.to = to;
+    }
+
+    boolean next() throws RocksDBException {
+      RocksIterator iterator;
+      if (rows == null) {
+        if (Arrays.compareUnsigned(key, to) >= 0) {
+          return false;
+        }
+        iterator = borrow(this).seek(key);
+      } else if (caches && cacheLeft <= 0) {
+        caches = false;
+        free();
+        iterator = seek(Arrays.copyOf(key, key.length + 1));
+      } else {
+        iterator = rows.iterator();
+        iterator.next();
+      }
+      if (!iterator.isValid()) {
+        iterator.status(); // a failed read looks like the end
+        return false;
+      }
+      key = iterator.key();
+      value = iterator.value();
+      cacheLeft -= key.length + value.length;
+      return true;
+    }
+
+    private RocksIterator seek(byte[] from) {
+      Slice end = new Slice(to);
+      ReadOptions reads = new ReadOptions().setIterateUpperBound(end).setFillCache(caches);
+      RocksIterator iterator =
+          db.newIterator(view == null ? reads : reads.setSnapshot(view.snapshot));
+      rows = new Rows(iterator, reads, end);
+      iterator.seek(from);
+      return iterator;
+    }
+
+    @Override
+    public void free() {
+      if (rows != null) {
+        rows.iterator().close();
+        rows.reads().close();
+        rows.end().close();
+      }
+    }
+  }
+
+  private record Rows(RocksIterator iterator, ReadOptions reads, Slice end) {}
+}
