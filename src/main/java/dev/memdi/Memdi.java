@@ -21,6 +21,7 @@ import dev.memdi.node.NodeStart;
 import dev.memdi.node.embedded.EmbeddedBackend;
 import dev.memdi.node.embedded.FirstViewWait;
 import dev.memdi.node.embedded.PendingWatchPolls;
+import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.partition.LeaderlessMeters;
 import dev.memdi.node.parts.SystemClock;
 import dev.memdi.node.readiness.ReadinessMonitor;
@@ -29,6 +30,7 @@ import dev.memdi.node.startup.GrpcLibraries;
 import dev.memdi.node.startup.NodeAccess;
 import dev.memdi.node.startup.NodeConfig;
 import dev.memdi.node.storage.DataClaim;
+import dev.memdi.node.storage.EngineNotes;
 import dev.memdi.node.storage.StorageCheck;
 import dev.memdi.node.storage.StoredKeyspaces;
 import dev.memdi.pubsub.Broadcaster;
@@ -104,12 +106,18 @@ public final class Memdi implements Extension {
     this.board =
         new StatusBoard(id, version(), settings.cluster(), memory, new SystemClock(), meters);
     StoredKeyspaces stored = DataClaim.make(system, settings);
+    NodeEngines engines =
+        NodeEngines.start(system, settings, stored, new EngineNotes(system, settings, stored));
     StoredData.Source onDisk = StorageCheck.run(system, settings, board.findings());
     Tls.of(system).report(meters, board.findings());
     board.findings().watch(EdgeFindings.of(system)::current);
     NodeGuardian.Sessions parts =
         new NodeStart(system, new Peer(id, address()), live, settings, board)
-            .start(safety, storeRules, stored.records(onDisk, board::created, board::dropped));
+            .start(
+                safety,
+                storeRules,
+                stored.records(onDisk, board::created, board::dropped),
+                engines);
     this.routers =
         Routers.of(
                 settings.cluster().keyspaces(),

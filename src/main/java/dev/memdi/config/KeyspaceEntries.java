@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -18,6 +19,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Reads the list {@code memdi.keyspaces}. The defaults for its entries are in {@code memdi.cluster}
@@ -29,16 +32,19 @@ final class KeyspaceEntries {
 
   private static final String SHARDS = "memdi.cluster.shards";
   private static final String DURABILITY = "memdi.cluster.durability";
+  private static final String ENGINE = "memdi.cluster.engine";
   private static final String ACK = "memdi.requests.ack";
   private static final String READ = "memdi.requests.read";
 
   private final List<LeaderlessKeyspace> leaderless = new ArrayList<>();
   private final List<String> copiedOnDisk = new ArrayList<>(); // where they are in the list
+  private final SortedMap<String, String> engines = new TreeMap<>();
   private final ConfigReader reader;
   private final Problems problems;
   private final RequestDefaults requests;
   private final int shards;
   private final Durability durability;
+  private final String engine;
   private final OnMajorityLoss onMajorityLoss;
 
   private KeyspaceEntries(ConfigReader reader, Problems problems, RequestDefaults requests) {
@@ -47,6 +53,7 @@ final class KeyspaceEntries {
     this.requests = requests;
     this.shards = reader.integer(SHARDS);
     this.durability = reader.choice(DURABILITY, Durability.class);
+    this.engine = engineName(ENGINE);
     this.onMajorityLoss = reader.choice("memdi.cluster.on-majority-loss", OnMajorityLoss.class);
     expectShards(shards, SHARDS);
     if (!isNumberOfShards(shards)) {
@@ -79,13 +86,15 @@ final class KeyspaceEntries {
    * All entries of the list.
    *
    * @param inOrder those with shards
+   * @param engines by the names of their keyspaces, without memory
    */
-  record All(Keyspaces inOrder, List<LeaderlessKeyspace> leaderless) {}
+  record All(
+      Keyspaces inOrder, List<LeaderlessKeyspace> leaderless, SortedMap<String, String> engines) {}
 
   /** Reads the keyspaces from a configuration that is {@link #numbered}. */
   static All read(ConfigReader reader, Problems problems, RequestDefaults requests) {
     KeyspaceEntries entries = new KeyspaceEntries(reader, problems, requests);
-    return new All(entries.read(), List.copyOf(entries.leaderless));
+    return new All(entries.read(), List.copyOf(entries.leaderless), entries.engines);
   }
 
   private Keyspaces read() {
@@ -102,7 +111,14 @@ final class KeyspaceEntries {
           keyspaces.add(read(at, names, first));
         }
       }
-      expectCatalogOnDisk(keyspaces.stream().anyMatch(Keyspace::isOnDisk));
+      boolean areOnDisk = keyspaces.stream().anyMatch(Keyspace::isOnDisk);
+      expectCatalogOnDisk(areOnDisk);
+      problems.expect(
+          engine.equals(EngineNames.MEMORY) || areOnDisk || !engines.isEmpty(),
+          ENGINE,
+          engine,
+          "applies only to keyspaces on disk: set memdi.cluster.durability to sync or async",
+          DURABILITY);
       return new Keyspaces(keyspaces);
     } catch (IllegalArgumentException e) {
       if (problems.none()) {
@@ -147,6 +163,7 @@ final class KeyspaceEntries {
       }
     }
     Durability kept = reader.choiceOr(at + "durability", Durability.MEMORY);
+    readEngine(at, name, kept);
     Ack ack = reader.choiceOr(at + "ack", Ack.QUORUM);
     problems.expect(
         LeaderlessKeyspace.takes(ack, kept),
@@ -219,8 +236,35 @@ final class KeyspaceEntries {
         at + "shards",
         SHARDS);
     Durability kept = reader.choiceOr(at + "durability", durability);
+    readEngine(at, name, kept);
     OnMajorityLoss policy = reader.choiceOr(at + "on-majority-loss", onMajorityLoss);
     return new Keyspace(name, first, own, kept, policy, ack(at, name, kept), consistency(at));
+  }
+
+  /** A keyspace in memory ignores the default, but refuses an engine of its own. */
+  private void readEngine(String at, String name, Durability kept) {
+    boolean isGiven = reader.has(at + "engine");
+    String chosen = isGiven ? engineName(at + "engine") : engine;
+    if (chosen.equals(EngineNames.MEMORY)) {
+      return;
+    }
+    if (kept != Durability.MEMORY) {
+      engines.put(name, chosen);
+    } else {
+      problems.expect(
+          !isGiven,
+          at + "engine",
+          chosen,
+          "needs durability = sync or async",
+          at + "durability",
+          DURABILITY);
+    }
+  }
+
+  private String engineName(String key) {
+    String name = reader.text(key);
+    problems.expect(EngineNames.isName(name), key, name, EngineNames.RULE);
+    return EngineNames.isName(name) ? name : EngineNames.MEMORY;
   }
 
   private void expectShards(int number, String key, String... others) {

@@ -17,6 +17,7 @@ public record Settings(
     ClusterSettings cluster,
     RaftSettings raft,
     StoreSettings store,
+    EngineSettings engines,
     Limits limits,
     RequestDefaults requests,
     AccessSettings access,
@@ -79,6 +80,7 @@ public record Settings(
     NodeSettings node = NodeSettings.read(reader, cluster);
     RaftSettings raft = RaftSettings.read(reader);
     StoreSettings store = StoreSettings.read(reader);
+    EngineSettings engines = EngineSettings.read(reader, keyspaces);
     Limits limits = Limits.read(reader);
     AccessSettings access = AccessSettings.read(reader);
     TlsSettings tls = TlsSettings.read(reader);
@@ -88,6 +90,7 @@ public record Settings(
     cluster.check(problems);
     raft.check(problems, limits);
     store.check(problems);
+    engines.check(problems, node);
     limits.check(problems);
     requests.check(problems);
     access.check(problems);
@@ -97,6 +100,7 @@ public record Settings(
     limits.checkFrames(problems, whole);
     new UnknownKeys(reader.known(), problems).report(whole);
     problems.throwIfAny();
-    return new Settings(node, cluster, raft, store, limits, requests, access, tls, placement);
+    return new Settings(
+        node, cluster, raft, store, engines, limits, requests, access, tls, placement);
   }
 }

@@ -10,8 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Checks that a data directory belongs to this node. A small file in it has the node's name and the
@@ -19,7 +22,8 @@ import java.util.Properties;
  * layout, it would look for keys in the wrong shards. Keyspaces may be appended.
  *
  * <p>The file also has the keyspaces that were created at run time, so that the node finds their
- * data again. Its format is 3 then, which earlier versions refuse.
+ * data again. Its format is 3 then, which earlier versions refuse. From the first store in a
+ * storage engine on, it has the engines of the keyspaces, and the format 4.
  */
 public final class DataDirectory {
   private static final String FILE = "memdi.properties";
@@ -28,8 +32,13 @@ public final class DataDirectory {
   private static final String FORMAT = "format";
   private static final String CREATED = "created-keyspaces";
 
+  private static final String ENGINE = "engine.";
+
+  /** The format with storage engines. */
+  private static final String CURRENT = "4";
+
   /** The format with keyspaces that were created at run time. */
-  private static final String CURRENT = "3";
+  private static final String WITH_CREATED = "3";
 
   /** The format without. */
   private static final String CONFIGURED = "2";
@@ -61,7 +70,7 @@ public final class DataDirectory {
       throws IOException {
     Optional<Properties> found = read();
     if (found.isEmpty()) {
-      write(node, Optional.empty(), Optional.empty());
+      write(node, new Properties());
       return Optional.empty();
     }
     return check(found.get(), node, keyspaces);
@@ -78,10 +87,9 @@ public final class DataDirectory {
    * a list that the other nodes do not share must not stay.
    */
   public synchronized void note(String node, KeyspaceLayout keyspaces) throws IOException {
-    Optional<Properties> found = read();
-    Optional<String> noted = found.map(had -> had.getProperty(KEYSPACES));
-    if (!noted.equals(Optional.of(keyspaces.toString()))) {
-      write(node, Optional.of(keyspaces.toString()), found.map(had -> had.getProperty(CREATED)));
+    Properties found = read().orElseGet(Properties::new);
+    if (!keyspaces.toString().equals(found.setProperty(KEYSPACES, keyspaces.toString()))) {
+      write(node, found);
     }
   }
 
@@ -102,13 +110,36 @@ public final class DataDirectory {
    * durable when this returns.
    */
   public synchronized void noteCreated(String node, String created) throws IOException {
-    Optional<Properties> found = read();
-    write(node, found.map(had -> had.getProperty(KEYSPACES)), Optional.of(created));
+    Properties found = read().orElseGet(Properties::new);
+    found.setProperty(CREATED, created);
+    write(node, found);
+  }
+
+  /** The entries that {@link #noteEngines} has left. */
+  public synchronized Map<String, String> engines() throws IOException {
+    Properties found = read().orElseGet(Properties::new);
+    Map<String, String> engines = new TreeMap<>();
+    found.stringPropertyNames().stream()
+        .filter(key -> key.startsWith(ENGINE))
+        .forEach(key -> engines.put(key.substring(ENGINE.length()), found.getProperty(key)));
+    return engines;
+  }
+
+  /** Changes the entries about storage engines, durably. The format is 4 from now on. */
+  public synchronized void noteEngines(String node, Consumer<Map<String, String>> change)
+      throws IOException {
+    Map<String, String> engines = engines();
+    Properties found = read().orElseGet(Properties::new);
+    engines.keySet().forEach(key -> found.remove(ENGINE + key));
+    change.accept(engines);
+    engines.forEach((key, value) -> found.setProperty(ENGINE + key, value));
+    found.setProperty(FORMAT, CURRENT);
+    write(node, found);
   }
 
   private Optional<String> check(Properties found, String node, KeyspaceLayout keyspaces) {
     String format = found.getProperty(FORMAT, "?");
-    if (!List.of(FIRST, CONFIGURED, CURRENT).contains(format)) {
+    if (!List.of(FIRST, CONFIGURED, WITH_CREATED, CURRENT).contains(format)) {
       return Optional.of(
           "%s has format %s; this version reads formats up to %s"
               .formatted(place, format, CURRENT));
@@ -151,13 +182,12 @@ public final class DataDirectory {
     return Optional.of(found);
   }
 
-  private void write(String node, Optional<String> keyspaces, Optional<String> created)
-      throws IOException {
-    Properties mine = new Properties();
-    mine.setProperty(FORMAT, created.isPresent() ? CURRENT : CONFIGURED);
+  private void write(String node, Properties mine) throws IOException {
+    if (!CURRENT.equals(mine.getProperty(FORMAT))) {
+      mine.setProperty(FORMAT, mine.containsKey(CREATED) ? WITH_CREATED : CONFIGURED);
+    }
     mine.setProperty(NAME, node);
-    keyspaces.ifPresent(layout -> mine.setProperty(KEYSPACES, layout));
-    created.ifPresent(text -> mine.setProperty(CREATED, text));
+    mine.remove(SHARDS);
     StringWriter text = new StringWriter();
     mine.store(text, "Whose data this is.");
     file.write(text.toString().getBytes(StandardCharsets.UTF_8));

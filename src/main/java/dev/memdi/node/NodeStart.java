@@ -47,7 +47,10 @@ public record NodeStart(
    * @param keyspaceRecords notes keyspaces that are created or dropped while the node runs
    */
   public NodeGuardian.Sessions start(
-      SafetyRules safety, StoreRules storeRules, KeyspaceRecords keyspaceRecords) {
+      SafetyRules safety,
+      StoreRules storeRules,
+      KeyspaceRecords keyspaceRecords,
+      KeyspaceEngines engines) {
     SystemClock clock = new SystemClock();
     ClusterAdapter cluster = new ClusterAdapter(system, self.id(), clock, settings);
     ActorRef<AdmissionController.Command> admission =
@@ -80,7 +83,7 @@ public record NodeStart(
             catalog,
             GenerationRules.SOUND,
             Optional.of(this::describe),
-            KeyspaceEngines.NONE);
+            engines);
     ActorRef<NodeGuardian.Command> guardian =
         system.systemActorOf(
             NodeGuardian.create(parts),

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +112,7 @@ class SettingsTest {
                     1000),
                 settings.raft()),
         () -> assertEquals(new StoreSettings(16 << 20), settings.store()),
+        () -> assertEquals(new EngineSettings(256 << 20, new TreeMap<>()), settings.engines()),
         () ->
             assertEquals(
                 new Limits(

@@ -3,6 +3,7 @@ package dev.memdi.catalog.entry;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
@@ -21,9 +22,14 @@ import java.util.stream.Stream;
  * @param initialVoters the processes that bootstrap its shards; without leaders, all that were
  *     running
  * @param leaderless its settings if it has no leaders
+ * @param engine the storage engine that a node chooses when it starts the keyspace
  */
 public record CreatedKeyspace(
-    Keyspace keyspace, List<InitialVoter> initialVoters, Optional<LeaderlessKeyspace> leaderless) {
+    Keyspace keyspace,
+    List<InitialVoter> initialVoters,
+    Optional<LeaderlessKeyspace> leaderless,
+    String engine) {
+  private static final String ENGINE = "engine";
   private static final String INITIAL_VOTERS = "founders";
   private static final String MODE = "mode";
   private static final String LEADERLESS = "leaderless";
@@ -68,16 +74,21 @@ public record CreatedKeyspace(
 
   /** A keyspace with leaders. */
   public CreatedKeyspace(Keyspace keyspace, List<InitialVoter> initialVoters) {
-    this(keyspace, initialVoters, Optional.empty());
+    this(keyspace, initialVoters, Optional.empty(), EngineNames.MEMORY);
   }
 
   /** A leaderless keyspace. */
   public CreatedKeyspace(LeaderlessKeyspace keyspace, List<InitialVoter> initialVoters) {
-    this(keyspace.view(), initialVoters, Optional.of(keyspace));
+    this(keyspace.view(), initialVoters, Optional.of(keyspace), EngineNames.MEMORY);
   }
 
   public String name() {
     return keyspace.name();
+  }
+
+  /** Its name; without leaders, {@link LeaderlessKeyspace#id}. */
+  public String id() {
+    return leaderless.map(LeaderlessKeyspace::id).orElseGet(this::name);
   }
 
   /** The first of the numbers that the catalog has given to it. */
@@ -91,6 +102,10 @@ public record CreatedKeyspace(
   }
 
   public CatalogEntry toEntry() {
+    return engine.equals(EngineNames.MEMORY) ? settings() : settings().with(ENGINE, engine);
+  }
+
+  private CatalogEntry settings() {
     if (leaderless.isPresent()) {
       return leaderlessEntry(leaderless.get())
           .with(INITIAL_VOTERS, InitialVoter.text(initialVoters));
@@ -107,11 +122,21 @@ public record CreatedKeyspace(
 
   /** Returns this keyspace with another quota. */
   public CreatedKeyspace with(Quota quota) {
-    return new CreatedKeyspace(keyspace.with(quota), initialVoters);
+    return new CreatedKeyspace(keyspace.with(quota), initialVoters, leaderless, engine);
+  }
+
+  /** Returns this keyspace with another engine. */
+  public CreatedKeyspace withEngine(String other) {
+    return new CreatedKeyspace(keyspace, initialVoters, leaderless, other);
   }
 
   /** Empty if the entry is not that of a keyspace, as this version knows them. */
   static Optional<CreatedKeyspace> parse(String name, CatalogEntry entry) {
+    String engine = entry.fields().getOrDefault(ENGINE, EngineNames.MEMORY);
+    return parseSettings(name, entry).map(created -> created.withEngine(engine));
+  }
+
+  private static Optional<CreatedKeyspace> parseSettings(String name, CatalogEntry entry) {
     try {
       if (entry.field(MODE).equals(LEADERLESS)) {
         return Optional.of(

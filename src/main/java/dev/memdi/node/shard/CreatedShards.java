@@ -198,6 +198,7 @@ public final class CreatedShards {
 
   private void start(CreatedKeyspace created) {
     Keyspace keyspace = created.keyspace();
+    parts.engines().starting(created);
     if (created.leaderless().isPresent()) {
       boolean isInitialVoter =
           created.initialVoters().stream().anyMatch(voter -> voter.id().equals(parts.self().id()));

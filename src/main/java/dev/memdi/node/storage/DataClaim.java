@@ -44,7 +44,9 @@ public final class DataClaim {
       StoredKeyspaces created = StoredKeyspaces.read(data, name);
       created.conflict(settings.cluster()::hasKeyspace).ifPresent(DataClaim::refuse);
       whenInCluster(system, () -> note(data, name, keyspaces));
-      return settings.cluster().keyspaces().areOnDisk() ? created : StoredKeyspaces.NONE;
+      return settings.cluster().keyspaces().areOnDisk()
+          ? created
+          : StoredKeyspaces.notIn(created.claimed());
     } catch (IOException e) {
       throw refusal(String.valueOf(e.getMessage()));
     }

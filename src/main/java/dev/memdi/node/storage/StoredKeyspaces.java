@@ -9,12 +9,22 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The keyspaces that were created at run time, as a node's data directory has them. */
-public record StoredKeyspaces(Optional<Place> place, CreatedKeyspaces found) {
+/**
+ * The keyspaces that were created at run time, as a node's data directory has them.
+ *
+ * @param place empty if they are not stored
+ * @param claimed the data directory. All who write to it share this instance, and so its lock
+ */
+public record StoredKeyspaces(
+    Optional<Place> place, CreatedKeyspaces found, Optional<DataDirectory> claimed) {
   /** For a node without data on disk. */
-  static final StoredKeyspaces NONE = new StoredKeyspaces(Optional.empty(), CreatedKeyspaces.NONE);
+  static final StoredKeyspaces NONE = notIn(Optional.empty());
 
   public record Place(DataDirectory directory, String node) {}
+
+  static StoredKeyspaces notIn(Optional<DataDirectory> claimed) {
+    return new StoredKeyspaces(Optional.empty(), CreatedKeyspaces.NONE, claimed);
+  }
 
   /** Reads them from a directory that the node has claimed. */
   static StoredKeyspaces read(DataDirectory directory, String node) throws IOException {
@@ -22,7 +32,8 @@ public record StoredKeyspaces(Optional<Place> place, CreatedKeyspaces found) {
     try {
       return new StoredKeyspaces(
           Optional.of(new Place(directory, node)),
-          text.map(CreatedKeyspaces::parse).orElse(CreatedKeyspaces.NONE));
+          text.map(CreatedKeyspaces::parse).orElse(CreatedKeyspaces.NONE),
+          Optional.of(directory));
     } catch (IllegalArgumentException e) {
       throw new IOException("unreadable list of created keyspaces: " + e.getMessage(), e);
     }

@@ -1,0 +1,42 @@
+package dev.memdi.config;
+
+import dev.memdi.api.EngineNames;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The settings of storage engines.
+ *
+ * @param memoryBytes the memory for the caches and buffers of each engine
+ * @param ofKeyspaces the engine of each keyspace in {@code memdi.keyspaces}, unless it is memory
+ */
+public record EngineSettings(long memoryBytes, SortedMap<String, String> ofKeyspaces) {
+  private static final String MEMORY = "memdi.engine.memory";
+
+  public EngineSettings {
+    ofKeyspaces = Collections.unmodifiableSortedMap(new TreeMap<>(ofKeyspaces));
+  }
+
+  /** The engine of a keyspace in {@code memdi.keyspaces}; memory for any other name. */
+  public String of(String keyspace) {
+    return ofKeyspaces.getOrDefault(keyspace, EngineNames.MEMORY);
+  }
+
+  static EngineSettings read(ConfigReader reader, KeyspaceEntries.All keyspaces) {
+    return new EngineSettings(reader.bytes(MEMORY), keyspaces.engines());
+  }
+
+  void check(Problems problems, NodeSettings node) {
+    problems.expect(memoryBytes >= 8 << 20, MEMORY, memoryBytes, "must be at least 8MiB");
+    NodeSettings.Storage storage = node.storage();
+    problems.expect( // the embedded plugins report a missing directory too
+        ofKeyspaces.isEmpty()
+            || !node.holdsData()
+            || storage.isEmbedded()
+            || !storage.data().isBlank(),
+        "memdi.node.data",
+        storage.data(),
+        "must be the directory for the files of the storage engine, also with another journal");
+  }
+}

@@ -1,0 +1,199 @@
+package dev.memdi.node.engine;
+
+import static dev.memdi.api.EngineNames.MEMORY;
+
+import dev.memdi.CannotStartException;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.config.Settings;
+import dev.memdi.engine.Engine;
+import dev.memdi.engine.EngineException;
+import dev.memdi.engine.EngineOptions;
+import dev.memdi.engine.EngineStore;
+import dev.memdi.node.parts.KeyspaceEngines;
+import dev.memdi.node.storage.EngineNotes;
+import dev.memdi.node.storage.StoredKeyspaces;
+import dev.memdi.table.layered.FlushRules;
+import dev.memdi.table.layered.ReplicaStores;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The engines of a node: one for each name, in its own folder of the data directory. Those that the
+ * node knows at its start open then, others at their first use. Thread-safe.
+ */
+public final class NodeEngines implements KeyspaceEngines {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeEngines.class);
+
+  /**
+   * @param id see {@link EngineNotes}
+   */
+  private record Choice(String id, String engine) {}
+
+  private final Settings settings;
+  private final EngineNotes notes;
+  private final EngineLoader loader;
+  private final SecureRandom random = new SecureRandom();
+  private final Map<String, Choice> choices = new ConcurrentHashMap<>(); // as storesOf names them
+  private final Map<String, Engine> open = new ConcurrentHashMap<>();
+  private boolean closed;
+
+  private NodeEngines(Settings settings, EngineNotes notes, ClassLoader classes) {
+    this.settings = settings;
+    this.notes = notes;
+    this.loader = new EngineLoader(classes);
+    settings
+        .engines()
+        .ofKeyspaces()
+        .forEach((name, engine) ->
+            choices.put(name, new Choice(EngineNotes.id(settings.cluster(), name), engine)));
+  }
+
+  /**
+   * Opens the engines of the node's keyspaces. They close after the system's actors have stopped.
+   *
+   * @throws CannotStartException if one of them can't be loaded
+   */
+  public static NodeEngines start(
+      ActorSystem<?> system, Settings settings, StoredKeyspaces stored, EngineNotes notes) {
+    NodeEngines engines = new NodeEngines(settings, notes, system.dynamicAccess().classLoader());
+    Adapter.toClassic(system).registerOnTermination(engines::close);
+    stored.found().inOrder().forEach(engines::starting);
+    try {
+      engines.choices.keySet().stream()
+          .flatMap(keyspace -> engines.choice(keyspace).stream())
+          .forEach(choice -> engines.engine(choice.engine));
+    } catch (EngineException e) {
+      throw new CannotStartException(List.of(String.valueOf(e.getMessage())));
+    }
+    return engines;
+  }
+
+  /** A catalog that was rebuilt from an old cache may not know the engine that has the data. */
+  @Override
+  public void starting(CreatedKeyspace created) {
+    String id = EngineNotes.id(created);
+    choices.put(
+        created.id(),
+        new Choice(
+            id, created.keyspace().isOnDisk() ? notes.of(id).orElse(created.engine()) : MEMORY));
+  }
+
+  @Override
+  public Optional<ReplicaStores> storesOf(String keyspace, int number) {
+    int own = // a partition's number depends on its keyspace's place in the configuration
+        number < Keyspaces.FIRST_LEADERLESS
+            ? number
+            : (number - Keyspaces.FIRST_LEADERLESS) % Keyspaces.MOST_SHARDS;
+    return choice(keyspace)
+        .map(choice ->
+            new ReplicaStores(
+                choice.engine,
+                new OfKeyspace(choice),
+                choice.id + "-" + own,
+                random::nextLong,
+                FlushRules.SOUND));
+  }
+
+  /**
+   * Deletes all stores of a leaderless keyspace that is no longer configured, or no longer on disk.
+   * It waits for the disk.
+   */
+  public void deleteUnused(String keyspace) throws IOException {
+    String id = EngineNotes.leaderlessId(keyspace);
+    try {
+      notes
+          .of(id)
+          .map(this::engine)
+          .ifPresent(engine ->
+              engine.names().stream()
+                  .filter(name -> name.matches(id + "-\\d+\\..*"))
+                  .forEach(engine::delete));
+    } catch (EngineException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    notes.forget(id);
+  }
+
+  @Override
+  public long memoryBytes() {
+    return open.values().stream().mapToLong(Engine::memoryBytes).sum();
+  }
+
+  private Optional<Choice> choice(String keyspace) {
+    return Optional.ofNullable(choices.get(keyspace))
+        .filter(choice -> settings.node().holdsData() && !choice.engine.equals(MEMORY));
+  }
+
+  private synchronized Engine engine(String name) {
+    if (closed) {
+      throw EngineException.failure("the node has stopped", null);
+    }
+    Engine engine = open.get(name);
+    if (engine == null) {
+      loader.find(name); // a wrong name leaves no folder
+      try {
+        var options = new EngineOptions(notes.folder(name), settings.engines().memoryBytes());
+        engine = loader.create(name, options);
+      } catch (IOException e) {
+        throw EngineLoader.unusable(name, String.valueOf(e.getMessage()), e);
+      }
+      open.put(name, engine);
+    }
+    return engine;
+  }
+
+  private synchronized void close() {
+    closed = true;
+    open.forEach((name, engine) -> {
+      try {
+        engine.close();
+      } catch (RuntimeException e) {
+        LOG.warn("can't close the engine {}", name, e);
+      }
+    });
+    open.clear();
+  }
+
+  /** The engine as one keyspace sees it. Its use is noted before the first store is created. */
+  private final class OfKeyspace implements Engine {
+    private final Choice choice;
+
+    OfKeyspace(Choice choice) {
+      this.choice = choice;
+    }
+
+    @Override
+    public EngineStore open(String name) {
+      Engine engine = engine(choice.engine);
+      try {
+        notes.note(choice.id, choice.engine);
+      } catch (IOException e) {
+        throw EngineException.failure("can't write to the data directory: " + e.getMessage(), e);
+      }
+      return engine.open(name);
+    }
+
+    /** Needs no engine without a store, so that a keyspace can be dropped if that doesn't load. */
+    @Override
+    public List<String> names() {
+      return notes.of(choice.id).isEmpty() ? List.of() : engine(choice.engine).names();
+    }
+
+    @Override
+    public void delete(String name) {
+      engine(choice.engine).delete(name);
+    }
+
+    @Override
+    public void close() {} // the node closes the engine, which other keyspaces use too
+  }
+}
