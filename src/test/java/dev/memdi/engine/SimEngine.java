@@ -3,9 +3,11 @@ package dev.memdi.engine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -15,19 +17,66 @@ import org.jspecify.annotations.Nullable;
  * the writes since the last sync. Only for one thread.
  */
 public final class SimEngine implements Engine {
+  /** The kinds of calls that can fail. */
+  public enum Call {
+    OPEN,
+    /** Of one row. */
+    READ,
+    /** Of one row. */
+    WRITE,
+    SYNC,
+    DELETE
+  }
+
+  /** Sees each call before it takes effect, and fails it by an {@link EngineException}. */
+  public interface Faults {
+    Faults NONE = (_, _) -> {};
+
+    void before(Call call, String store);
+  }
+
   private static final class Files {
     NavigableMap<byte[], byte[]> durable = new TreeMap<>(Arrays::compareUnsigned);
     NavigableMap<byte[], byte[]> present = new TreeMap<>(Arrays::compareUnsigned);
     final List<EngineStore.Change> unsynced = new ArrayList<>();
   }
 
+  private static final HexFormat HEX = HexFormat.of();
+
   private final Map<String, Files> stores = new TreeMap<>();
   private final Map<String, Store> open = new HashMap<>();
   private final RandomGenerator random;
+  private Faults faults = Faults.NONE;
   private int views;
 
   public SimEngine(RandomGenerator random) {
     this.random = random;
+  }
+
+  public void setFaults(Faults faults) {
+    this.faults = faults;
+  }
+
+  /** All rows in hexadecimal, by their stores, as a copy of the volume would have them. */
+  public SortedMap<String, SortedMap<String, String>> image() {
+    SortedMap<String, SortedMap<String, String>> image = new TreeMap<>();
+    stores.forEach((name, files) -> {
+      SortedMap<String, String> rows = new TreeMap<>();
+      files.present.forEach((key, value) -> rows.put(HEX.formatHex(key), HEX.formatHex(value)));
+      image.put(name, rows);
+    });
+    return image;
+  }
+
+  /** Replaces all stores by those of an {@link #image}. None may be open. */
+  public void restore(Map<String, SortedMap<String, String>> image) {
+    names().forEach(this::remove);
+    image.forEach((name, rows) -> {
+      Files files = new Files();
+      rows.forEach((key, value) -> files.present.put(HEX.parseHex(key), HEX.parseHex(value)));
+      files.durable.putAll(files.present);
+      stores.put(name, files);
+    });
   }
 
   /** The number of views that are not closed. */
@@ -40,6 +89,7 @@ public final class SimEngine implements Engine {
     if (open.containsKey(name)) {
       throw new AssertionError("the store " + name + " is open already");
     }
+    faults.before(Call.OPEN, name);
     Store store = new Store(name, stores.computeIfAbsent(name, _ -> new Files()));
     open.put(name, store);
     return store;
@@ -52,6 +102,11 @@ public final class SimEngine implements Engine {
 
   @Override
   public void delete(String name) {
+    faults.before(Call.DELETE, name);
+    remove(name);
+  }
+
+  private void remove(String name) {
     if (open.containsKey(name)) {
       throw new AssertionError("the store " + name + " is deleted while it is open");
     }
@@ -72,33 +127,43 @@ public final class SimEngine implements Engine {
     }
   }
 
-  private abstract static class Reader implements EngineReader {
+  private abstract class Reader implements EngineReader {
+    final String name;
+
+    Reader(String name) {
+      this.name = name;
+    }
+
+    private NavigableMap<byte[], byte[]> read() {
+      faults.before(Call.READ, name);
+      return rows();
+    }
+
     abstract NavigableMap<byte[], byte[]> rows();
 
     @Override
     public byte @Nullable [] get(byte[] key) {
-      return rows().get(key);
+      return read().get(key);
     }
 
     @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {
-      var row = rows().ceilingEntry(from);
+      var row = read().ceilingEntry(from);
       while (row != null
           && Arrays.compareUnsigned(row.getKey(), to) < 0
           && visitor.visit(row.getKey(), row.getValue())) {
-        row = rows().higherEntry(row.getKey());
+        row = read().higherEntry(row.getKey());
       }
     }
   }
 
   private final class Store extends Reader implements EngineStore {
-    private final String name;
     private final Files files;
     private final List<Copy> copies = new ArrayList<>();
     private boolean closed;
 
     Store(String name, Files files) {
-      this.name = name;
+      super(name);
       this.files = files;
     }
 
@@ -118,6 +183,7 @@ public final class SimEngine implements Engine {
           throw new AssertionError("the keys of a write do not ascend");
         }
         before = change.key();
+        faults.before(Call.WRITE, name);
         apply(change, rows());
         files.unsynced.add(change);
       }
@@ -126,6 +192,11 @@ public final class SimEngine implements Engine {
     @Override
     public void sync() {
       rows();
+      faults.before(Call.SYNC, name);
+      keepUnsynced();
+    }
+
+    private void keepUnsynced() {
       files.unsynced.forEach(change -> apply(change, files.durable));
       files.unsynced.clear();
     }
@@ -148,7 +219,7 @@ public final class SimEngine implements Engine {
     public void close() {
       if (!closed) {
         files.unsynced.removeIf(_ -> random.nextBoolean());
-        sync();
+        keepUnsynced();
         files.present = new TreeMap<>(files.durable);
         List.copyOf(copies).forEach(Copy::close);
         closed = true;
@@ -160,6 +231,7 @@ public final class SimEngine implements Engine {
       private final NavigableMap<byte[], byte[]> rows;
 
       Copy(NavigableMap<byte[], byte[]> rows) {
+        super(Store.this.name);
         this.rows = rows;
       }
 

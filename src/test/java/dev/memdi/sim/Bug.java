@@ -4,6 +4,7 @@ import dev.memdi.catalog.rebuild.GenerationRules;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.loss.RemovedWriteRules;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.layered.FlushRules;
 
 /**
  * A deliberate bug: one decision taken wrongly. {@link #NONE} is memdi as it is.
@@ -18,6 +19,7 @@ record Bug(
     RemovedWriteRules lossRules,
     Edge edge,
     GenerationRules generations,
+    FlushRules flushRules,
     boolean keepsIncarnation) {
   Bug(
       String name,
@@ -26,7 +28,15 @@ record Bug(
       RemovedWriteRules lossRules,
       Edge edge,
       boolean keepsIncarnation) {
-    this(name, rules, storeRules, lossRules, edge, GenerationRules.SOUND, keepsIncarnation);
+    this(
+        name,
+        rules,
+        storeRules,
+        lossRules,
+        edge,
+        GenerationRules.SOUND,
+        FlushRules.SOUND,
+        keepsIncarnation);
   }
 
   static final Bug NONE =
@@ -56,6 +66,19 @@ record Bug(
         StoreRules.SOUND,
         RemovedWriteRules.SOUND,
         Edge.SOUND,
+        rules,
+        FlushRules.SOUND,
+        false);
+  }
+
+  static Bug of(String name, FlushRules rules) {
+    return new Bug(
+        name,
+        SafetyRules.RAFT,
+        StoreRules.SOUND,
+        RemovedWriteRules.SOUND,
+        Edge.SOUND,
+        GenerationRules.SOUND,
         rules,
         false);
   }

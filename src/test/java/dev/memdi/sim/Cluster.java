@@ -17,7 +17,6 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.catalog.CatalogActors;
-import dev.memdi.node.parts.KeyspaceEngines;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.node.storage.KeyspaceRecords;
@@ -94,6 +93,7 @@ final class Cluster {
   private final Config config;
   private final Settings settings;
   private final Watchers watchers;
+  private final SimEngines engines;
   private final boolean hasCatalog;
   private final Optional<Directories> directories;
   private final TreeMap<NodeId, SimNode> machines = new TreeMap<>();
@@ -138,6 +138,7 @@ final class Cluster {
     this.config = others.withFallback(scenario.config(world.random()));
     this.settings = SimConfig.read(config, Settings::from);
     this.watchers = watchers;
+    this.engines = new SimEngines(world, scenario, watchers, settings.cluster().keyspaces());
     this.hasCatalog = hasCatalog;
     for (int i = 1; i <= scenario.nodes(); i++) {
       start(addMachine("n" + i));
@@ -208,7 +209,7 @@ final class Cluster {
         storedCatalog(machine),
         scenario.bug().generations(),
         Optional.empty(),
-        KeyspaceEngines.NONE);
+        engines.start(machine));
   }
 
   private void run(SimNode machine, NodeId id, NodeParts parts) {
@@ -501,6 +502,10 @@ final class Cluster {
     return Optional.ofNullable(lives.get(machine.name()));
   }
 
+  SimEngines engines() {
+    return engines;
+  }
+
   Settings settings() {
     return settings;
   }
@@ -534,7 +539,7 @@ final class Cluster {
       boolean may =
           switch (durability(shard)) {
             case SYNC -> true;
-            case ASYNC -> othersRemember(shard, machine);
+            case ASYNC -> othersRemember(shard, machine) && !engines.haveJustFailed();
             case MEMORY -> majorityLives(shard, machine);
           };
       if (!may) {

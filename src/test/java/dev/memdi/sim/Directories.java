@@ -42,8 +42,11 @@ final class Directories {
   private static final Path DATA = Path.of("/data");
 
   /** A copy of a directory, by the names of its files. */
-  record Image(SortedMap<String, String> logs, SortedMap<String, String> smallFiles) {
-    static final Image EMPTY = new Image(new TreeMap<>(), new TreeMap<>());
+  record Image(
+      SortedMap<String, String> logs,
+      SortedMap<String, String> smallFiles,
+      SortedMap<String, SortedMap<String, String>> stores) {
+    static final Image EMPTY = new Image(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
   }
 
   /** How the node on a machine is started. */
@@ -200,7 +203,11 @@ final class Directories {
 
   /** Takes a snapshot of the machine's volume, while its process may run. */
   Image copy(SimNode machine) {
-    return new Image(files(machine.disks().at(DATA)), files(smallFiles(machine)));
+    SimDisk disk = machine.disks().at(DATA);
+    return new Image(
+        files(disk),
+        files(smallFiles(machine)),
+        disk.hasEngine() ? disk.engine().image() : new TreeMap<>());
   }
 
   /** Replaces the directory of a machine that is down. */
@@ -208,6 +215,9 @@ final class Directories {
     String place = DATA.toAbsolutePath().normalize().toString();
     machine.disks().putIn(new NodeDisks.Contents(new TreeMap<>(Map.of(place, disk(image.logs())))));
     smallFiles.put(machine.name(), disk(image.smallFiles()));
+    if (!image.stores().isEmpty()) {
+      machine.disks().at(DATA).engine().restore(image.stores());
+    }
   }
 
   private SimDisk smallFiles(SimNode machine) {

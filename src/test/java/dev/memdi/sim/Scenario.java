@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
  * @param durability with a log, nodes keep their disks
  * @param beside the durability of a second keyspace with as many shards, if there is one
  * @param bug the planted bug, if any
+ * @param tables see {@link SimEngines}
  */
 record Scenario(
     int nodes,
@@ -28,7 +29,31 @@ record Scenario(
     Duration trouble,
     Durability durability,
     Optional<Durability> beside,
-    Bug bug) {
+    Bug bug,
+    Tables tables) {
+
+  /** Where the nodes keep the tables of keyspaces that have a log. */
+  enum Tables {
+    IN_MEMORY,
+    IN_ENGINE,
+    /** Node n2 keeps them in memory, and the others in an engine. */
+    MIXED,
+    /** Each node begins in memory, and has an engine from one of its restarts on. */
+    MOVING_TO_ENGINE
+  }
+
+  Scenario(
+      int nodes,
+      int replicas,
+      int shards,
+      int clients,
+      Duration trouble,
+      Durability durability,
+      Optional<Durability> beside,
+      Bug bug) {
+    this(nodes, replicas, shards, clients, trouble, durability, beside, bug, Tables.IN_MEMORY);
+  }
+
   /** The relative rate of any two clocks stays within this. */
   static final double DRIFT = 0.05;
 
@@ -50,7 +75,7 @@ record Scenario(
   }
 
   Scenario ofOneShard() {
-    return new Scenario(nodes, replicas, 1, clients, trouble, durability, beside, bug);
+    return new Scenario(nodes, replicas, 1, clients, trouble, durability, beside, bug, tables);
   }
 
   /** Returns this scenario with a log on each node's disk, and with disk faults. */
@@ -64,7 +89,7 @@ record Scenario(
   }
 
   Scenario with(Durability other) {
-    return new Scenario(nodes, replicas, shards, clients, trouble, other, beside, bug);
+    return new Scenario(nodes, replicas, shards, clients, trouble, other, beside, bug, tables);
   }
 
   /**
@@ -72,7 +97,15 @@ record Scenario(
    */
   Scenario beside(Durability other) {
     return new Scenario(
-        nodes, replicas, shards, clients, trouble, durability, Optional.of(other), bug);
+        nodes, replicas, shards, clients, trouble, durability, Optional.of(other), bug, tables);
+  }
+
+  Scenario with(Tables other) {
+    return new Scenario(nodes, replicas, shards, clients, trouble, durability, beside, bug, other);
+  }
+
+  boolean hasEngines() {
+    return tables != Tables.IN_MEMORY;
   }
 
   /** Whether a keyspace is of that durability. */
@@ -91,15 +124,18 @@ record Scenario(
 
   /** Returns this scenario without a workload, for tests that send their own requests. */
   Scenario withoutClients() {
-    return new Scenario(nodes, replicas, shards, 0, trouble, durability, beside, bug);
+    return new Scenario(nodes, replicas, shards, 0, trouble, durability, beside, bug, tables);
   }
 
   Scenario with(Bug other) {
-    return new Scenario(nodes, replicas, shards, clients, trouble, durability, beside, other);
+    return new Scenario(
+        nodes, replicas, shards, clients, trouble, durability, beside, other, tables);
   }
 
   /** Tiny batches, windows, logs and chunks, so that rare paths are taken often. */
   Config config(RandomGenerator random) {
+    // with a small log, old entries are written again, and the size of a delta causes flushes
+    boolean small = beside.isPresent() || (hasEngines() && random.nextBoolean());
     return ConfigFactory.parseString(
         """
         memdi {
@@ -124,7 +160,7 @@ record Scenario(
                 2 * DRIFT,
                 8 + random.nextInt(30),
                 random.nextBoolean() ? 200 : 5_000,
-                beside.isPresent() ? "4KiB" : "64MiB", // small: old entries are written again
+                small ? "4KiB" : "64MiB",
                 "{ name = default }"
                     + beside
                         .map(other -> ", { name = beside, durability = %s }".formatted(word(other)))

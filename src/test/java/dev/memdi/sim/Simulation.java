@@ -147,7 +147,11 @@ final class Simulation implements AutoCloseable {
     if (scenario.isOnDisk()) {
       rot(world.nodes().getFirst());
     }
-    if (scenario.has(Durability.ASYNC) && !scenario.has(Durability.MEMORY)) {
+    if (scenario.hasEngines()) {
+      new EngineFaults(world, cluster, scenario, coverage).play();
+    }
+    if ((scenario.has(Durability.ASYNC) || scenario.hasEngines())
+        && !scenario.has(Durability.MEMORY)) {
       restartGracefully();
     }
     Optional<MixedUpDisks> mixUps =
@@ -170,6 +174,7 @@ final class Simulation implements AutoCloseable {
     findNothingElsewhere(workload);
     fieldWriters.ifPresent(FieldWriters::check);
     checkNothingIsQuarantined();
+    await(cluster.engines()::areTidy, RECOVERY_WITHIN, "stores or views are left over");
     watchers.countLosses();
     Verdict.Statistics statistics = judge(recorder.history());
     return new Report(

@@ -2,6 +2,7 @@ package dev.memdi.sim;
 
 import dev.memdi.api.NodeId;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.engine.EngineException;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
@@ -61,6 +62,7 @@ final class Watchers implements Invariant.Replicas {
   private final Coverage coverage;
   private final Set<String> superseded = new TreeSet<>();
   private boolean isWatching = true;
+  private boolean isChecking;
 
   Watchers(World world, Coverage coverage, RemovedWriteRules lossRules) {
     this.world = world;
@@ -116,7 +118,11 @@ final class Watchers implements Invariant.Replicas {
 
       @Override
       public void suspended(int shard, Throwable cause) {
-        coverage.count(DurableLog.isDamage(cause) ? "log given up" : "log failed");
+        coverage.count(
+            EngineException.in(cause)
+                .map(ofEngine -> ofEngine.isDamage() ? "store given up" : "engine failed")
+                .orElse(DurableLog.isDamage(cause) ? "log given up" : "log failed"));
+        check(i -> i.suspended(shard, node, cause));
         replicas.remove(new Place(shard, node));
       }
 
@@ -143,6 +149,12 @@ final class Watchers implements Invariant.Replicas {
       @Override
       public void applied(long firstIndex, long lastIndex, StateMachine state) {
         check(i -> i.applied(shard, node, lastIndex, state));
+      }
+
+      @Override
+      public void flushed(StateMachine state) {
+        coverage.count("flush");
+        check(i -> i.applied(shard, node, state.appliedIndex(), state));
       }
 
       @Override
@@ -184,14 +196,26 @@ final class Watchers implements Invariant.Replicas {
     List<String> broken = new ArrayList<>();
     for (Invariant invariant : chosen) {
       try {
+        isChecking = true;
         check.accept(invariant);
       } catch (Invariant.BrokenInvariant e) {
         broken.add(invariant.getClass().getSimpleName() + ": " + e.getMessage());
+      } finally {
+        isChecking = false;
       }
     }
     if (!broken.isEmpty()) {
       world.fail(new AssertionError(String.join("\n", broken)));
     }
+  }
+
+  /** Whether an invariant is reading a replica's state. Such reads get no faults. */
+  boolean isChecking() {
+    return isChecking;
+  }
+
+  Coverage coverage() {
+    return coverage;
   }
 
   /** The process of a node is gone, and all that it knew. */

@@ -1,9 +1,11 @@
 package dev.memdi.sim.disk;
 
 import dev.memdi.durable.disk.Disk;
+import dev.memdi.engine.SimEngine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ public final class SimDisk {
   private final ActiveDiskFaults troubles;
   private final SimDirectory names = new SimDirectory();
   private @Nullable OpenDisk opened;
+  private @Nullable SimEngine engine;
   private long moment;
 
   /** Creates a disk without faults or delays. {@code random} decides the effect of a crash. */
@@ -60,14 +63,30 @@ public final class SimDisk {
     names.files().forEach(file -> file.crash(survival, random));
   }
 
-  /** Ends the process without a power failure, so nothing is lost. */
+  /** Ends the process without a power failure. Only the engine loses what is not synced. */
   public void release() {
     opened = null;
+    if (engine != null) {
+      engine.close();
+    }
   }
 
   /** Deletes all files. */
   public void empty() {
     names.clear();
+    engine = null;
+  }
+
+  /** The stores of a storage engine on this disk. The first call draws a random number. */
+  public SimEngine engine() {
+    if (engine == null) {
+      engine = new SimEngine(new SplittableRandom(random.nextLong()));
+    }
+    return engine;
+  }
+
+  public boolean hasEngine() {
+    return engine != null;
   }
 
   public ActiveDiskFaults troubles() {

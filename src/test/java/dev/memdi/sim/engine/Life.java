@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Queue;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.dispatch.Mailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,15 @@ final class Life {
   /** Called by the node's executors. */
   void makeReady(Runnable task) {
     if (node.world().home().admits("a task") && !ended) {
-      ready.add(task);
+      long delay =
+          task instanceof Mailbox mailbox && mailbox.actor() != null
+              ? node.delayOf(mailbox.actor().self().path().name())
+              : 0;
+      if (delay > 0) {
+        timers.add(delay, () -> ready.add(task));
+      } else {
+        ready.add(task);
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -38,6 +39,7 @@ public final class SimNode {
   private boolean paused;
   private double slowness = 1.0;
   private long busyUntil;
+  private ToLongFunction<String> actorDelays = _ -> 0;
 
   SimNode(World world, String name, int index, SplittableRandom random) {
     this.world = world;
@@ -196,6 +198,15 @@ public final class SimNode {
     }
     slowness = factor;
     world.trace().note(world.nanos(), name, "slow " + factor);
+  }
+
+  /** Lets single actors wait before each message, as if it took that many nanoseconds. */
+  public void delayActors(ToLongFunction<String> nanosByName) {
+    actorDelays = nanosByName;
+  }
+
+  long delayOf(String actor) {
+    return actorDelays.applyAsLong(actor);
   }
 
   @Override

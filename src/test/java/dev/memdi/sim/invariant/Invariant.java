@@ -25,6 +25,9 @@ public interface Invariant {
   /** A replica's store applied entries up to {@code index}. */
   default void applied(int shard, String node, long index, StateMachine state) {}
 
+  /** A replica's log or storage engine has failed, and the replica will start again. */
+  default void suspended(int shard, String node, Throwable cause) {}
+
   /** The latest states of the replicas of a shard. */
   interface Replicas {
     /** Returns the replicas of running or paused processes, each with its clock. */
