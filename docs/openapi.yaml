@@ -1912,8 +1912,9 @@ components:
           schema: {$ref: '#/components/schemas/Problem'}
     full:
       description: >
-        The data memory is full (full), or the quota of the keyspace is used up (quota), and the write
-        would need more. Reads, deletes and writes that shrink a value still work.
+        The data memory is full (full), a storage engine's disk is full (disk-full), or the quota of
+        the keyspace is used up (quota), and the write would need more.
+        Reads, deletes and writes that shrink a value still work.
       headers:
         Retry-After: {$ref: '#/components/headers/Retry-After'}
       content:
@@ -1992,6 +1993,7 @@ components:
             - urn:memdi:needs-leader
             - urn:memdi:busy
             - urn:memdi:full
+            - urn:memdi:disk-full
             - urn:memdi:quota
             - urn:memdi:internal
             - urn:memdi:not-ready

@@ -5,6 +5,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.cluster.transport.MessageSender;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -128,16 +128,10 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   /** An operator wants the receiver's node to stop. */
   record Leave(NodeId node) implements Remote {}
 
-  /**
-   * The sender's data has reached its limit. Earlier versions don't know this message.
-   *
-   * @param bytes what each of its shards takes
-   */
-  record MemoryFull(NodeId node, Map<Integer, Long> bytes) implements Remote {
-    MemoryFull {
-      bytes = Collections.unmodifiableMap(new TreeMap<>(bytes));
-    }
-  }
+  /** The sender's heap or disk is full, or no longer. Earlier versions don't know this message. */
+  record Full(NodeId node, Shortage shortage) implements Remote {}
+
+  private record ShortageChanged() implements Command {}
 
   public record ViewChanged(ClusterView view) implements Command {}
 
@@ -203,6 +197,8 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
         new RemovalExecutor(removalPlan, parts, context.getSelf(), context.getLog());
     this.health = new NodeHealth(self, parts.clock(), parts.settings(), parts.board());
     this.fullNodes = new FullNodes(self, parts.board(), parts.refs());
+    ActorRef<Command> actor = context.getSelf();
+    parts.board().onShortage(() -> actor.tell(new ShortageChanged()));
     this.queries =
         new StatusQueries(
             parts,
@@ -257,7 +253,8 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
               whenDone.accept(health.ofCluster(view, removalPlan.unwanted(), report, replicas)));
       case GetProbe(Probe probe, Consumer<Optional<String>> whenDone) ->
           whenDone.accept(health.obstacle(probe, view, removalPlan.unwanted()));
-      case MemoryFull report -> fullNodes.reported(report);
+      case Full report -> fullNodes.reported(report);
+      case ShortageChanged() -> fullNodes.changed(view);
       case Execute(AdminCommand admin, Consumer<Verdict> whenDone) -> execute(admin, whenDone);
       case Tick() -> tick();
     }

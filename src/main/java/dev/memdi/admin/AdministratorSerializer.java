@@ -3,6 +3,7 @@ package dev.memdi.admin;
 import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
@@ -37,7 +38,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   private static final String STORED_REPORT = "v1";
   private static final String UNWANT = "u1";
   private static final String LEAVE = "l1";
-  private static final String MEMORY_FULL = "m1";
+  private static final String FULL = "m2";
 
   private final RefCodec refs;
 
@@ -90,7 +91,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       case Administrator.StoredReport _ -> STORED_REPORT;
       case Administrator.Unwant _ -> UNWANT;
       case Administrator.Leave _ -> LEAVE;
-      case Administrator.MemoryFull _ -> MEMORY_FULL;
+      case Administrator.Full _ -> FULL;
     };
   }
 
@@ -110,14 +111,18 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
         unwant.nodes().forEach(node -> StatusCodec.writeNodeId(node, out));
       }
       case Administrator.Leave leave -> StatusCodec.writeNodeId(leave.node(), out);
-      case Administrator.MemoryFull full -> {
-        StatusCodec.writeNodeId(full.node(), out);
-        out.putVarint(full.bytes().size());
-        full.bytes()
+      case Administrator.Full(NodeId node, Shortage shortage) -> {
+        StatusCodec.writeNodeId(node, out);
+        out.putVarint(shortage.heap().size());
+        shortage
+            .heap()
             .forEach((shard, bytes) -> {
               out.putVarint(shard);
               out.putSigned(bytes);
             });
+        out.putVarint(shortage.inEngine().size());
+        shortage.inEngine().forEach(out::putVarint);
+        out.putBoolean(shortage.diskIsFull());
       }
     }
   }
@@ -165,7 +170,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
               new StoredData(readNames(in), readNames(in)));
       case UNWANT -> new Administrator.Unwant(readNodes(in));
       case LEAVE -> new Administrator.Leave(StatusCodec.readNodeId(in));
-      case MEMORY_FULL -> new Administrator.MemoryFull(StatusCodec.readNodeId(in), readBytes(in));
+      case FULL -> new Administrator.Full(StatusCodec.readNodeId(in), readShortage(in));
       default -> throw unknown(name);
     };
   }
@@ -179,13 +184,18 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
     return Stream.generate(in::takeText).limit(in.takeCount("keyspaces")).toList();
   }
 
-  private static Map<Integer, Long> readBytes(ByteReader in) {
+  private static Shortage readShortage(ByteReader in) {
     int count = in.takeCount("shards");
     Map<Integer, Long> bytes = new TreeMap<>();
     for (int i = 0; i < count; i++) {
-      bytes.put((int) in.takeUpTo(Integer.MAX_VALUE, "a shard"), in.takeSigned());
+      bytes.put(readShard(in), in.takeSigned());
     }
-    return bytes;
+    List<Integer> inEngine = in.takeList("shards", () -> readShard(in));
+    return new Shortage(bytes, new TreeSet<>(inEngine), in.takeBoolean());
+  }
+
+  private static int readShard(ByteReader in) {
+    return (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
   }
 
   private static SortedSet<NodeId> readNodes(ByteReader in) {

@@ -2,14 +2,14 @@ package dev.memdi.admin;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import java.util.Map;
+import dev.memdi.api.Shortage;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Exchanges the shard sizes of full nodes. A leader can't derive them for a follower that also
- * holds other shards. A full node repeats its report at each tick, and reports expire, so a lost
- * message does no lasting harm.
+ * Exchanges the reports of full nodes. A leader can't derive the shard sizes of a follower that
+ * also holds other shards, and it can't see a follower's disk. A full node repeats its report at
+ * each tick, and reports expire, so a lost message does no lasting harm.
  */
 final class FullNodes {
   /** A report counts for this many ticks. */
@@ -19,7 +19,8 @@ final class FullNodes {
   private final NodeReport board;
   private final NodeRefs refs;
   private final SortedMap<String, Integer> ticksLeft = new TreeMap<>();
-  private final SortedMap<String, Map<Integer, Long>> reports = new TreeMap<>();
+  private final SortedMap<String, Shortage> reports = new TreeMap<>();
+  private boolean reportedFullDisk;
 
   FullNodes(NodeId self, NodeReport board, NodeRefs refs) {
     this.self = self;
@@ -27,15 +28,15 @@ final class FullNodes {
     this.refs = refs;
   }
 
-  void reported(Administrator.MemoryFull report) {
+  void reported(Administrator.Full report) {
     ticksLeft.put(report.node().name(), TICKS);
-    reports.put(report.node().name(), report.bytes());
+    reports.put(report.node().name(), report.shortage());
     board.fullNodes(reports);
   }
 
-  /** Whether a report has still to end. */
+  /** Whether a report has still to end, or to be repeated. */
   boolean needsTicks() {
-    return !ticksLeft.isEmpty();
+    return !ticksLeft.isEmpty() || !board.shortage().equals(Shortage.NONE);
   }
 
   void tick(ClusterView view) {
@@ -44,12 +45,25 @@ final class FullNodes {
       reports.keySet().retainAll(ticksLeft.keySet());
       board.fullNodes(reports);
     }
-    Map<Integer, Long> own = board.sharesIfFull();
-    if (!own.isEmpty()) {
-      view.nodes().stream()
-          .filter(node -> !node.id().equals(self) && node.level() >= ClusterView.Node.FINDINGS)
-          .forEach(node ->
-              refs.administrator(node.address()).tell(new Administrator.MemoryFull(self, own)));
+    Shortage own = board.shortage();
+    if (!own.equals(Shortage.NONE)) {
+      report(own, view);
     }
+  }
+
+  /** A change of the disk is reported at once, since the leaders have no estimate of it. */
+  void changed(ClusterView view) {
+    Shortage own = board.shortage();
+    if (own.diskIsFull() != reportedFullDisk) {
+      report(own, view);
+    }
+  }
+
+  private void report(Shortage own, ClusterView view) {
+    reportedFullDisk = own.diskIsFull();
+    view.nodes().stream()
+        .filter(node -> !node.id().equals(self) && node.level() >= ClusterView.Node.FULL_DISKS)
+        .forEach(
+            node -> refs.administrator(node.address()).tell(new Administrator.Full(self, own)));
   }
 }

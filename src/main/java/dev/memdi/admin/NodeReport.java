@@ -3,6 +3,7 @@ package dev.memdi.admin;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
+import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.routing.Latencies;
 import java.util.List;
@@ -46,13 +47,16 @@ public interface NodeReport {
 
   default void dropped(LeaderlessReport keyspace) {}
 
-  /** The bytes of each shard on this node, while the node is at its limit; otherwise empty. */
-  default Map<Integer, Long> sharesIfFull() {
-    return Map.of();
+  /** Whether this node's heap or disk is full, and which shards that limits. */
+  default Shortage shortage() {
+    return Shortage.NONE;
   }
 
-  /** Receives the recent reports of other full nodes: see {@link #sharesIfFull}. */
-  default void fullNodes(Map<String, Map<Integer, Long>> byNode) {}
+  /** Runs {@code changed} on any thread when the {@link #shortage} may need a report. */
+  default void onShortage(Runnable changed) {}
+
+  /** Receives the recent reports of other full nodes: see {@link #shortage}. */
+  default void fullNodes(Map<String, Shortage> byNode) {}
 
   /** The memory and disk use of this node's data. */
   default NodeUsage usage() {

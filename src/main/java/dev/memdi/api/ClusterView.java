@@ -70,6 +70,9 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that gives no replicas to nodes without data. */
     public static final int WITHOUT_DATA = 3;
 
+    /** The lowest level of a node that can read a log in which a full disk refused writes. */
+    public static final int FULL_DISKS = 3;
+
     /** The level of this version. */
     public static final int LATEST = FINDINGS;
 

@@ -38,6 +38,8 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
     /** The node rejects new connections of clients. */
     TOO_MANY_CLIENTS(Effect.REQUESTS_FAIL),
     MEMORY_FULL(Effect.WRITES_FAIL),
+    /** The disk of a storage engine has only its reserve left. */
+    DISK_FULL(Effect.WRITES_FAIL),
     QUOTA_FULL(Effect.WRITES_FAIL),
     /** A log can't be read or written, for example because the disk is full. */
     LOG_FAILED(Effect.WRITES_FAIL),

@@ -82,6 +82,9 @@ public sealed interface Refusal {
      */
     public static final Busy FULL = new Busy("the memory for data (memdi.limits.memory)");
 
+    /** The disk of a replica in a storage engine has only its reserve left, like {@link #FULL}. */
+    public static final Busy DISK_FULL = new Busy("the disk of a node (memdi.engine.disk-reserve)");
+
     /** The keyspace holds all that it may, like {@link #FULL}. */
     public static final Busy QUOTA = new Busy("the quota of the keyspace");
 
@@ -90,11 +93,14 @@ public sealed interface Refusal {
 
     /** Whether nothing can be added until something is deleted. */
     public boolean isLackOfRoom() {
-      return equals(FULL) || equals(QUOTA);
+      return equals(FULL) || equals(QUOTA) || equals(DISK_FULL);
     }
 
     @Override
     public String message() {
+      if (equals(DISK_FULL)) {
+        return what + " is full: delete keys, or add disk space; memdi status names the node";
+      }
       return equals(QUOTA)
           ? what + " is used up: delete keys, or raise the quota"
           : what + " is full: try again later";

@@ -15,7 +15,19 @@ public record WriteBounds(long value, long operation, Room room) {
     /** The memory for data is full. */
     FULL,
     /** The quota of the keyspace is used up. */
-    OVER_QUOTA
+    OVER_QUOTA,
+    /** The disk of a replica in a storage engine has only its reserve left. */
+    DISK_FULL;
+
+    /** Why no write may add data; call it only without room. */
+    public Refusal.Busy refusal() {
+      return switch (this) {
+        case FREE -> throw new IllegalStateException("there is room");
+        case OVER_QUOTA -> Refusal.Busy.QUOTA;
+        case FULL -> Refusal.Busy.FULL;
+        case DISK_FULL -> Refusal.Busy.DISK_FULL;
+      };
+    }
   }
 
   /** The limits of a write that comes without any. */
@@ -27,7 +39,7 @@ public record WriteBounds(long value, long operation, Room room) {
 
   /** Why no write may add data; call it only without room. */
   public Refusal.Busy lackOfRoom() {
-    return room == Room.FULL ? Refusal.Busy.FULL : Refusal.Busy.QUOTA;
+    return room.refusal();
   }
 
   public WriteBounds {

@@ -136,7 +136,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
             replica.state(),
             nodes.retired(),
             clock,
-            parts.isFull(),
+            parts.room(),
             PAGE_BYTES,
             answerBytes,
             parts.listener(),

@@ -2,6 +2,7 @@ package dev.memdi.leaderless;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionPlan;
@@ -16,15 +17,15 @@ import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionTransport;
 import dev.memdi.leaderless.replication.AssignmentRequests;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * The dependencies of a partition's actor.
  *
- * @param isFull whether the node has no memory for more data
+ * @param room whether the replicas have heap and disk for more data
  * @param answerBytes the largest answer to one request
  * @param recentBytes see {@link PartitionState}
  * @param sequencer orders conditional writes
@@ -35,7 +36,7 @@ public record PartitionParts(
     Clock clock,
     KeyTable table,
     LeaderlessRules rules,
-    BooleanSupplier isFull,
+    Supplier<Room> room,
     long answerBytes,
     LongSupplier recentBytes,
     PartitionTransport transport,

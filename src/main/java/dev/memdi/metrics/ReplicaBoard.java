@@ -203,6 +203,11 @@ final class ReplicaBoard implements StoreListener {
     look(state);
   }
 
+  @Override
+  public void flushed(StateMachine state) {
+    takes(state.footprint());
+  }
+
   private void look(StateMachine state) {
     appliedIndex = state.appliedIndex();
     keys = state.keys();
@@ -249,8 +254,14 @@ final class ReplicaBoard implements StoreListener {
     return bytes;
   }
 
-  /** The space of the replica: its table in memory and, if it has a log, about as much on disk. */
+  /**
+   * The space of the replica: its table in memory and, if it has a log, about as much on disk. In
+   * an engine only the disk counts. A delta comes and goes, and the balancer would follow it.
+   */
   Space space(boolean onDisk) {
+    if (memory.isInEngine()) {
+      return new Space(0, memory.diskBytes() + logBytes());
+    }
     long tableAndLog = footprint.get() + logBytes();
     return new Space(tableAndLog, onDisk ? bytes + logBytes() : 0);
   }

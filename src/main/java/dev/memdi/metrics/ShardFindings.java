@@ -4,6 +4,7 @@ import dev.memdi.admin.LeaderlessReport;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.store.DataMemory;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,8 @@ final class ShardFindings {
   private final String self;
   private final DataMemory memory;
   private final List<Finding> findings = new ArrayList<>();
-  private final SortedSet<String> fullNodes = new TreeSet<>();
-  private final SortedSet<String> fullKeyspaces = new TreeSet<>();
+  private final Lack heap = new Lack(Room.FULL);
+  private final Lack disk = new Lack(Room.DISK_FULL);
 
   ShardFindings(String self, DataMemory memory) {
     this.self = self;
@@ -41,7 +42,7 @@ final class ShardFindings {
               .formatted(name),
           name);
     }
-    addMemory(name, replica.shard());
+    addRoom(name, replica.shard());
   }
 
   /** Clients don't need the catalog, but its log shares their disk. */
@@ -67,14 +68,12 @@ final class ShardFindings {
 
   void add(LeaderlessReport keyspace) {
     findings.addAll(keyspace.findings(_ -> true));
-    keyspace.partitions().forEach(partition -> addMemory(keyspace.keyspace(), partition));
+    keyspace.partitions().forEach(partition -> addRoom(keyspace.keyspace(), partition));
   }
 
-  private void addMemory(String keyspace, int shard) {
-    if (memory.isFull(shard)) {
-      fullKeyspaces.add(keyspace);
-      fullNodes.addAll(memory.fullNodes(shard));
-    }
+  private void addRoom(String keyspace, int shard) {
+    heap.add(keyspace, shard);
+    disk.add(keyspace, shard);
   }
 
   private void add(Finding.Kind kind, String text, String keyspace) {
@@ -82,17 +81,42 @@ final class ShardFindings {
   }
 
   List<Finding> all() {
-    if (!fullKeyspaces.isEmpty()) {
-      if (memory.isFullHere()) {
-        fullNodes.add(self);
-      }
-      findings.add(
-          new Finding(
-              Finding.Kind.MEMORY_FULL,
-              "memory is full on %s, so writes that add data are refused"
-                  .formatted(String.join(", ", fullNodes)),
-              List.copyOf(fullKeyspaces)));
-    }
+    heap.report(
+        Finding.Kind.MEMORY_FULL, "memory is full on %s, so writes that add data are refused");
+    disk.report(
+        Finding.Kind.DISK_FULL,
+        "the disk is full on %s, so writes that add data to a storage engine are refused; delete"
+            + " keys, or add disk space or a node");
     return findings;
+  }
+
+  /** The nodes that lack one kind of room, and the keyspaces that they limit. */
+  private final class Lack {
+    private final Room lack;
+    private final SortedSet<String> nodes = new TreeSet<>();
+    private final SortedSet<String> keyspaces = new TreeSet<>();
+
+    Lack(Room lack) {
+      this.lack = lack;
+    }
+
+    void add(String keyspace, int shard) {
+      List<String> full = new ArrayList<>(memory.nodesThatLack(lack, shard));
+      if (memory.lacksHere(lack, shard)) {
+        full.add(self);
+      }
+      if (!full.isEmpty()) {
+        nodes.addAll(full);
+        keyspaces.add(keyspace);
+      }
+    }
+
+    void report(Finding.Kind kind, String text) {
+      if (!nodes.isEmpty()) {
+        findings.add(
+            new Finding(
+                kind, text.replace("%s", String.join(", ", nodes)), List.copyOf(keyspaces)));
+      }
+    }
   }
 }

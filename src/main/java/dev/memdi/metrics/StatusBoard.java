@@ -12,6 +12,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
+import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.durable.DurableLog;
@@ -77,7 +78,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     this.version = version;
     this.settings = settings;
     this.memory = memory;
-    this.limits = new ClusterLimits(memory::mayBeFull, memory::isFull);
+    this.limits = new ClusterLimits(memory::mayBeFull, memory::room);
     this.clock = clock;
     this.startedAt = clock.nanos();
     this.registry = registry;
@@ -117,12 +118,17 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   }
 
   @Override
-  public Map<Integer, Long> sharesIfFull() {
-    return memory.sharesIfFull();
+  public Shortage shortage() {
+    return memory.shortage();
   }
 
   @Override
-  public void fullNodes(Map<String, Map<Integer, Long>> byNode) {
+  public void onShortage(Runnable changed) {
+    memory.onShortage(changed);
+  }
+
+  @Override
+  public void fullNodes(Map<String, Shortage> byNode) {
     memory.reported(byNode);
   }
 

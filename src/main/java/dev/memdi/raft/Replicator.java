@@ -222,6 +222,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
                 actors.workers().orElseThrow().flushes(),
                 thread,
                 stores.rules(),
+                environment.memory()::isDiskFullHere,
                 start.initialState().snapshot().isPresent()));
   }
 

@@ -78,8 +78,12 @@ final class RequestBatcher {
 
   private Replicator.Write markIfNoRoom(Replicator.Write asked) {
     // operators need the catalog to make room: to add a node, or to move or drop data
-    if (shard < Keyspaces.SYSTEM_SHARD && environment.memory().isFull(shard)) {
-      return markNoRoom(WriteBounds.Room.FULL, asked);
+    WriteBounds.Room room =
+        shard < Keyspaces.SYSTEM_SHARD
+            ? environment.memory().roomInLog(shard)
+            : WriteBounds.Room.FREE;
+    if (room != WriteBounds.Room.FREE) {
+      return markNoRoom(room, asked);
     }
     return environment.use().isFull() ? markNoRoom(WriteBounds.Room.OVER_QUOTA, asked) : asked;
   }

@@ -35,6 +35,7 @@ public final class ClusterDiagnosis {
   private static final Set<Finding.Kind> OF_THE_CLUSTER =
       EnumSet.of(
           Finding.Kind.MEMORY_FULL,
+          Finding.Kind.DISK_FULL,
           Finding.Kind.QUOTA_FULL,
           Finding.Kind.NO_CATALOG,
           Finding.Kind.DUPLICATE_NODE);

@@ -1,36 +1,37 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.WriteBounds.Room;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * The cluster's feature level and the shards with full memory, as this node knows them.
+ * The cluster's feature level and the shards with a full heap or disk, as this node knows them.
  * Thread-safe.
  */
 public final class ClusterLimits {
   private final BooleanSupplier mayBeFull;
-  private final IntPredicate full;
+  private final IntFunction<Room> room;
   private final CompletableFuture<Void> known = new CompletableFuture<>();
   private volatile int level;
 
   /**
    * Creates the limits of a node that has not seen the cluster yet.
    *
-   * @param mayBeFull false if all shards have memory; cheaper than asking for each
-   * @param full whether the shard of that number has no memory for more data
+   * @param mayBeFull false if all shards have room; cheaper than asking for each
+   * @param room whether the shard of that number has room for more data
    */
-  public ClusterLimits(BooleanSupplier mayBeFull, IntPredicate full) {
+  public ClusterLimits(BooleanSupplier mayBeFull, IntFunction<Room> room) {
     this.mayBeFull = mayBeFull;
-    this.full = full;
+    this.room = room;
   }
 
-  /** A cluster of this version that always has memory. */
+  /** A cluster of this version that always has room. */
   public static ClusterLimits none() {
-    ClusterLimits limits = new ClusterLimits(() -> false, _ -> false);
+    ClusterLimits limits = new ClusterLimits(() -> false, _ -> Room.FREE);
     limits.level = ClusterView.Node.LATEST;
     limits.known.complete(null);
     return limits;
@@ -48,9 +49,14 @@ public final class ClusterLimits {
     return known.minimalCompletionStage();
   }
 
-  /** Whether any shard from {@code first} to below {@code end} has no memory for more data. */
-  boolean isMemoryFull(int first, int end) {
-    return mayBeFull.getAsBoolean() && IntStream.range(first, end).anyMatch(full);
+  /** Whether any shard from {@code first} to below {@code end} has no room for more data. */
+  boolean lacksRoom(int first, int end) {
+    return mayBeFull.getAsBoolean()
+        && IntStream.range(first, end).anyMatch(shard -> room(shard) != Room.FREE);
+  }
+
+  Room room(int shard) {
+    return room.apply(shard);
   }
 
   /** The lowest feature level of all nodes. A node can't read log entries above its level. */

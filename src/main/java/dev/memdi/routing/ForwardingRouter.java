@@ -13,6 +13,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
+import dev.memdi.api.WriteBounds.Room;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -70,8 +71,8 @@ public abstract class ForwardingRouter implements Router {
   }
 
   @Override
-  public boolean isMemoryFull(int shard) {
-    return delegate().isMemoryFull(shard);
+  public Room room(int shard) {
+    return delegate().room(shard);
   }
 
   @Override

@@ -14,10 +14,12 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
+import dev.memdi.api.WriteBounds.Room;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,8 +69,8 @@ public interface Router {
   Keyspace keyspace();
 
   /**
-   * Whether any shard has no memory for more data, as far as this node knows. A node without a
-   * replica of a shard does not know. The shard's leader decides whether a write is refused.
+   * Whether any shard has no heap or disk for more data, as far as this node knows. A node without
+   * a replica of a shard does not know. The shard's leader decides whether a write is refused.
    */
   default boolean isMemoryFull() {
     return false;
@@ -79,9 +81,18 @@ public interface Router {
     return ClusterView.Node.LATEST;
   }
 
-  /** Whether that shard of the keyspace has no memory, as in {@link #isMemoryFull()}. */
-  default boolean isMemoryFull(int shard) {
-    return isMemoryFull();
+  /** Whether that shard of the keyspace has room, as in {@link #isMemoryFull()}. */
+  default Room room(int shard) {
+    return Room.FREE;
+  }
+
+  /** The refusal for a write that adds data to these shards, if one of them has no room. */
+  default Optional<Refusal.Busy> lackOfRoom(IntStream shards) {
+    return shards
+        .mapToObj(this::room)
+        .filter(room -> room != Room.FREE)
+        .findFirst()
+        .map(Room::refusal);
   }
 
   /** Whether keys may hold collections: all nodes know them. */

@@ -16,6 +16,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.OutcomeCollector.Part;
 import java.time.Duration;
@@ -91,11 +92,15 @@ public final class ShardRouter implements Router {
     if (parts.size() == 1) {
       Part part = parts.getFirst();
       send(part.shard(), request.of(part.operation()), answer);
-    } else if (operation instanceof Operation.Write
-        && isMemoryFull()
-        && parts.stream().anyMatch(part -> isMemoryFull(part.shard()))) {
-      // some shards would do their part while others have no memory for theirs
-      whenDone.accept(new Outcome.Refused(Refusal.Busy.FULL));
+      return;
+    }
+    Optional<Refusal.Busy> lack =
+        operation instanceof Operation.Write && isMemoryFull()
+            ? lackOfRoom(parts.stream().mapToInt(Part::shard))
+            : Optional.empty();
+    if (lack.isPresent()) {
+      // some shards would do their part while others have no room for theirs
+      whenDone.accept(new Outcome.Refused(lack.get()));
     } else {
       new OutcomeCollector(operation, parts, answerBytes, answer)
           .start((part, whenPartDone) ->
@@ -179,12 +184,12 @@ public final class ShardRouter implements Router {
 
   @Override
   public boolean isMemoryFull() {
-    return limits.isMemoryFull(keyspace.first(), keyspace.end());
+    return limits.lacksRoom(keyspace.first(), keyspace.end());
   }
 
   @Override
-  public boolean isMemoryFull(int shard) {
-    return limits.isMemoryFull(keyspace.first() + shard, keyspace.first() + shard + 1);
+  public Room room(int shard) {
+    return limits.room(keyspace.first() + shard);
   }
 
   @Override

@@ -1,11 +1,16 @@
 package dev.memdi.store;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Shortage;
+import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -19,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * that it shares with this one, and what it reports of its other shards. So no message is needed
  * where all nodes hold all data, and a deletion makes room at once.
  *
+ * <p>A replica in a storage engine counts with its delta. The node's disk limits it, and the heap
+ * does not. Each node has its own engines, so its reports say which limit applies to a shard.
+ *
  * <p>Nodes of earlier versions publish no limit, and can't read a log in which writes were refused
  * for lack of memory. While there is such a node, there is no limit.
  */
@@ -28,12 +36,36 @@ public final class DataMemory {
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean here;
     private volatile Predicate<String> holders = _ -> false;
+    private volatile @Nullable ReplicaStores stores;
 
     private Share() {}
 
     public void changed(long byBytes) {
       bytes.addAndGet(byBytes);
-      used.addAndGet(byBytes);
+      long now = used.addAndGet(byBytes);
+      if (now >= limit && now - byBytes < limit) {
+        listener.run();
+      }
+    }
+
+    /** The replica on this node keeps its data in these stores. */
+    public void storedIn(ReplicaStores engine) {
+      stores = engine;
+    }
+
+    public boolean isInEngine() {
+      return stores != null;
+    }
+
+    /** The name of the replica's engine; empty for a table in memory. */
+    public Optional<String> engine() {
+      return Optional.ofNullable(stores).map(ReplicaStores::engineName);
+    }
+
+    /** The size of the replica's stores. */
+    public long diskBytes() {
+      ReplicaStores engine = stores;
+      return engine == null ? 0 : engine.diskBytes();
     }
 
     /**
@@ -52,7 +84,10 @@ public final class DataMemory {
   private final AtomicLong used = new AtomicLong();
   private final Map<Integer, Share> shares = new ConcurrentHashMap<>();
   private volatile List<Limit> limits = List.of();
-  private volatile Map<String, Map<Integer, Long>> reported = Map.of();
+  private volatile Map<String, Shortage> reported = Map.of();
+  private volatile boolean diskFullHere;
+  private volatile boolean allKnowFullDisks = true;
+  private volatile Runnable listener = () -> {};
   private volatile long smallest; // of all limits; negative while there is no limit
 
   /** Creates the account of a node whose data may take {@code limit} bytes. */
@@ -72,6 +107,8 @@ public final class DataMemory {
 
   public void viewChanged(ClusterView view) {
     boolean known = view.nodes().stream().allMatch(node -> node.memory().isPresent());
+    allKnowFullDisks =
+        view.nodes().stream().allMatch(node -> node.level() >= ClusterView.Node.FULL_DISKS);
     limits =
         view.holders().nodes().stream()
             .map(node -> new Limit(node.id().name(), node.memory().orElse(Long.MAX_VALUE)))
@@ -79,24 +116,46 @@ public final class DataMemory {
     smallest = known ? limits.stream().mapToLong(Limit::bytes).reduce(limit, Math::min) : -1;
   }
 
-  /** The bytes of each shard on this node, while the node is at its limit; otherwise empty. */
-  public SortedMap<Integer, Long> sharesIfFull() {
-    SortedMap<Integer, Long> bytes = new TreeMap<>();
-    if (isFullHere()) {
-      shares.forEach((shard, share) -> bytes.put(shard, share.bytes.get()));
+  /** Records whether the engines' disk has only its reserve left. One thread at a time calls it. */
+  public void diskIsFull(boolean isFull) {
+    if (isFull != diskFullHere) {
+      diskFullHere = isFull;
+      listener.run();
     }
-    return bytes;
   }
 
-  /** Records the latest reports of the other nodes that are full: see {@link #sharesIfFull}. */
-  public void reported(Map<String, Map<Integer, Long>> byNode) {
+  /** Runs {@code changed} on any thread when the heap gets full, or the disk gets full or free. */
+  public void onShortage(Runnable changed) {
+    listener = changed;
+  }
+
+  /** This node's report for the others. */
+  public Shortage shortage() {
+    boolean heapIsFull = isFullHere();
+    boolean diskIsFull = diskFullHere;
+    if (!heapIsFull && !diskIsFull) {
+      return Shortage.NONE;
+    }
+    Map<Integer, Long> bytes = new TreeMap<>();
+    Set<Integer> inEngine = new TreeSet<>();
+    shares.forEach((shard, share) -> {
+      bytes.put(shard, share.bytes.get());
+      if (share.isInEngine()) {
+        inEngine.add(shard);
+      }
+    });
+    return new Shortage(heapIsFull ? bytes : Map.of(), inEngine, diskIsFull);
+  }
+
+  /** Records the latest {@linkplain #shortage reports} of the other nodes that are full. */
+  public void reported(Map<String, Shortage> byNode) {
     reported = new TreeMap<>(byNode);
   }
 
   /** False if no shard is full. Cheap enough for each request. */
   public boolean mayBeFull() {
     long least = smallest;
-    return least >= 0 && (used.get() >= least || !reported.isEmpty());
+    return (least >= 0 && used.get() >= least) || diskFullHere || !reported.isEmpty();
   }
 
   /** Whether this node is at its own limit. */
@@ -104,46 +163,90 @@ public final class DataMemory {
     return smallest >= 0 && used.get() >= limit;
   }
 
-  /** Whether the shard must refuse writes that add data. False if its replicas are unknown. */
-  public boolean isFull(int shard) {
-    Share share = shareIfAnyIsFull(shard);
-    return share != null && ((share.here && isFullHere()) || !fullNodes(share).isEmpty());
+  public boolean isDiskFullHere() {
+    return diskFullHere;
   }
 
-  /** The full nodes that have a replica of the shard, by name. */
-  public List<String> fullNodes(int shard) {
-    Share share = shareIfAnyIsFull(shard);
-    return share == null ? List.of() : fullNodes(share);
+  /** Whether the shard may take writes that add data. It may if its replicas are unknown. */
+  public Room room(int shard) {
+    if (!mayBeFull()) {
+      return Room.FREE;
+    }
+    if (lacks(Room.DISK_FULL, shard)) {
+      return Room.DISK_FULL;
+    }
+    return lacks(Room.FULL, shard) ? Room.FULL : Room.FREE;
   }
 
-  private @Nullable Share shareIfAnyIsFull(int shard) {
-    return mayBeFull() ? shares.get(shard) : null;
+  /** The shard's {@link #room} as a mark that all nodes can read in its log. */
+  public Room roomInLog(int shard) {
+    Room room = room(shard);
+    if (room != Room.DISK_FULL || allKnowFullDisks) {
+      return room;
+    }
+    return smallest >= 0 ? Room.FULL : Room.FREE;
   }
 
-  private List<String> fullNodes(Share share) {
+  private boolean lacks(Room lack, int shard) {
+    return lacksHere(lack, shard) || !nodesThatLack(lack, shard).isEmpty();
+  }
+
+  /** Whether this node's own disk ({@code DISK_FULL}) or heap ({@code FULL}) limits the shard. */
+  public boolean lacksHere(Room lack, int shard) {
+    Share share = shares.get(shard);
+    return share != null
+        && share.here
+        && (share.isInEngine()
+            ? lack == Room.DISK_FULL && diskFullHere
+            : lack == Room.FULL && isFullHere());
+  }
+
+  /** The names of the nodes whose disk or heap limits the shard. This node may be missing. */
+  public List<String> nodesThatLack(Room lack, int shard) {
+    Share share = mayBeFull() ? shares.get(shard) : null;
+    if (share == null) {
+      return List.of();
+    }
     List<String> full = new ArrayList<>();
     for (Limit node : limits) {
-      if (share.holders.test(node.node()) && isFull(node)) {
+      Shortage report = reported.getOrDefault(node.node(), Shortage.NONE);
+      boolean inEngine =
+          report.equals(Shortage.NONE) ? share.isInEngine() : report.inEngine().contains(shard);
+      if (share.holders.test(node.node())
+          && (inEngine
+              ? lack == Room.DISK_FULL && report.diskIsFull()
+              : lack == Room.FULL && isHeapFull(node, report))) {
         full.add(node.node());
       }
     }
     return full;
   }
 
-  private boolean isFull(Limit node) {
-    Map<Integer, Long> ofNode = reported.getOrDefault(node.node(), Map.of());
-    if (ofNode.isEmpty() && used.get() < node.bytes()) {
+  private boolean isHeapFull(Limit node, Shortage report) {
+    if (smallest < 0 || (report.heap().isEmpty() && used.get() < node.bytes())) {
       return false;
     }
     long held = 0;
-    for (Share share : shares.values()) {
-      held += share.here && share.holders.test(node.node()) ? share.bytes.get() : 0;
+    for (Map.Entry<Integer, Share> shard : shares.entrySet()) {
+      Share share = shard.getValue();
+      boolean counts = report.heap().isEmpty() ? share.here : isAlike(shard.getKey(), report);
+      held += counts && share.holders.test(node.node()) ? share.bytes.get() : 0;
     }
-    for (Map.Entry<Integer, Long> shard : ofNode.entrySet()) {
-      Share share = shares.get(shard.getKey());
-      held += share != null && share.here ? 0 : shard.getValue();
+    for (Map.Entry<Integer, Long> shard : report.heap().entrySet()) {
+      held += isAlike(shard.getKey(), report) ? 0 : shard.getValue();
     }
     return held >= node.bytes();
+  }
+
+  /** Whether the shard takes the same heap here as on the reporting node. Deltas differ. */
+  private boolean isAlike(int shard, Shortage report) {
+    Share share = shares.get(shard);
+    return share != null && share.here && !share.isInEngine() && !report.inEngine().contains(shard);
+  }
+
+  /** The bytes of all deltas, which the engines have still to write. */
+  public long deltaBytes() {
+    return shares.values().stream().filter(Share::isInEngine).mapToLong(it -> it.bytes.get()).sum();
   }
 
   public long used() {

@@ -12,6 +12,7 @@ import dev.memdi.api.NodeLoad;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.Revision;
+import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.api.codec.ApiArbitraries;
 import dev.memdi.api.codec.MalformedBytesException;
@@ -22,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.Example;
@@ -141,7 +143,9 @@ class AdministratorSerializerTest {
     roundtrip(
         new Administrator.DescribeStored(
             7, KIT.<Administrator.Command>createTestProbe().getRef(), "carts"));
-    roundtrip(new Administrator.MemoryFull(b, Map.of(0, 5L, 1 << 24, 1L << 40)));
+    roundtrip(
+        new Administrator.Full(
+            b, new Shortage(Map.of(0, 5L, 1 << 24, 1L << 40), Set.of(1, 7), true)));
   }
 
   /** Such a report ends after the shards. */

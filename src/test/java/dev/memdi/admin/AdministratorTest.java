@@ -19,6 +19,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Revision;
+import dev.memdi.api.Shortage;
 import dev.memdi.api.Status;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.core.log.Peer;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -58,8 +60,9 @@ class AdministratorTest {
   private final LinkedBlockingQueue<Object> told = new LinkedBlockingQueue<>();
   private volatile Status.Node board =
       node("a", leader(0, 1, "a", "b", "c"), follower(1, 1, "b", "a", "b", "c"));
-  private volatile Map<Integer, Long> shares = Map.of();
-  private volatile Map<String, Map<Integer, Long>> fullNodes = Map.of();
+  private volatile Shortage shares = Shortage.NONE;
+  private volatile Runnable shortageChanged = () -> {};
+  private volatile Map<String, Shortage> fullNodes = Map.of();
   private final Findings findings = new Findings();
   private final ActorRef<Administrator.Command> administrator =
       kit.spawn(
@@ -88,12 +91,17 @@ class AdministratorTest {
     }
 
     @Override
-    public Map<Integer, Long> sharesIfFull() {
+    public Shortage shortage() {
       return shares;
     }
 
     @Override
-    public void fullNodes(Map<String, Map<Integer, Long>> byNode) {
+    public void onShortage(Runnable changed) {
+      shortageChanged = changed;
+    }
+
+    @Override
+    public void fullNodes(Map<String, Shortage> byNode) {
       fullNodes = Map.copyOf(byNode);
     }
   }
@@ -218,21 +226,40 @@ class AdministratorTest {
 
   @Test
   void fullNodeReportsItsShardsToNodesThatKnowSuchReports() throws Exception {
-    shares = Map.of(0, 100L);
+    shares = new Shortage(Map.of(0, 100L), Set.of(), false);
     see(withLaterB(view("a", "b", "c", "d")));
     awaitAdministrator();
 
     time.timePasses(Administrator.TICK);
 
-    colleague("b").expectMessage(new Administrator.MemoryFull(id("a"), shares));
+    colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
     awaitAdministrator();
+    colleague("c").expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  void fullDiskIsReportedAtOnceAndAtEachTickAndItsEndAtOnce() throws Exception {
+    see(withLaterB(THREE));
+    awaitAdministrator();
+
+    shares = new Shortage(Map.of(), Set.of(0), true);
+    shortageChanged.run();
+    colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
+    awaitAdministrator();
+    time.timePasses(Administrator.TICK);
+    colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
+
+    shares = Shortage.NONE;
+    shortageChanged.run();
+    colleague("b").expectMessage(new Administrator.Full(id("a"), shares));
     colleague("c").expectNoMessage(Duration.ZERO);
   }
 
   @Test
   void reportOfAFullNodeEndsUnlessItIsRepeated() throws Exception {
     see(THREE);
-    administrator.tell(new Administrator.MemoryFull(id("b"), Map.of(0, 100L)));
+    administrator.tell(
+        new Administrator.Full(id("b"), new Shortage(Map.of(0, 100L), Set.of(), false)));
     for (int i = 0; i < FullNodes.TICKS; i++) {
       awaitAdministrator();
       assertThat(fullNodes).containsOnlyKeys("b");

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.WriteBounds.Room;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ClusterLimitsTest {
-  private final ClusterLimits limits = new ClusterLimits(() -> false, _ -> false);
+  private final ClusterLimits limits = new ClusterLimits(() -> false, _ -> Room.FREE);
 
   @Test
   void collectionsNeedAllNodesToKnowThem() {

@@ -12,6 +12,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.raft.DirectReads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ class ShardRouterTest {
             sessions.stream().map(TestInbox::getRef).toList(),
             reads,
             Long.MAX_VALUE,
-            new ClusterLimits(() -> full, this::isFull));
+            new ClusterLimits(() -> full, shard -> isFull(shard) ? Room.FULL : Room.FREE));
   }
 
   @Test

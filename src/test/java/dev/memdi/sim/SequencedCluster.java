@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionParts;
@@ -133,7 +134,7 @@ final class SequencedCluster implements AutoCloseable {
                           new SimClock(machine),
                           new TreeKeyTable(),
                           rules,
-                          () -> false,
+                          () -> Room.FREE,
                           1 << 20,
                           () -> 700_000,
                           transport,

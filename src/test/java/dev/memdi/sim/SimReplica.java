@@ -2,6 +2,7 @@ package dev.memdi.sim;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionParts;
@@ -47,7 +48,7 @@ record SimReplica(
             clock,
             SharedTable.of(published),
             run.rules(),
-            () -> false,
+            () -> Room.FREE,
             1 << 20,
             () -> ANSWER_BYTES,
             (address, message) -> {

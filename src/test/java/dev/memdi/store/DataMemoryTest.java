@@ -4,15 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Shortage;
+import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.engine.SimEngine;
+import dev.memdi.table.layered.FlushRules;
+import dev.memdi.table.layered.ReplicaStores;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The memory of node n0. */
 class DataMemoryTest {
   private final DataMemory memory = new DataMemory(100);
+  private int level = ClusterView.Node.LATEST;
 
   /** Nodes n0, n1 and so on. A limit of 0 is that of a version without one. */
   private void nodesWith(long... limits) {
@@ -27,7 +36,9 @@ class DataMemoryTest {
                         Optional.empty(),
                         true,
                         false,
-                        Optional.of(limits[i]).filter(limit -> limit > 0)))
+                        Optional.of(limits[i]).filter(limit -> limit > 0),
+                        false,
+                        level))
                 .toList()));
   }
 
@@ -38,16 +49,104 @@ class DataMemoryTest {
     return share;
   }
 
+  private DataMemory.Share inEngine(int shard, long delta, String... nodes) {
+    DataMemory.Share share = shard(shard, delta, nodes);
+    share.storedIn(
+        new ReplicaStores(
+            "sim", new SimEngine(new SplittableRandom(1)), "r" + shard, () -> 1, FlushRules.SOUND));
+    return share;
+  }
+
+  private boolean isFull(int shard) {
+    return memory.room(shard) == Room.FULL;
+  }
+
+  @Test
+  void heapLimitsOnlyShardsInMemoryAndDiskOnlyThoseInAnEngine() {
+    DataMemory.Share cache = shard(0, 90, "n0", "n1");
+    inEngine(1, 10, "n0", "n1");
+    nodesWith(100, 100);
+    assertThat(memory.room(0)).isEqualTo(Room.FULL);
+    assertThat(memory.room(1)).isEqualTo(Room.FREE);
+    assertThat(memory.deltaBytes()).isEqualTo(10);
+
+    cache.changed(-1);
+    memory.diskIsFull(true);
+    assertThat(memory.room(0)).isEqualTo(Room.FREE);
+    assertThat(memory.room(1)).isEqualTo(Room.DISK_FULL);
+    assertThat(memory.shortage()).isEqualTo(new Shortage(Map.of(), Set.of(1), true));
+
+    memory.diskIsFull(false);
+    assertThat(memory.mayBeFull()).isFalse();
+  }
+
+  @Test
+  void fullDiskOfAnotherNodeLimitsTheReplicasInItsEngine() {
+    shard(0, 1, "n0", "n1");
+    inEngine(1, 1, "n0", "n1");
+    inEngine(2, 1, "n0");
+    shard(3, 1, "n0", "n1"); // this node has not changed to the engine yet
+    nodesWith(100, 100);
+
+    memory.reported(Map.of("n1", new Shortage(Map.of(), Set.of(1, 2, 3), true)));
+
+    assertThat(IntStream.range(0, 4).mapToObj(memory::room))
+        .containsExactly(Room.FREE, Room.DISK_FULL, Room.FREE, Room.DISK_FULL);
+    assertThat(memory.nodesThatLack(Room.DISK_FULL, 1)).containsExactly("n1");
+  }
+
+  @Test
+  void fullHeapOfAnotherNodeLimitsTheReplicasThatItStillHasInMemory() {
+    inEngine(0, 1, "n0", "n1");
+    inEngine(1, 1, "n0", "n1");
+    shard(2, 5, "n0", "n1");
+    nodesWith(100, 100);
+
+    memory.reported(Map.of("n1", new Shortage(Map.of(0, 96L, 1, 3L, 2, 1L), Set.of(1, 2), false)));
+
+    assertThat(IntStream.range(0, 3).mapToObj(memory::room))
+        .containsExactly(Room.FULL, Room.FREE, Room.FREE);
+  }
+
+  @Test
+  void logMarksAFullDiskOnlyInAWayThatAllNodesCanRead() {
+    inEngine(0, 1, "n0", "n1");
+    memory.diskIsFull(true);
+    nodesWith(100, 100);
+    assertThat(memory.roomInLog(0)).isEqualTo(Room.DISK_FULL);
+    level = ClusterView.Node.CREATES_LEADERLESS;
+    nodesWith(100, 100);
+    assertThat(memory.roomInLog(0)).isEqualTo(Room.FULL);
+    nodesWith(100, 0);
+    assertThat(memory.roomInLog(0)).isEqualTo(Room.FREE);
+  }
+
+  @Test
+  void listenerHearsOfAHeapThatGetsFullAndOfEachChangeOfTheDisk() {
+    AtomicInteger calls = new AtomicInteger();
+    memory.onShortage(calls::incrementAndGet);
+    DataMemory.Share share = shard(0, 99, "n0");
+    memory.diskIsFull(false);
+    assertThat(calls).hasValue(0);
+    share.changed(1);
+    share.changed(1);
+    assertThat(calls).hasValue(1);
+    memory.diskIsFull(true);
+    memory.diskIsFull(true);
+    memory.diskIsFull(false);
+    assertThat(calls).hasValue(3);
+  }
+
   @Test
   void isFullAtItsLimitUntilSomethingIsDeleted() {
     DataMemory.Share share = shard(0, 99, "n0");
-    assertThat(memory.isFull(0)).isFalse();
-    assertThat(memory.sharesIfFull()).isEmpty();
+    assertThat(isFull(0)).isFalse();
+    assertThat(memory.shortage()).isEqualTo(Shortage.NONE);
     share.changed(1);
-    assertThat(memory.isFull(0)).isTrue();
-    assertThat(memory.sharesIfFull()).isEqualTo(Map.of(0, 100L));
+    assertThat(isFull(0)).isTrue();
+    assertThat(memory.shortage().heap()).isEqualTo(Map.of(0, 100L));
     share.changed(-1);
-    assertThat(memory.isFull(0)).isFalse();
+    assertThat(isFull(0)).isFalse();
   }
 
   @Test
@@ -55,10 +154,10 @@ class DataMemoryTest {
     shard(0, 30, "n0", "n1");
     shard(1, 20, "n0", "n1");
     nodesWith(100, 50);
-    assertThat(memory.fullNodes(0)).containsExactly("n1");
-    assertThat(memory.isFull(1)).isTrue();
+    assertThat(memory.nodesThatLack(Room.FULL, 0)).containsExactly("n1");
+    assertThat(isFull(1)).isTrue();
     nodesWith(100, 200);
-    assertThat(memory.isFull(0)).isFalse();
+    assertThat(isFull(0)).isFalse();
   }
 
   @Test
@@ -66,13 +165,13 @@ class DataMemoryTest {
     shard(0, 70, "n0");
     DataMemory.Share shared = shard(1, 9, "n0", "n1");
     nodesWith(100, 10);
-    assertThat(memory.isFull(0)).isFalse();
-    assertThat(memory.isFull(1)).isFalse();
+    assertThat(isFull(0)).isFalse();
+    assertThat(isFull(1)).isFalse();
 
     shared.changed(1);
 
-    assertThat(memory.isFull(0)).isFalse();
-    assertThat(memory.isFull(1)).isTrue();
+    assertThat(isFull(0)).isFalse();
+    assertThat(isFull(1)).isTrue();
   }
 
   @Test
@@ -81,8 +180,8 @@ class DataMemoryTest {
     shard(1, 0, "n1");
     nodesWith(100, 100);
 
-    assertThat(memory.isFull(0)).isTrue();
-    assertThat(memory.isFull(1)).isFalse();
+    assertThat(isFull(0)).isTrue();
+    assertThat(isFull(1)).isFalse();
   }
 
   @Test
@@ -91,20 +190,20 @@ class DataMemoryTest {
     shard(1, 10, "n0");
     nodesWith(100, 100);
 
-    memory.reported(Map.of("n1", Map.of(0, 10L, 2, 90L)));
-    assertThat(memory.isFull(0)).isTrue();
-    assertThat(memory.isFull(1)).isFalse();
+    memory.reported(Map.of("n1", new Shortage(Map.of(0, 10L, 2, 90L), Set.of(), false)));
+    assertThat(isFull(0)).isTrue();
+    assertThat(isFull(1)).isFalse();
 
     shared.changed(-1);
-    assertThat(memory.isFull(0)).as("after a deletion, before the next report").isFalse();
+    assertThat(isFull(0)).as("after a deletion, before the next report").isFalse();
   }
 
   @Test
   void thereIsNoLimitWhileANodeOfAnEarlierVersionIsThere() {
     shard(0, 1000, "n0");
     nodesWith(100, 0);
-    assertThat(memory.isFull(0)).isFalse();
+    assertThat(isFull(0)).isFalse();
     nodesWith(100);
-    assertThat(memory.isFull(0)).isTrue();
+    assertThat(isFull(0)).isTrue();
   }
 }

@@ -29,7 +29,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
               .formatted(version, BurstEncoder.VERSION));
     }
     this.kind = in.takeByte();
-    if (kind < BurstEncoder.CLIENT || kind > BurstEncoder.OVER_QUOTA) {
+    if (kind < BurstEncoder.CLIENT || kind > BurstEncoder.DISK_FULL) {
       throw new MalformedBytesException("unknown burst kind " + kind);
     }
     boolean bounded = kind >= BurstEncoder.BOUNDED;
@@ -49,6 +49,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     return switch (kind) {
       case BurstEncoder.FULL -> WriteBounds.Room.FULL;
       case BurstEncoder.OVER_QUOTA -> WriteBounds.Room.OVER_QUOTA;
+      case BurstEncoder.DISK_FULL -> WriteBounds.Room.DISK_FULL;
       default -> WriteBounds.Room.FREE;
     };
   }

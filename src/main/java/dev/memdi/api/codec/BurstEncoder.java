@@ -17,11 +17,12 @@ import dev.memdi.api.WriteBounds;
  *             | bound of an operation | { sequence - previous, write }*
  *   version 1 | 5 FULL | the same as BOUNDED
  *   version 1 | 6 OVER_QUOTA | the same as BOUNDED
+ *   version 1 | 7 DISK_FULL | the same as BOUNDED
  * </pre>
  *
- * <p>While the memory for data is full, a leader turns BOUNDED into FULL, and into OVER_QUOTA while
- * the quota of the keyspace is used up. Versions of memdi that do not know a kind can't read a log
- * that contains it.
+ * <p>While the memory for data is full, a leader turns BOUNDED into FULL; into OVER_QUOTA while the
+ * quota of the keyspace is used up, or DISK_FULL while an engine's disk is full. Versions of memdi
+ * that do not know a kind can't read a log that contains it.
  */
 public final class BurstEncoder {
   static final int VERSION = 1;
@@ -31,6 +32,7 @@ public final class BurstEncoder {
   static final int BOUNDED = 4;
   static final int FULL = 5;
   static final int OVER_QUOTA = 6;
+  static final int DISK_FULL = 7;
 
   private static final int KIND_OFFSET = 1;
   private static final int FLOOR_OFFSET = 2 + Long.BYTES;
@@ -105,8 +107,17 @@ public final class BurstEncoder {
       return burst;
     }
     byte[] bytes = burst.bytes().array().clone();
-    bytes[KIND_OFFSET] = (byte) (room == WriteBounds.Room.FULL ? FULL : OVER_QUOTA);
+    bytes[KIND_OFFSET] = (byte) kindOf(room);
     return new Burst(burst.count(), Bytes.wrap(bytes));
+  }
+
+  private static int kindOf(WriteBounds.Room room) {
+    return switch (room) {
+      case FREE -> BOUNDED;
+      case FULL -> FULL;
+      case OVER_QUOTA -> OVER_QUOTA;
+      case DISK_FULL -> DISK_FULL;
+    };
   }
 
   public static Burst expire(long untilMillis) {
@@ -136,12 +147,7 @@ public final class BurstEncoder {
     }
     out.truncate(0);
     out.putByte(VERSION);
-    out.putByte(
-        switch (bounds.room()) {
-          case FREE -> bounded ? BOUNDED : CLIENT;
-          case FULL -> FULL;
-          case OVER_QUOTA -> OVER_QUOTA;
-        });
+    out.putByte(bounded ? kindOf(bounds.room()) : CLIENT);
     out.putLong(incarnation);
     out.putLong(0); // replaced by the floor in build()
     if (bounded) {

@@ -8,7 +8,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
-import dev.memdi.api.WriteBounds;
 import dev.memdi.leaderless.core.Decisions;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ProposedWrites;
@@ -242,7 +241,7 @@ public final class ConditionalWrites {
             present.decisions().lastStamp(),
             clock.epochMillis(),
             replica.plan().siblings(),
-            operations.isFull() ? WriteBounds.Room.FULL : WriteBounds.Room.FREE);
+            operations.room());
     round.forEach(request -> request.effect(dryRun.run(request.write())));
     dryRun.propose(proposals);
     Put proposal = proposals.take();

@@ -13,6 +13,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Replaced;
 import dev.memdi.leaderless.core.RetiredWriters;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Executes operations on one replica of a partition. */
@@ -38,7 +38,7 @@ public final class KeyOperations {
   private final KeyTable table;
   private final KeyReader reader;
   private final Clock clock;
-  private final BooleanSupplier isFull;
+  private final Supplier<Room> room;
   private final LocalWrites writes;
   private final CollectionOperations collections;
   private final KeyExpiry expiry;
@@ -46,7 +46,7 @@ public final class KeyOperations {
   private final ClientContexts contexts;
 
   /**
-   * @param isFull whether the node has no memory for more data
+   * @param room whether the replicas have heap and disk for more data
    * @param pageBytes the size at which a page of a scan ends
    * @param answerBytes the largest answer to one request
    * @param stable the causally stable writes, see {@link KeyExpiry}
@@ -57,7 +57,7 @@ public final class KeyOperations {
       PartitionState state,
       RetiredWriters retired,
       Clock clock,
-      BooleanSupplier isFull,
+      Supplier<Room> room,
       long pageBytes,
       long answerBytes,
       PartitionListener listener,
@@ -65,7 +65,7 @@ public final class KeyOperations {
     this.state = state;
     this.table = state.table();
     this.clock = clock;
-    this.isFull = isFull;
+    this.room = room;
     this.siblings = siblings;
     this.contexts = new ClientContexts(keyspace, siblings, state, retired);
     this.reader =
@@ -75,9 +75,9 @@ public final class KeyOperations {
     this.expiry = new KeyExpiry(state, writes, clock, collections, siblings.shown(), stable);
   }
 
-  /** Whether the node has no memory for more data. */
-  public boolean isFull() {
-    return isFull.getAsBoolean();
+  /** Whether the replicas have heap and disk for more data. */
+  public Room room() {
+    return room.get();
   }
 
   /** Why this can't be done here; empty if it can. */
@@ -86,7 +86,8 @@ public final class KeyOperations {
         operation instanceof Operation.Set
             || operation instanceof Operation.SetMany
             || operation instanceof Operation.Increment;
-    return adds && isFull() ? Optional.of(Refusal.Busy.FULL) : contexts.refuse(operation);
+    Room left = adds ? room() : Room.FREE;
+    return left != Room.FREE ? Optional.of(left.refusal()) : contexts.refuse(operation);
   }
 
   public LocalWrites writes() {
@@ -174,10 +175,11 @@ public final class KeyOperations {
   }
 
   private Result edit(Step.Alter alter) {
-    if (isFull()
+    Room left = room();
+    if (left != Room.FREE
         && !(alter.edit() instanceof ElementEdit.Remove
             || alter.edit() instanceof ElementEdit.Retime)) {
-      return new Result.Failed(Refusal.Busy.FULL);
+      return new Result.Failed(left.refusal());
     }
     expiry.expire(TableKeys.of(alter.key()));
     table.explain(alter);

@@ -129,7 +129,7 @@ public final class KeyspacePartitions {
             new WatchedTable(
                 sizeListener, published, history, parts.clock(), plan.siblings().shown()),
             LeaderlessRules.SOUND,
-            part::isFull,
+            part::room,
             parts.settings().limits().sessionPendingBytes(),
             share::recentBytes,
             transport,

@@ -8,6 +8,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.durable.LogHealth;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.store.DataMemory;
@@ -43,8 +44,8 @@ final class PartitionsReport implements LeaderlessReport {
       share.changed(byBytes);
     }
 
-    boolean isFull() {
-      return memory.isFull(number);
+    Room room() {
+      return memory.room(number);
     }
 
     /** Sets the assigned nodes. */

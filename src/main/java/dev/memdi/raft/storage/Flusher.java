@@ -9,6 +9,7 @@ import dev.memdi.table.layered.FlushRules;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -29,6 +30,7 @@ public final class Flusher {
   private final Executor worker;
   private final Executor replicator;
   private final FlushRules rules;
+  private final BooleanSupplier diskIsFull;
   private final Map<Long, Delta> saving = new HashMap<>(); // by ticket
   private int flushing;
   private long flushedIndex;
@@ -48,12 +50,14 @@ public final class Flusher {
       Executor worker,
       Executor replicator,
       FlushRules rules,
+      BooleanSupplier diskIsFull,
       boolean recovered) {
     this.table = table;
     this.store = store;
     this.worker = worker;
     this.replicator = replicator;
     this.rules = rules;
+    this.diskIsFull = diskIsFull;
     this.owed = recovered;
   }
 
@@ -67,9 +71,12 @@ public final class Flusher {
     return flushing > 0 || (failed && now - failedAt < RETRY_NANOS);
   }
 
-  /** Whether a snapshot is due, whatever the size of the log. */
+  /**
+   * Whether a snapshot is due, whatever the size of the log. On a full disk any delta is due, since
+   * a deletion frees space only after its flush.
+   */
   boolean isDue(RaftSettings.Snapshot limits) {
-    return owed || table.footprint() > limit(limits);
+    return owed || table.footprint() > (diskIsFull.getAsBoolean() ? 0 : limit(limits));
   }
 
   /** The log has got a snapshot to save. */

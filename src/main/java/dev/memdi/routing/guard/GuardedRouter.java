@@ -20,6 +20,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.OutcomeCollector;
 import dev.memdi.routing.OutcomeCollector.Part;
@@ -224,8 +225,8 @@ public final class GuardedRouter implements Router {
   }
 
   @Override
-  public boolean isMemoryFull(int shard) {
-    return router.isMemoryFull(shard);
+  public Room room(int shard) {
+    return router.room(shard);
   }
 
   @Override

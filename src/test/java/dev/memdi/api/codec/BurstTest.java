@@ -83,6 +83,10 @@ class BurstTest {
     assertThat(commandsOf(BurstEncoder.without(Room.OVER_QUOTA, encoder.build(7))))
         .containsExactly(
             new LoggedCommand.Client(1, 7, 7, write, new WriteBounds(5, 6, Room.OVER_QUOTA)));
+    encoder.add(7, write);
+    assertThat(commandsOf(BurstEncoder.without(Room.DISK_FULL, encoder.build(7))))
+        .containsExactly(
+            new LoggedCommand.Client(1, 7, 7, write, new WriteBounds(5, 6, Room.DISK_FULL)));
     assertThat(BurstEncoder.without(Room.FULL, BurstEncoder.forget(4)))
         .isEqualTo(BurstEncoder.forget(4));
   }

@@ -23,6 +23,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.RetiredWriters;
@@ -61,7 +62,7 @@ class CollectionEventsTest {
               state,
               new RetiredWriters(state.rules()),
               this,
-              () -> false,
+              () -> Room.FREE,
               1_000,
               10_000,
               new PartitionListener() {},

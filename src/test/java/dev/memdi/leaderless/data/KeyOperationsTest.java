@@ -16,6 +16,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 class KeyOperationsTest {
   private long now = 1_000_000;
-  private boolean full;
+  private Room room = Room.FREE;
   private final VersionTable table = new VersionTable((_, _, _) -> {}, new PublishedKeys());
   private final PartitionState state =
       new PartitionState(1, () -> 7_000, table, LeaderlessRules.SOUND);
@@ -59,7 +60,7 @@ class KeyOperationsTest {
         state,
         new RetiredWriters(state.rules()),
         clock,
-        () -> full,
+        () -> room,
         1_000,
         10_000,
         new PartitionListener() {},
@@ -371,7 +372,7 @@ class KeyOperationsTest {
   @Test
   void fullMemoryTakesNothingMoreButDeletes() {
     execute(set("a", "1"));
-    full = true;
+    room = Room.FULL;
     assertThat(operations.refuse(set("a", "2"))).contains(Refusal.Busy.FULL);
     Operation.Delete delete = Operation.Delete.of(Key.utf8("a"));
     assertThat(operations.refuse(delete)).isEmpty();
@@ -391,7 +392,7 @@ class KeyOperationsTest {
     ElementEdit ttl = new ElementEdit.Retime(Optional.of(Duration.ofSeconds(1)));
     Step put = new Step.Alter(key, CollectionType.SET, new ElementEdit.Put(List.of(member), false));
     execute(new Operation.Steps(List.of(), List.of(put)));
-    full = true;
+    room = Room.FULL;
     Step retime = new Step.Alter(key, CollectionType.SET, ttl);
     Result.Failed failed = new Result.Failed(Refusal.Busy.FULL);
     assertThat(execute(new Operation.Steps(List.of(), List.of(put, retime))))

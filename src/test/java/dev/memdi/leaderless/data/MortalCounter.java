@@ -11,6 +11,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.ProposedWrites;
@@ -64,7 +65,7 @@ public final class MortalCounter {
               state,
               new RetiredWriters(state.rules()),
               this,
-              () -> false,
+              () -> Room.FREE,
               1_000,
               10_000,
               new PartitionListener() {},

@@ -13,6 +13,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.leaderless.core.FullSync;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
@@ -65,7 +66,7 @@ class PromisesTest {
               state,
               new RetiredWriters(state.rules()),
               clock,
-              () -> false,
+              () -> Room.FREE,
               1_000,
               10_000,
               new PartitionListener() {},

@@ -13,6 +13,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
@@ -77,7 +78,7 @@ class ReplicatedCollectionsTest {
               state,
               new RetiredWriters(state.rules()),
               this,
-              () -> false,
+              () -> Room.FREE,
               1_000,
               10_000,
               this,

@@ -13,6 +13,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.OnMajorityLoss;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.store.DataMemory;
 import java.util.List;
@@ -117,11 +118,11 @@ class PartitionsReportTest {
     PartitionsReport.Part elsewhere = report.part(1);
     elsewhere.assigned(List.of("b"));
     elsewhere.quorumChanged(new ReadQuorum(false, 1, 1, List.of("b")));
-    assertThat(report.part(0).isFull()).isTrue();
-    assertThat(elsewhere.isFull()).isFalse();
+    assertThat(report.part(0).room()).isEqualTo(Room.FULL);
+    assertThat(elsewhere.room()).isEqualTo(Room.FREE);
 
     elsewhere.quorumChanged(new ReadQuorum(false, 1, 1, List.of()));
 
-    assertThat(elsewhere.isFull()).isTrue();
+    assertThat(elsewhere.room()).isEqualTo(Room.FULL);
   }
 }

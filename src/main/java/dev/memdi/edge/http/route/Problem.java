@@ -91,6 +91,8 @@ public record Problem(
       case Refusal.NotAnInteger r -> of(ProblemType.NOT_AN_INTEGER, r.message());
       case Refusal.Overflow r -> of(ProblemType.OVERFLOW, r.message());
       case Refusal.AckUnavailable r -> of(ProblemType.ACK_UNAVAILABLE, r.message());
+      case Refusal.Busy r when r.equals(Refusal.Busy.DISK_FULL) ->
+          of(ProblemType.DISK_FULL, r.message()).with(RETRY_SOON);
       case Refusal.Busy r -> {
         ProblemType type =
             r.equals(Refusal.Busy.QUOTA)
@@ -161,6 +163,7 @@ public record Problem(
           NOT_READY,
           UNAVAILABLE,
           FULL,
+          DISK_FULL,
           QUOTA ->
           "refused";
     };

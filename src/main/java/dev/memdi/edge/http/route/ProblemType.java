@@ -31,6 +31,7 @@ public enum ProblemType {
   UNAVAILABLE(503, "No node can serve the request now"),
   UNKNOWN(504, "It is unknown whether the operation was done"),
   FULL(507, "The memory for data is full"),
+  DISK_FULL(507, "The disk of a node is full"),
   QUOTA(507, "The quota of the keyspace is used up");
 
   private final int status;

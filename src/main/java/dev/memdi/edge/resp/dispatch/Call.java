@@ -13,6 +13,7 @@ import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** One command from a client, with its arguments. */
 public record Call(Command command, List<Bytes> words, Client client, RespBackend backend) {
@@ -20,12 +21,20 @@ public record Call(Command command, List<Bytes> words, Client client, RespBacken
     return words.size();
   }
 
-  /** Whether the command may add data while this node knows that a shard of its keys is full. */
-  public boolean lacksRoom() {
+  /** The refusal of a command that may add data, if a shard of its keys is known to be full. */
+  public Optional<Refusal.Busy> lackOfRoom() {
     Router router = client.router();
-    return command.has(Command.Flag.DENYOOM)
-        && router.isMemoryFull()
-        && keys().stream().anyMatch(key -> router.isMemoryFull(router.shardOf(new Key(key))));
+    return command.has(Command.Flag.DENYOOM) && router.isMemoryFull()
+        ? router.lackOfRoom(keys().stream().mapToInt(key -> router.shardOf(new Key(key))))
+        : Optional.empty();
+  }
+
+  /** Throws the error for a {@link #lackOfRoom}. */
+  public void requireRoom() {
+    Optional<Refusal.Busy> lack = lackOfRoom();
+    if (lack.isPresent()) {
+      throw Errors.of(lack.get());
+    }
   }
 
   public Bytes word(int at) {

@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp.dispatch;
 
-import dev.memdi.api.Refusal;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.plan.CommandException;
@@ -106,9 +105,7 @@ public final class CommandDispatcher {
     if (call.command().mode() == Command.Mode.NO_MULTI && !isQueuedAuth(call)) {
       throw new CommandException("ERR Command not allowed inside a transaction");
     }
-    if (call.lacksRoom()) {
-      throw Errors.of(Refusal.Busy.FULL);
-    }
+    call.requireRoom();
     refuseDenied(call);
     Command command = call.command();
     var queued =

@@ -21,6 +21,7 @@ import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -49,8 +50,11 @@ public final class TransactionRun {
       Command command = backend.commands().named(queued.name()).orElseThrow();
       calls.add(new Call(command, queued.words(), client, backend));
     }
-    if (calls.stream().anyMatch(Call::lacksRoom)) {
-      throw Errors.aborted(Refusal.Busy.FULL);
+    for (Call call : calls) {
+      Optional<Refusal.Busy> lack = call.lackOfRoom();
+      if (lack.isPresent()) {
+        throw Errors.aborted(lack.get());
+      }
     }
     if (transaction.isAborted()) {
       throw new CommandException("EXECABORT Transaction discarded because of previous errors.");

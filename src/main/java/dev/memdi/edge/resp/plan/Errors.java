@@ -67,7 +67,7 @@ public final class Errors {
               + " or use a keyspace with one shard";
       case Refusal.Busy busy when busy.equals(Refusal.Busy.FULL) ->
           "OOM command not allowed when used memory > 'maxmemory'."; // clients search for this text
-      case Refusal.Busy busy when busy.equals(Refusal.Busy.QUOTA) -> "OOM " + busy.message();
+      case Refusal.Busy busy when busy.isLackOfRoom() -> "OOM " + busy.message();
       case Refusal.Busy busy -> "BUSY " + busy.message();
       case Refusal.Unavailable unavailable -> "CLUSTERDOWN " + unavailable.message();
       case Refusal.Invalid invalid when invalid.isWrongType() -> WRONG_TYPE;

@@ -8,14 +8,12 @@ import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.plan.CommandException;
-import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.plan.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -105,8 +103,8 @@ public final class StringCommands {
       int shard = call.client().router().shardOf(set.key());
       shards.computeIfAbsent(shard, _ -> new ArrayList<>()).add(set);
     }
-    if (shards.size() > 1 && call.lacksRoom()) {
-      throw Errors.of(Refusal.Busy.FULL); // check first, or some shards would execute their part
+    if (shards.size() > 1) {
+      call.requireRoom(); // check first, or some shards would execute their part
     }
     List<Step> steps = shards.values().stream().map(StringCommands::batched).toList();
     return new Plan.Keyed(steps, StepAnswers::ok);
