@@ -27,6 +27,15 @@ public record Settings(
   /** The dispatcher that runs the actors of the data path. */
   public static final String DATA_PATH = "memdi-dispatcher";
 
+  /** The dispatcher of actors that read a table in a storage engine. They never write to it. */
+  public static final String ENGINE_READS = "memdi-engine-dispatchers.reads";
+
+  /** The dispatcher of actors that flush to a storage engine, which may stall them. */
+  public static final String ENGINE_FLUSHES = "memdi-engine-dispatchers.flushes";
+
+  /** The dispatcher of actors that copy a whole table from or to a storage engine. */
+  public static final String ENGINE_TRANSFERS = "memdi-engine-dispatchers.transfers";
+
   private static final Pattern NUMBER_BUT_ZERO = Pattern.compile("[0.]*[1-9][0-9.]*");
 
   /** Reads {@code config}, with defaults from {@code reference.conf}. */

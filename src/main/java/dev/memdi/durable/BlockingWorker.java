@@ -4,7 +4,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * An actor that runs tasks which wait for the disk, one after the other. Spawn it on the blocking
+ * An actor that runs tasks which wait for the disk, one after the other. Spawn it on a blocking
  * dispatcher, and watch it: it fails if a task does.
  */
 public final class BlockingWorker {

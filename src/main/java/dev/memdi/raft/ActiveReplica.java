@@ -1,6 +1,7 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.config.Settings;
 import dev.memdi.durable.BlockingWorker;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.engine.EngineException;
@@ -60,7 +61,8 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
                 replica.shard,
                 burst -> replicator.tell(new Replicator.Propose(burst)),
                 publishedTable),
-            "store-" + replica.starts);
+            "store-" + replica.starts,
+            Settings.ENGINE_READS);
     ActorRef<ElectionCoordinator.Command> elections = replica.elections();
     heartbeats =
         replica.spawn(
@@ -85,7 +87,10 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
                 why -> replica.actor.getSelf().tell(new ShardReplica.LogFailed(why)),
                 environment
                     .stores()
-                    .map(_ -> new ReplicaActors.Workers(worker("flushes"), worker("transfers"))))));
+                    .map(_ ->
+                        new ReplicaActors.Workers(
+                            worker("flushes", Settings.ENGINE_FLUSHES),
+                            worker("transfers", Settings.ENGINE_TRANSFERS))))));
     replicator.tell(replica.cluster);
     if (replica.steppingAside) {
       replicator.tell(new ShardReplica.StepAside());
@@ -95,8 +100,9 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     }
   }
 
-  private Executor worker(String name) {
-    return replica.spawnForTable(BlockingWorker.create(), name + "-" + replica.starts)::tell;
+  private Executor worker(String name, String dispatcher) {
+    return replica.spawnForTable(BlockingWorker.create(), name + "-" + replica.starts, dispatcher)
+        ::tell;
   }
 
   @Override

@@ -287,11 +287,11 @@ final class ReplicaContext {
   /**
    * Spawns an actor that reads or writes the table, off the event loops if that is in an engine.
    */
-  <T> ActorRef<T> spawnForTable(Behavior<T> behavior, String name) {
+  <T> ActorRef<T> spawnForTable(Behavior<T> behavior, String name, String dispatcher) {
     if (environment.stores().isEmpty()) {
       return spawn(behavior, name);
     }
-    ActorRef<T> child = actor.spawn(behavior, name, DispatcherSelector.blocking());
+    ActorRef<T> child = actor.spawn(behavior, name, DispatcherSelector.fromConfig(dispatcher));
     actor.watch(child);
     return child;
   }

@@ -5,6 +5,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.config.Settings;
 import dev.memdi.raft.RejectedBurst.Reason;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
@@ -157,7 +158,9 @@ final class RequestBatcher {
             SnapshotExporter.LONGEST,
             store,
             request.replyTo()),
-        environment.stores().isPresent() ? DispatcherSelector.blocking() : Props.empty());
+        environment.stores().isPresent()
+            ? DispatcherSelector.fromConfig(Settings.ENGINE_TRANSFERS)
+            : Props.empty());
   }
 
   void readLocal(Replicator.ReadLocal read) {

@@ -114,7 +114,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
    * Creates a store with an empty state. {@code proposer} appends a burst of the store's own to the
    * shard's log if it can, and need not report when it can't. {@code delivery} sends the answers.
    * The store publishes its table at {@code publishedTable}. With an {@code engine} it waits for
-   * the disk, so it must run on the blocking dispatcher.
+   * the disk, so it must run off the event loops.
    */
   public static Behavior<Command> create(
       int shard,

@@ -136,10 +136,10 @@ class DataDirectoryTest {
 
   @Test
   void directoryOfALaterVersionIsNotTouched() throws IOException {
-    Files.writeString(parent.resolve("memdi.properties"), "format=4\nnode=n1\n");
+    Files.writeString(parent.resolve("memdi.properties"), "format=5\nnode=n1\n");
 
     assertThat(claim(parent, "n1", EIGHT))
-        .hasValue(parent + " has format 4; this version reads formats up to 3");
+        .hasValue(parent + " has format 5; this version reads formats up to 4");
   }
 
   /** Some file systems leave zeros in place of content that was never fsynced. */
