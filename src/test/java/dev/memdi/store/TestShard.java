@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.table.Table;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,10 @@ final class TestShard {
 
   TestShard(StoreRules rules, long historyBytes) {
     state = new StateMachine(SHARD, historyBytes, rules);
+  }
+
+  TestShard(Table table) {
+    state = new StateMachine(SHARD, 1 << 20, StoreRules.SOUND, table);
   }
 
   static Key key(String text) {

@@ -1,5 +1,6 @@
 package dev.memdi.table.layered;
 
+import dev.memdi.engine.EngineException;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Deadlines;
 import dev.memdi.table.Elements;
@@ -118,6 +119,14 @@ public final class LayeredTable extends Table {
 
     @Override
     public void add(List<StoredValue> keys, List<StoredValue> elements) {
+      try {
+        write(keys, elements);
+      } catch (EngineException e) {
+        throw discarded(e);
+      }
+    }
+
+    private void write(List<StoredValue> keys, List<StoredValue> elements) {
       for (StoredValue stored : keys) {
         table.keys.write(stored);
         table.size = table.size.replacing(null, stored);
@@ -134,7 +143,11 @@ public final class LayeredTable extends Table {
     @Override
     public View build(long index) {
       Delta markers = capture(index);
-      markers.flush();
+      try {
+        markers.flush();
+      } catch (EngineException e) {
+        throw discarded(e);
+      }
       table.store.drop(markers);
       return LayeredView.of(capture(index));
     }
@@ -144,6 +157,12 @@ public final class LayeredTable extends Table {
       if (filled != null) {
         stores.delete(filled);
       }
+    }
+
+    /** The disk may be full because of this store, and the next attempt begins another one. */
+    private EngineException discarded(EngineException failure) {
+      discard();
+      return failure;
     }
 
     private Delta capture(long index) {
