@@ -19,6 +19,7 @@ import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.maintenance.LogRetention;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.raft.storage.WriteAhead;
 import dev.memdi.store.CommittedEntry;
@@ -49,6 +50,8 @@ final class CoreDriver {
   private final LeaderNotifier notifier;
   private final ReplayHoldback holdback;
   private final SnapshotTransfer snapshots;
+  private final BackPressure pressure;
+  private final LogRetention retention;
   private final Compaction compaction = new Compaction();
   private final ActorRef<ShardSnapshot> capturedTo;
   private final Logger logger;
@@ -70,6 +73,7 @@ final class CoreDriver {
       ReadQueue reads,
       Optional<LogWriter> log,
       SnapshotTransfer snapshots,
+      BackPressure pressure,
       ActorRef<ShardSnapshot> capturedTo,
       Logger logger) {
     ShardBootstrap.InitialVoters initialVoters = start.initialState().initialVoters();
@@ -87,6 +91,9 @@ final class CoreDriver {
     this.notifier = new LeaderNotifier(shard, environment, self, actors);
     this.holdback = new ReplayHoldback(actors.publishedTable(), core);
     this.snapshots = snapshots;
+    this.pressure = pressure;
+    this.retention =
+        new LogRetention(shard, environment.caches(), environment.stores().isPresent());
     this.capturedTo = capturedTo;
     this.logger = logger;
     this.historyBytes = environment.caches().historyBytes();
@@ -103,6 +110,14 @@ final class CoreDriver {
 
   AddressBook addresses() {
     return addresses;
+  }
+
+  BackPressure pressure() {
+    return pressure;
+  }
+
+  LogRetention retention() {
+    return retention;
   }
 
   /** When this replica last heard from its leader, or {@link RaftCore#NEVER}. */
@@ -133,7 +148,16 @@ final class CoreDriver {
       snapshots.receive(
           new SnapshotTransfer.Arrival(chunk, () -> wouldKeep(received), () -> step(received)));
     } else {
-      step(received);
+      step(pressure.admit(received, core));
+      pressure.takeReminder().ifPresent(this::step);
+    }
+  }
+
+  /** The store or a worker has done some work, so what waited for that may go on. */
+  void resume() {
+    pressure.takeReminder().ifPresent(this::step);
+    if (pressure.isDeltaFull()) {
+      compact();
     }
   }
 
@@ -170,6 +194,10 @@ final class CoreDriver {
       onDurable(step.afterPersist(), core);
     }
     notifier.tell(core, addresses);
+    if (!retention.review(core, environment.clock().nanos(), input instanceof Input.Heartbeat)) {
+      logger.debug("shard {}: a member does not take its snapshot, which starts again", shard);
+      step(new Input.GiveUpSnapshot());
+    }
     compact();
   }
 
@@ -252,9 +280,11 @@ final class CoreDriver {
       historyBytes = share.historyBytes();
       actors.store().tell(new Store.LimitHistory(historyBytes));
     }
-    log.ifPresent(writer -> compactOnDisk(writer, share.log()));
+    log.ifPresent(writer ->
+        compactOnDisk(writer, environment.stores().isPresent() ? share.engineLog() : share.log()));
     if (log.isEmpty() || !log.get().pinsEntries()) {
-      compaction.due(core.log(), passedToStore, share.log()).ifPresent(this::step);
+      long unneeded = Math.min(passedToStore, retention.needsAfter());
+      compaction.due(core.log(), unneeded, share.log()).ifPresent(this::step);
     }
   }
 
@@ -271,7 +301,7 @@ final class CoreDriver {
   private void execute(Effect effect) {
     switch (effect) {
       case Effect.Send(NodeId to, Message.SnapshotChunk chunk) ->
-          snapshots.send(to, chunk, isMove(to), whole -> send(to, whole));
+          snapshots.send(to, chunk, isPaced(to), whole -> send(to, whole));
       case Effect.Send send when holdback.drops(send.message(), core) -> {}
       case Effect.Send send -> send(send.to(), send.message());
       case Effect.Commit commit -> {
@@ -319,12 +349,15 @@ final class CoreDriver {
   /** Passes the entries up to {@code commit} to the store, each once and in order. */
   private void apply(long commit) {
     List<CommittedEntry> committed = new ArrayList<>();
+    long bytes = 0;
     for (Entry entry : core.log().between(passedToStore, commit)) {
+      bytes += entry.bytes();
       committed.add(toCommitted(entry));
     }
     passedToStore = Math.max(passedToStore, commit);
     if (!committed.isEmpty()) {
       actors.store().tell(new Store.Apply(committed));
+      pressure.entries.sent(bytes);
     }
   }
 
@@ -395,10 +428,12 @@ final class CoreDriver {
                         answer.shardTime())));
   }
 
-  private boolean isMove(NodeId to) {
+  /** Moves are paced for the sake of clients, so not if writes would wait for the move. */
+  private boolean isPaced(NodeId to) {
     Configuration configuration = core.configuration();
     return !configuration.isVoter(to)
-        && configuration.voterCount() >= environment.cluster().replicas();
+        && configuration.voterCount() >= environment.cluster().replicas()
+        && retention.room() > environment.caches().share().log().memoryLogBytes() / 2;
   }
 
   private void send(NodeId to, Message message) {

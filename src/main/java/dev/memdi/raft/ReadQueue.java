@@ -1,5 +1,6 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.OperationSize;
 import dev.memdi.store.Store;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,10 +23,11 @@ final class ReadQueue {
   }
 
   /** Reads of an edge. */
-  record OfEdge(Replicator.Read read) implements Waiting {
+  record OfEdge(Replicator.Read read, BackPressure.Backlog backlog) implements Waiting {
     @Override
     public void serve(ActorRef<Store.Command> store, long shardTime) {
       store.tell(new Store.Read(read.replyTo(), read.reads(), shardTime));
+      backlog.sent(OperationSize.ofReads(read.reads()));
     }
 
     @Override

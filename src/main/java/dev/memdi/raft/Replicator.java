@@ -202,7 +202,16 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
                 () -> new SnapshotTransfer(shard, environment, Runnable::run, Runnable::run));
     this.driver =
         new CoreDriver(
-            environment, refs, start, writes, reads, log, snapshots, capturedTo, context.getLog());
+            environment,
+            refs,
+            start,
+            writes,
+            reads,
+            log,
+            snapshots,
+            new BackPressure(environment, actors, thread),
+            capturedTo,
+            context.getLog());
     this.batcher =
         new RequestBatcher(context, environment, shard, actors, writes, reads, log, driver);
     this.maintenance = new MaintenanceExecutor(environment, refs, initialState, plan, driver);
@@ -271,7 +280,10 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case TermSeen m -> driver.step(new Input.TermSeen(m.term()));
       case ShardTimeSeen m -> driver.step(new Input.ShardTimeSeen(m.shardTime()));
       case Captured m -> driver.captured(m.snapshot());
-      case Resume m when m.runId() == runId -> m.task().run();
+      case Resume m when m.runId() == runId -> {
+        m.task().run();
+        driver.resume();
+      }
       case Resume m -> {}
       case Dismissed m -> {
         if (maintenance.isRemoved(m)) {
@@ -295,6 +307,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         return end();
       }
     }
+    batcher.resume();
     return this;
   }
 

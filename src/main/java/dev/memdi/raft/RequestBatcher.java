@@ -1,8 +1,12 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NumberedRead;
+import dev.memdi.api.OperationSize;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.config.Settings;
@@ -24,7 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Collects the requests of edges while the replica is busy, and passes them to its core as one
- * step.
+ * step. Writes that have no room yet wait in their order: see {@link BackPressure}.
  */
 final class RequestBatcher {
   /** An open snapshot may double the memory of the table, if every key changes meanwhile. */
@@ -39,6 +43,7 @@ final class RequestBatcher {
   private final Optional<LogWriter> log;
   private final CoreDriver driver;
   private final RequestCounter requests;
+  private final BackPressure pressure;
   private boolean flushing;
 
   RequestBatcher(
@@ -58,6 +63,7 @@ final class RequestBatcher {
     this.reads = reads;
     this.log = log;
     this.driver = driver;
+    this.pressure = driver.pressure();
     this.requests = new RequestCounter(actors.reads()::served);
     environment.listener().counting(shard, requests);
     environment.listener().limitedBy(shard, environment.use());
@@ -65,11 +71,13 @@ final class RequestBatcher {
 
   void write(Replicator.Write asked) {
     Replicator.Write write = markIfNoRoom(asked);
-    if (!core().isLeader() || MaintenancePlan.isTransferring(core())) {
+    if (!takesWrites()) {
       write.rejectTo().tell(rejection(write.number()));
     } else if (!environment.use().admits(write.burst().count(), environment.clock().nanos())) {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.OverRate()));
-    } else if (!writes.add(write, pendingBytes())) {
+    } else if (isStalled()
+        || !writes.add(
+            write, pendingBytes() + pressure.entries.bytes(), environment.clock().nanos())) {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
     } else {
       requests.add(write.replyTo(), write.burst().count());
@@ -105,19 +113,29 @@ final class RequestBatcher {
 
   /** Proposes a command of the store itself, such as an expiry. */
   void propose(Burst burst) {
-    if (core().isLeader()) {
-      writes.addOwn(burst);
+    if (core().isLeader() && !isStalled()) {
+      writes.addOwn(burst, environment.clock().nanos());
       flushLater();
     }
   }
 
+  /** Whether a further write would probably time out in the queue. */
+  private boolean isStalled() {
+    long waited = writes.waited(environment.clock().nanos());
+    return waited > environment.settings().get().requests().timeout().toNanos();
+  }
+
   void read(Replicator.Read read) {
+    if (core().isLeader() && pressure.reads.isFull()) {
+      read.rejectTo().tell(new RejectedBurst(shard, read.number(), new Reason.Busy()));
+      return;
+    }
     long count = 0;
     for (NumberedRead one : read.reads()) {
       count += RequestCounter.weight(one.read());
     }
     requests.add(read.replyTo(), count);
-    read(new ReadQueue.OfEdge(read));
+    read(new ReadQueue.OfEdge(read, pressure.reads));
   }
 
   private void read(ReadQueue.Waiting read) {
@@ -155,7 +173,9 @@ final class RequestBatcher {
             environment.sender(),
             environment.raft().snapshot().chunkBytes(),
             shardTime,
-            SnapshotExporter.LONGEST,
+            environment.stores().isPresent()
+                ? SnapshotExporter.LONGEST_WITH_ENGINE
+                : SnapshotExporter.LONGEST,
             store,
             request.replyTo()),
         environment.stores().isPresent()
@@ -164,6 +184,13 @@ final class RequestBatcher {
   }
 
   void readLocal(Replicator.ReadLocal read) {
+    if (pressure.reads.isFull()) {
+      Outcome busy = new Outcome.Refused(new Refusal.Busy("the queue of waiting reads"));
+      var all = read.reads().stream().map(it -> new Answers.Answer(it.sequence(), busy)).toList();
+      Answers answers = new Answers(shard, all);
+      environment.sender().send(read.replyTo(), answers, MessageSize.of(answers));
+      return;
+    }
     long now = environment.clock().nanos();
     store.tell(
         new Store.ReadLocal(
@@ -171,6 +198,22 @@ final class RequestBatcher {
             read.reads(),
             core().shardTime(now),
             driver.readPermit().staleness(now)));
+    pressure.reads.sent(OperationSize.ofReads(read.reads()));
+  }
+
+  /** Lets writes that were held back go on, if there is room or no leadership any more. */
+  void resume() {
+    if (!flushing && !writes.isEmpty() && (!takesWrites() || room() > 0)) {
+      flushLater();
+    }
+  }
+
+  private boolean takesWrites() {
+    return core().isLeader() && !MaintenancePlan.isTransferring(core());
+  }
+
+  private long room() {
+    return Math.min(driver.retention().room(), pressure.room(this::pendingBytes));
   }
 
   private void flushLater() {
@@ -183,11 +226,13 @@ final class RequestBatcher {
   void flush() {
     flushing = false;
     if (!writes.isEmpty()) {
-      List<Burst> bursts = writes.bursts();
-      if (core().isLeader()) {
+      List<Burst> bursts = writes.bursts(room());
+      if (core().isLeader() && !bursts.isEmpty()) {
         driver.step(new Input.Propose(bursts));
       }
-      writes.rejectRest(this::rejection);
+      if (!takesWrites()) {
+        writes.rejectRest(this::rejection);
+      }
     }
     if (reads.hasWaiting()) {
       driver.step(new Input.Read(reads.token(), environment.clock().resumedAt()));

@@ -39,6 +39,9 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   /** The longest time that an export may take. */
   static final Duration LONGEST = Duration.ofHours(1);
 
+  /** With a storage engine a shard may be far larger, and its snapshot takes disk, not heap. */
+  static final Duration LONGEST_WITH_ENGINE = Duration.ofHours(24);
+
   public sealed interface Command {}
 
   /** Requests the keys at a position: 0, or where the last page ended. */
@@ -115,7 +118,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
    * Exports the state that {@code store} has when this actor starts.
    *
    * @param readAtMillis the shard time; keys that have expired by then are left out
-   * @param longest {@link #LONGEST}, except in tests
+   * @param longest how long the export may take
    */
   static Behavior<Command> create(
       MessageSender sender,

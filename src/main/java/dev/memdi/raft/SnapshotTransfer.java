@@ -77,9 +77,9 @@ final class SnapshotTransfer {
   /**
    * Sends the chunk with its bytes, unless it has to wait.
    *
-   * @param forMove whether the shard has all its replicas without the receiver
+   * @param paced whether it counts against the rate of moves
    */
-  void send(NodeId to, Message.SnapshotChunk chunk, boolean forMove, Consumer<Message> sender) {
+  void send(NodeId to, Message.SnapshotChunk chunk, boolean paced, Consumer<Message> sender) {
     Offered current = offered;
     if (current == null || !current.base().equals(chunk.base())) {
       throw new IllegalStateException("no snapshot at " + chunk.base().index());
@@ -92,7 +92,7 @@ final class SnapshotTransfer {
       Bytes bytes = current.snapshot().chunk(chunk.chunk());
       replicator.execute(() -> {
         reading.remove(read);
-        if (!forMove || environment.pace().allows(bytes.length())) {
+        if (!paced || environment.pace().allows(bytes.length())) {
           sender.accept(chunk.withBytes(bytes));
         }
       });

@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Writes that are not in the log yet, and the edges that wait for an answer to those that are. */
 final class WriteQueue {
-  private record Waiting(Burst burst, Optional<Replicator.Write> write) {}
+  private record Waiting(Burst burst, Optional<Replicator.Write> write, long since) {}
 
   private final int shard;
   private final long limit;
@@ -44,25 +44,36 @@ final class WriteQueue {
 
   /**
    * Adds a write. Returns false, and adds nothing, if it would exceed the limit together with
-   * {@code uncommitted} bytes in the log.
+   * {@code pending} bytes in the log.
    */
-  boolean add(Replicator.Write write, long uncommitted) {
+  boolean add(Replicator.Write write, long pending, long now) {
     int bytes = write.burst().bytes().length();
-    if (uncommitted + waitingBytes + bytes > limit) {
+    if (pending + waitingBytes + bytes > limit) {
       return false;
     }
-    waiting.add(new Waiting(write.burst(), Optional.of(write)));
+    waiting.add(new Waiting(write.burst(), Optional.of(write), now));
     waitingBytes += bytes;
     return true;
   }
 
-  void addOwn(Burst burst) {
-    waiting.add(new Waiting(burst, Optional.empty()));
+  void addOwn(Burst burst, long now) {
+    waiting.add(new Waiting(burst, Optional.empty(), now));
     waitingBytes += burst.bytes().length();
   }
 
-  List<Burst> bursts() {
-    return waiting.stream().map(Waiting::burst).toList();
+  /** How long the oldest write has waited, in nanoseconds. */
+  long waited(long now) {
+    return waiting.isEmpty() ? 0 : now - waiting.getFirst().since();
+  }
+
+  /** The oldest bursts. Only the last one may exceed {@code room} bytes. */
+  List<Burst> bursts(long room) {
+    List<Burst> bursts = new ArrayList<>();
+    for (var all = waiting.iterator(); all.hasNext() && room > 0; ) {
+      bursts.add(all.next().burst());
+      room -= bursts.getLast().bytes().length();
+    }
+    return bursts;
   }
 
   /**

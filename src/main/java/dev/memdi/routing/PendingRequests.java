@@ -33,6 +33,9 @@ final class PendingRequests {
 
   private static final int MOST_DOUBLINGS = 3;
 
+  /** With more bytes pending, repetitions would slow down a leader that holds writes back. */
+  private static final long MANY_BYTES = 32 << 10;
+
   /** Linearizable reads that are sent in one message. */
   record ReadBurst(long number, List<NumberedRead> reads) {}
 
@@ -45,6 +48,8 @@ final class PendingRequests {
   private long lastSequence;
   private long lastBurst;
   private long bytes;
+  private long answeredBurst; // of the write that was answered last
+  private long answeredAt;
 
   PendingRequests(int shard, long incarnation, Limits limits, int burstBytes, Latencies latencies) {
     this.latencies = latencies;
@@ -129,6 +134,9 @@ final class PendingRequests {
       PendingOperation pending = writes.remove(answer.sequence());
       if (pending == null) {
         pending = reads.remove(answer.sequence());
+      } else {
+        answeredBurst = pending.burst;
+        answeredAt = now;
       }
       if (pending != null) {
         latencies.add(now - pending.deadline + pending.request.timeout().toNanos());
@@ -169,10 +177,12 @@ final class PendingRequests {
   /** Repeats what has been unanswered for too long; returns whether there was any. */
   boolean sendOverdueAgain(long now) {
     boolean any = false;
+    boolean queueMoves = bytes > MANY_BYTES && answeredBurst > 0 && now - answeredAt < RETRY_NANOS;
     for (PendingOperation pending : all()) {
       long retryAfter =
           RETRY_NANOS << Math.min(MOST_DOUBLINGS, Math.max(0, pending.unresolved - 1));
-      if (!pending.waiting && now - pending.sentAt > retryAfter) {
+      boolean queued = queueMoves && pending.burst > answeredBurst; // and so not lost
+      if (!pending.waiting && !queued && now - pending.sentAt > retryAfter) {
         pending.waiting = true;
         any = true;
       }

@@ -76,6 +76,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
    */
   public record Flushed(Delta delta, Runnable then) implements Command {}
 
+  /** Runs the task after all earlier commands. */
+  public record Run(Runnable task) implements Command {}
+
   /** A reader of a snapshot has found that the storage engine is damaged. The store fails. */
   public record Damaged(EngineException cause) implements Command {}
 
@@ -201,6 +204,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
         listener.flushed(state);
         then.run();
       }
+      case Run(Runnable task) -> task.run();
       case Damaged(EngineException cause) -> throw cause;
       case LimitHistory(long bytes) -> state.limitHistory(bytes);
       case ReadChanges(Bytes prefix, long from, ActorRef<Changes> replyTo) -> {

@@ -11,6 +11,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
@@ -20,12 +21,16 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.ShardBootstrap;
+import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.Store;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -323,6 +328,88 @@ class ReplicatorTest {
 
     replicator.tell(replicator.from(Stage.OTHER, new Message.Appended(1, 2, 0)));
     assertThat(only(RejectedBurst.class, replicator.tell(replicator.write(3, 600)))).isEmpty();
+  }
+
+  /** The store has got five such entries and applied none, so it is more than 16 MiB behind. */
+  private static final int LARGE = 5 << 20;
+
+  private static List<Object> catchUp(LoneReplicator replicator, List<Object> heard) {
+    only(Store.Run.class, heard).forEach(run -> run.task().run());
+    List<Object> after = new ArrayList<>(replicator.heard());
+    after.addAll(replicator.heard());
+    return after;
+  }
+
+  @Test
+  void leaderHoldsWritesInTheirOrderWhileItsStoreIsFarBehind() {
+    LoneReplicator replicator = replicator(ALONE, Stage.NOBODY_LISTENS, 5L * LARGE);
+    replicator.lead();
+    List<Object> heard = new ArrayList<>();
+    for (int number = 1; number <= 5; number++) {
+      heard.addAll(replicator.tell(replicator.write(number, LARGE)));
+    }
+
+    List<Object> held =
+        replicator.tell(
+            replicator.write(6, 10), replicator.write(7, 20), replicator.write(8, LARGE));
+
+    assertThat(only(Store.Apply.class, held)).isEmpty();
+    assertThat(only(RejectedBurst.class, held))
+        .containsExactly(new RejectedBurst(0, 8, new RejectedBurst.Reason.Busy()));
+
+    assertThat(only(Store.Apply.class, catchUp(replicator, heard)))
+        .flatMap(Store.Apply::entries)
+        .flatMap(CommittedEntry::bursts)
+        .containsExactly(LoneReplicator.burst(10), LoneReplicator.burst(20));
+  }
+
+  @Test
+  void followerIgnoresEntriesWhileItsStoreIsFarBehindAndThenAsksForThem() {
+    LoneReplicator replicator = replicator(BOTH);
+    Payload large = new Payload.Commands(List.of(LoneReplicator.burst(LARGE)));
+    List<Object> heard = new ArrayList<>();
+    for (int index = 1; index <= 5; index++) {
+      heard.addAll(replicator.tell(append(replicator, new Entry(1, index, 0, large))));
+    }
+
+    List<Object> ignored =
+        replicator.tell(
+            append(replicator, new Entry(1, 6, 0, large)),
+            append(replicator, new Entry(1, 7, 0, large)));
+
+    Object unchanged = replicator.to(Stage.OTHER, new Message.Appended(1, 5, 0));
+    assertThat(only(Replicator.FromPeer.class, ignored)).hasSize(2).allMatch(unchanged::equals);
+    assertThat(only(Replicator.FromPeer.class, catchUp(replicator, heard)))
+        .containsExactly(replicator.to(Stage.OTHER, new Message.Rejected(1, 6, 5, 1, 0)));
+  }
+
+  private static Replicator.FromPeer append(LoneReplicator replicator, Entry entry) {
+    long previous = entry.first() - 1;
+    return replicator.from(
+        Stage.OTHER,
+        new Message.Append(1, previous, Math.min(previous, 1), List.of(entry), entry.last(), 0, 0));
+  }
+
+  @Test
+  void readsAreRefusedWhileManyWaitForTheStore() {
+    LoneReplicator replicator = replicator(ALONE, Stage.NOBODY_LISTENS, 1 << 20);
+    replicator.lead();
+    var get = new NumberedRead(1, new Operation.Get(Key.utf8("k".repeat(60_000))));
+    List<NumberedRead> many = Collections.nCopies(20, get);
+    var linearizable = new Replicator.Read(1, many, replicator.anyone(), replicator.anyone());
+    var local = new Replicator.ReadLocal(many, replicator.anyone());
+    List<Object> heard = replicator.tell(linearizable, local);
+
+    List<Object> refused = replicator.tell(linearizable, local);
+
+    assertThat(only(Store.Command.class, refused)).isEmpty();
+    assertThat(only(RejectedBurst.class, refused))
+        .containsExactly(new RejectedBurst(0, 1, new RejectedBurst.Reason.Busy()));
+    assertThat(only(Answers.class, refused).getFirst().answers())
+        .hasSize(20)
+        .allMatch(answer -> answer.outcome() instanceof Outcome.Refused);
+    var _ = catchUp(replicator, heard);
+    assertThat(only(Store.Read.class, replicator.tell(linearizable))).hasSize(1);
   }
 
   @Test

@@ -57,6 +57,21 @@ class PendingRequestsTest {
   }
 
   @Test
+  void manyWritesAreNotRepeatedWhileEarlierOnesAreAnswered() {
+    write();
+    sent(0);
+    for (int i = 0; i < 1000; i++) {
+      write();
+    }
+    sent(1);
+    Outcome done = new Outcome.Unknown("any outcome");
+    pending.answered(new Answers(0, List.of(new Answers.Answer(1, done))), 300 * MILLI);
+
+    assertThat(pending.sendOverdueAgain(699 * MILLI)).isFalse();
+    assertThat(pending.sendOverdueAgain(700 * MILLI)).isTrue();
+  }
+
+  @Test
   void whatWasRejectedDoesNotWaitLongerForIt() {
     write();
     for (int millis = 0; millis < 10; millis++) {

@@ -91,6 +91,9 @@ public sealed interface Input {
   /** The snapshot that {@link Effect.TakeSnapshot} requested is ready. */
   record SnapshotTaken(Log.Base base, int chunks) implements Input {}
 
+  /** The entries after the leader's snapshot take too much memory. Its members start again. */
+  record GiveUpSnapshot() implements Input {}
+
   /** The log up to {@code index} may be compacted. */
   record Compact(long index) implements Input {}
 }

@@ -34,7 +34,7 @@ public record Parameters(
   private static final long NANOS_PER_BYTE = 250; // 4 MB/s
 
   /** How long a follower may take to store a snapshot before the leader gives up. */
-  long storingNanos() {
+  public long storingNanos() {
     return quorumNanos * 30;
   }
 

@@ -241,6 +241,7 @@ public record RaftCore(
       case Input.GiveUpTransfer giveUp -> Membership.giveUpTransfer(builder);
       case Input.SnapshotTaken captured ->
           Snapshotting.captured(builder, captured.base(), captured.chunks());
+      case Input.GiveUpSnapshot giveUp -> Snapshotting.giveUp(builder);
       case Input.Compact compact -> Snapshotting.compact(builder, compact.index());
     }
     return builder.toStep();

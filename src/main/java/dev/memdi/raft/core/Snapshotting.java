@@ -142,6 +142,17 @@ final class Snapshotting {
     }
   }
 
+  static void giveUp(StepBuilder s) {
+    if (s.leads()) {
+      for (NodeId peer : List.copyOf(s.leader().peers().keySet())) {
+        if (s.progress(peer).mode() instanceof Progress.Mode.Installing) {
+          s.progress(peer, s.progress(peer).in(new Progress.Mode.Probing(false)));
+        }
+      }
+      releaseIfUnused(s);
+    }
+  }
+
   static void releaseIfUnused(StepBuilder s) {
     if (s.leader().snapshot() instanceof Role.SnapshotState.Ready
         && s.leader().peers().values().stream()

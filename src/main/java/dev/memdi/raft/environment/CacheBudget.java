@@ -4,6 +4,7 @@ import dev.memdi.config.Limits;
 import dev.memdi.config.RaftSettings;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Divides the memory that a node has for logs and histories among the replicas that it holds. So
@@ -14,14 +15,20 @@ public final class CacheBudget {
    * The memory that each replica may use.
    *
    * @param log sizes of its log on disk and in memory
+   * @param engineLog those with a storage engine, where the size on disk also bounds the delta
    * @param historyBytes size of its history for watches
    */
-  public record Share(RaftSettings.Snapshot log, long historyBytes) {}
+  public record Share(
+      RaftSettings.Snapshot log, RaftSettings.Snapshot engineLog, long historyBytes) {}
+
+  /** Smaller deltas would cost more in snapshots than they save. */
+  private static final long LEAST_DELTA = 256 << 10;
 
   private final Limits limits;
   private final RaftSettings raft;
   private final long historyBytes;
   private final Set<Integer> shards = new HashSet<>();
+  private final Set<Integer> retaining = ConcurrentHashMap.newKeySet();
   private volatile Share share;
 
   /**
@@ -53,11 +60,30 @@ public final class CacheBudget {
   /** The node no longer has data of that shard in memory. */
   public synchronized void stopped(int shard) {
     shards.remove(shard);
+    retaining.remove(shard);
     share = share(Math.max(1, shards.size()));
   }
 
+  /** Records whether the leader of that shard keeps more than its share for members that lag. */
+  public void retains(int shard, boolean does) {
+    var _ = does ? retaining.add(shard) : retaining.remove(shard);
+  }
+
+  /** What each such leader may keep. An engine leaves more, since its data is not in the heap. */
+  public long retainedBytes(boolean hasEngine) {
+    return limits.beside(Long.MAX_VALUE, Math.max(1, retaining.size()), hasEngine ? 2 : 4);
+  }
+
   private Share share(int replicas) {
+    RaftSettings.Snapshot log = raft.within(limits, replicas).snapshot();
+    long delta = Math.max(LEAST_DELTA, limits.beside(log.logBytes(), replicas, 4));
     return new Share(
-        raft.within(limits, replicas).snapshot(), limits.beside(historyBytes, replicas, 8));
+        log,
+        new RaftSettings.Snapshot(
+            Math.min(delta, log.logBytes()),
+            log.memoryLogBytes(),
+            log.logEntries(),
+            log.chunkBytes()),
+        limits.beside(historyBytes, replicas, 8));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
+import dev.memdi.raft.storage.Flusher;
 import org.junit.jupiter.api.Test;
 
 /** However many replicas a node has, and whenever it gets them, their caches stay bounded. */
@@ -45,6 +46,18 @@ class CacheBudgetTest {
       budget.stopped(shard); // as when it had ended already
     }
     assertShare(budget, 64, 16, 16);
+  }
+
+  /** That is the memory for data in a heap of 256 MiB. */
+  @Test
+  void deltasAndRetainedLogsFitASmallHeapWhateverTheNumberOfShards() {
+    CacheBudget small = budget("112MiB");
+    for (int shards = 1; shards <= 64; shards++) {
+      small.started(shards);
+      small.retains(shards, true);
+      long deltas = 2 * Flusher.limit(small.share().engineLog()); // one is being flushed
+      assertThat(shards * (deltas + small.retainedBytes(true))).isLessThanOrEqualTo(112 * MIB);
+    }
   }
 
   @Test

@@ -1,0 +1,156 @@
+package dev.memdi.raft;
+
+import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Message;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.Payload;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.storage.Flusher;
+import dev.memdi.store.Store;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds what waits in the heap for a replica's store and its flushes. While they are far behind, a
+ * leader holds writes back, and a follower ignores entries.
+ */
+final class BackPressure {
+  private static final long LEAST_DELTA = 512 << 10;
+  private static final long LEAST_READS = 1 << 20;
+
+  /** Work in the store's mailbox. The store reports its progress four times within the limit. */
+  final class Backlog {
+    private final LongSupplier limit;
+    private final Deque<Long> parts = new ArrayDeque<>();
+    private long inParts;
+    private long sincePart;
+
+    private Backlog(LongSupplier limit) {
+      this.limit = limit;
+    }
+
+    /** The store was just sent that many bytes. */
+    void sent(long bytes) {
+      sincePart += bytes;
+      if (sincePart >= limit.getAsLong() / 4) {
+        parts.add(sincePart);
+        inParts += sincePart;
+        sincePart = 0;
+        actors.store().tell(new Store.Run(() -> thread.execute(() -> inParts -= parts.remove())));
+      }
+    }
+
+    /** Leaves out the oldest part, which may be done already, or be one huge entry. */
+    long bytes() {
+      return parts.isEmpty() ? 0 : inParts - parts.element();
+    }
+
+    boolean isFull() {
+      return bytes() >= limit.getAsLong();
+    }
+  }
+
+  final Backlog entries = new Backlog(this::mostEntries);
+  final Backlog reads = new Backlog(this::mostReads);
+  private final ReplicaEnvironment environment;
+  private final ReplicaActors actors;
+  private final Executor thread;
+  private final boolean hasEngine;
+  private Input.@Nullable Received reminder; // a heartbeat that follows an ignored entry
+
+  /**
+   * @param thread runs tasks on the thread that calls this object
+   */
+  BackPressure(ReplicaEnvironment environment, ReplicaActors actors, Executor thread) {
+    this.environment = environment;
+    this.actors = actors;
+    this.thread = thread;
+    this.hasEngine = environment.stores().isPresent();
+  }
+
+  /** The bytes that a leader may append, if that many are not committed or not on its disk yet. */
+  long room(LongSupplier pending) {
+    if (entries.isFull() || isDeltaFull()) {
+      return 0;
+    }
+    return hasEngine ? mostEntries() - pending.getAsLong() : Long.MAX_VALUE;
+  }
+
+  /**
+   * Returns what a follower takes of a message. It still takes all up to the first entry of a term,
+   * since a new leader serves no reads before that is committed. It rejects nothing that follows an
+   * ignored entry, or the leader would send it again at once.
+   */
+  Input.Received admit(Input.Received received, RaftCore core) {
+    if (!(received.message() instanceof Message.Append append) || append.term() < core.term()) {
+      return received;
+    }
+    if (reminder != null && reminder.message().term() != append.term()) {
+      reminder = null;
+    }
+    if (reminder == null && !entries.isFull() && !isDeltaFull()) {
+      return received;
+    }
+    Log log = core.log();
+    long previous = append.previousIndex();
+    if (previous >= log.baseIndex() && !log.matches(previous, append.previousTerm())) {
+      return reminder == null
+          ? received
+          : with(received, core.commit(), log.termAt(core.commit()), List.of());
+    }
+    List<Entry> taken =
+        append.entries().stream()
+            .takeWhile(
+                it -> it.term() < append.term() || !(it.payload() instanceof Payload.Commands))
+            .toList();
+    if (taken.size() < append.entries().size()) {
+      reminder = with(received, append.entries().getLast().last(), append.term(), List.of());
+    }
+    return with(received, previous, append.previousTerm(), taken);
+  }
+
+  /**
+   * Once there is room again, returns a heartbeat that the core rejects. That makes the leader send
+   * the ignored entries at once.
+   */
+  Optional<Input.Received> takeReminder() {
+    if (reminder == null || entries.bytes() > mostEntries() / 2 || isDeltaFull()) {
+      return Optional.empty();
+    }
+    Optional<Input.Received> due = Optional.of(reminder);
+    reminder = null;
+    return due;
+  }
+
+  boolean isDeltaFull() {
+    return hasEngine && actors.publishedTable().footprint() > mostDelta();
+  }
+
+  private static Input.Received with(Input.Received of, long index, long term, List<Entry> taken) {
+    var it = (Message.Append) of.message();
+    return new Input.Received(
+        of.from(),
+        new Message.Append(
+            it.term(), index, term, taken, it.commit(), it.sentAt(), it.shardTime()));
+  }
+
+  /** One delta is flushed while the next one grows. */
+  private long mostDelta() {
+    return Math.max(LEAST_DELTA, 2 * Flusher.limit(environment.caches().share().engineLog()));
+  }
+
+  private long mostEntries() {
+    return hasEngine ? mostDelta() / 4 : environment.caches().share().log().memoryLogBytes();
+  }
+
+  private long mostReads() {
+    return Math.max(LEAST_READS, hasEngine ? mostEntries() : environment.raft().pendingBytes());
+  }
+}

@@ -1,0 +1,189 @@
+package dev.memdi.raft.maintenance;
+
+import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.Progress;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.Role;
+import dev.memdi.raft.environment.CacheBudget;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which entries a leader keeps in the heap for members that lag, and how many writes fit
+ * beside them. Three quarters of the budget open with the chunks of a snapshot, and the rest while
+ * the member stores it. Then the member must catch up, so writes get half of what it acknowledges.
+ * A member that makes no progress holds up no writes, and loses its entries instead.
+ */
+public final class LogRetention {
+  /** A member that lacks less after its snapshot gets that at once. */
+  private static final long LEAST_BYTES = 64 << 10;
+
+  /** Writes wait for a member's progress for this many election timeouts. */
+  private static final int PATIENCE = 3;
+
+  /** The bytes of the log that may be kept for a snapshot or a member. */
+  private static final class Allowance {
+    double bytes;
+    long position; // the chunk or the index that was reached
+    long progressAt; // or when writes last had room
+    boolean stuck;
+
+    void progressed(long to, double opened, long now) {
+      position = to;
+      bytes += opened;
+      progressAt = now;
+      stuck = false;
+    }
+  }
+
+  private final int shard;
+  private final CacheBudget caches;
+  private final boolean forAll;
+  private final Set<NodeId> installing = new HashSet<>();
+  private final Map<NodeId, Allowance> catchingUp = new HashMap<>();
+  private final Allowance transfer = new Allowance();
+  private Role.SnapshotState.@Nullable Ready snapshot;
+  private long begunAt;
+  private long lastChunkAt;
+  private long reviewedAt;
+  private long room = Long.MAX_VALUE;
+  private long needsAfter = Long.MAX_VALUE;
+  private boolean usesBudget;
+
+  /**
+   * @param forAll whether snapshots are so large that entries are kept for any member that lags,
+   *     and not only after its snapshot
+   */
+  public LogRetention(int shard, CacheBudget caches, boolean forAll) {
+    this.shard = shard;
+    this.caches = caches;
+    this.forAll = forAll;
+  }
+
+  /** The bytes of writes that may be appended now. */
+  public long room() {
+    return room;
+  }
+
+  /** The log must not be compacted beyond this index. */
+  public long needsAfter() {
+    return needsAfter;
+  }
+
+  /**
+   * Call it after each step. Returns false if the leader must give up its snapshot.
+   *
+   * @param heartbeat whether a learner that has caught up is promoted after this step
+   */
+  public boolean review(RaftCore core, long now, boolean heartbeat) {
+    room = Long.MAX_VALUE;
+    needsAfter = Long.MAX_VALUE;
+    boolean keeps = true;
+    if (!(core.role() instanceof Role.Leader leader)) {
+      installing.clear();
+      catchingUp.clear();
+      snapshot = null;
+    } else if (forAll || usesBudget || leader.snapshot() instanceof Role.SnapshotState.Ready) {
+      installing.retainAll(leader.peers().keySet());
+      catchingUp.keySet().retainAll(leader.peers().keySet());
+      leader.peers().forEach((id, member) -> review(core, id, member, now, heartbeat));
+      keeps = reviewSnapshot(core, leader, now);
+    }
+    boolean uses =
+        snapshot != null
+            || !catchingUp.isEmpty()
+            || core.log().bytesAfter(needsAfter) > caches.share().log().memoryLogBytes();
+    if (uses != usesBudget) {
+      usesBudget = uses;
+      caches.retains(shard, uses);
+    }
+    reviewedAt = now;
+    return keeps;
+  }
+
+  private boolean reviewSnapshot(RaftCore core, Role.Leader leader, long now) {
+    if (!(leader.snapshot() instanceof Role.SnapshotState.Ready ready)) {
+      snapshot = null;
+      return true;
+    }
+    long kept = core.log().bytesAfter(ready.base().index());
+    if (!ready.equals(snapshot)) { // it stays stuck, so that writes do not wait at each attempt
+      snapshot = ready;
+      transfer.bytes = (double) kept + caches.share().log().memoryLogBytes();
+      transfer.position = 0;
+      transfer.progressAt = begunAt = lastChunkAt = reviewedAt = now;
+    }
+    for (Progress member : leader.peers().values()) {
+      if (member.mode() instanceof Progress.Mode.Installing it
+          && it.acknowledged() > transfer.position) {
+        double part = (double) (it.acknowledged() - transfer.position) / ready.chunks();
+        transfer.progressed(it.acknowledged(), 3 * quarter() * part, now);
+        lastChunkAt = now;
+      }
+    }
+    // the last chunk is acknowledged when all is on disk, which may take as long as the sending
+    long storing = Math.max(core.parameters().storingNanos(), lastChunkAt - begunAt);
+    if (transfer.position >= ready.chunks() - 1 && now - lastChunkAt < storing && !transfer.stuck) {
+      transfer.progressed(transfer.position, quarter() * (now - reviewedAt) / storing, now);
+    }
+    return keeps(core, transfer, kept, now);
+  }
+
+  private void review(RaftCore core, NodeId id, Progress member, long now, boolean heartbeat) {
+    if (member.mode() instanceof Progress.Mode.Installing) {
+      installing.add(id);
+    }
+    if (member.match() < core.log().baseIndex()) {
+      catchingUp.remove(id);
+      return;
+    }
+    long lacks = core.log().bytesAfter(member.match());
+    long own = caches.share().log().memoryLogBytes();
+    boolean mayLag = forAll && core.log().entryCount() <= caches.share().log().logEntries();
+    double mayLack = Math.max(own, quarter());
+    if (installing.remove(id)
+        ? lacks > LEAST_BYTES
+        : mayLag && lacks - core.log().bytesAfter(core.commit()) > mayLack) {
+      if (catchingUp.putIfAbsent(id, new Allowance()) == null) {
+        catchingUp.get(id).progressed(member.match(), Math.max(lacks, mayLack), now);
+      }
+    } else if (heartbeat
+        && lacks <= own / 2
+        && core.log().lastIndex() - member.match() <= core.parameters().caughtUpIndices()) {
+      catchingUp.remove(id);
+    }
+    Allowance allowance = catchingUp.get(id);
+    if (allowance != null && member.match() > allowance.position) {
+      long acknowledged = core.log().bytesAfter(allowance.position) - lacks;
+      allowance.progressed(member.match(), -acknowledged / 2.0, now);
+    }
+    if (allowance != null && now - member.heardAt() >= core.parameters().quorumNanos()) {
+      allowance.stuck = true;
+    }
+    if (allowance == null ? mayLag : keeps(core, allowance, lacks, now)) {
+      needsAfter = Math.min(needsAfter, member.match());
+    }
+  }
+
+  private boolean keeps(RaftCore core, Allowance allowance, long kept, long now) {
+    if (kept < allowance.bytes) {
+      allowance.progressAt = now;
+    }
+    allowance.stuck |= now - allowance.progressAt > PATIENCE * core.parameters().quorumNanos();
+    if (!allowance.stuck) {
+      room = Math.min(room, (long) Math.ceil(allowance.bytes) - kept);
+    } else if (kept > Math.max(allowance.bytes, quarter())) {
+      return false;
+    } else {
+      allowance.bytes = Math.max(allowance.bytes, kept); // no debt, which would stop writes later
+    }
+    return true;
+  }
+
+  private double quarter() {
+    return caches.retainedBytes(forAll) / 4.0;
+  }
+}

@@ -1,0 +1,203 @@
+package dev.memdi.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.raft.core.Effect;
+import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Message;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.StepResult;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.sim.engine.RunTrace;
+import dev.memdi.sim.engine.SimNode;
+import dev.memdi.sim.engine.World;
+import dev.memdi.sim.invariant.Invariant;
+import dev.memdi.store.StateMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A client writes several times the memory of its nodes, while a part of them is slow. */
+class BackPressureSimulationTest {
+  private static final int MEMORY = 1 << 20;
+  private static final int VALUE = 4 << 10;
+  private static final int IN_FLIGHT = 16;
+  private static final Duration FOR_EVER = Duration.ofDays(1);
+
+  private final World world = new World(1, RunTrace.ofHash());
+  private final List<Outcome> errors = new ArrayList<>();
+  private Cluster cluster;
+  private SimNode leader;
+  private SimNode follower;
+  private int started;
+  private int written;
+  private long largestDelta;
+  private long largestLog;
+  private long sentBytes;
+  private int snapshots;
+
+  @BeforeEach
+  void start() {
+    Scenario scenario = Scenario.threeNodes().ofOneShard().onDisk().with(Scenario.Tables.IN_ENGINE);
+    Watchers watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
+    watchers.checkOnly(new Meter());
+    String settings =
+        """
+        memdi.limits.memory = 1MiB
+        memdi.cluster.rebalance-after = 1h
+        memdi.raft {
+          batch-bytes = 16KiB, window-bytes = 64KiB
+          snapshot { log-entries = 200000, chunk-bytes = 32KiB }
+        }
+        """;
+    cluster = new Cluster(world, scenario, watchers, false, ConfigFactory.parseString(settings));
+    cluster.remind();
+    await(() -> cluster.isWhole(3));
+    world.run(Duration.ofSeconds(1));
+    leader = cluster.leaderOf(0).orElseThrow();
+    follower = world.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+    for (int i = 0; i < IN_FLIGHT; i++) {
+      writeNext();
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    world.close();
+  }
+
+  @Test
+  void slowFlushesSlowTheClientDown() {
+    world.nodes().forEach(node -> cluster.engines().slow(node, "flushes", Duration.ofSeconds(1)));
+
+    write(3 * MEMORY);
+
+    assertBoundedWithoutErrors();
+  }
+
+  @Test
+  void followerWithSlowFlushesCatchesUpFromTheLog() {
+    cluster.engines().slow(follower, "flushes", Duration.ofSeconds(2));
+
+    write(3 * MEMORY);
+
+    assertBoundedWithoutErrors();
+    assertThat(snapshots).isZero();
+    assertThat(sentBytes).as("sent to two followers").isLessThan(3L * written * VALUE);
+  }
+
+  @Test
+  void newReplicaNeedsOneSnapshotUnderLoad() {
+    write(3 * MEMORY);
+    replaceFollower(Duration.ofMillis(200));
+    int before = written;
+
+    await(() -> snapshots > 0 && cluster.isWhole(3));
+
+    assertBoundedWithoutErrors();
+    assertThat(snapshots).isOne();
+    assertThat((written - before) * VALUE).as("written meanwhile").isGreaterThan(MEMORY / 2);
+  }
+
+  @Test
+  void stuckReceiverDelaysWritesOnlyOnce() {
+    write(MEMORY);
+    replaceFollower(FOR_EVER);
+    await(() -> snapshots > 1);
+    long begun = world.nanos();
+
+    write(2 * MEMORY);
+
+    assertBoundedWithoutErrors();
+    assertThat(Duration.ofNanos(world.nanos() - begun)).isLessThan(Duration.ofSeconds(3));
+  }
+
+  @Test
+  void withoutAnyFlushWritesAreRefusedAndANewLeaderServesReads() {
+    world.nodes().forEach(node -> cluster.engines().slow(node, "flushes", FOR_EVER));
+    await(() -> !errors.isEmpty() && errors.getLast() instanceof Outcome.Refused(Refusal.Busy _));
+    assertThat(largestDelta).isLessThan(MEMORY);
+
+    leader.kill();
+    List<Outcome> read = new ArrayList<>();
+    submit(follower, new Operation.Get(Key.utf8("k0")), read::add);
+
+    await(() -> !read.isEmpty());
+    assertThat(read.getFirst()).isInstanceOf(Outcome.Done.class);
+  }
+
+  private void replaceFollower(Duration forEachChunk) {
+    follower.kill();
+    var _ = cluster.takeOut(follower);
+    cluster.engines().slow(follower, "transfers", forEachChunk);
+    cluster.start(follower);
+  }
+
+  private void assertBoundedWithoutErrors() {
+    assertThat(errors).isEmpty();
+    assertThat(largestDelta).as("delta").isLessThan(MEMORY);
+    assertThat(largestLog).as("log").isLessThan(MEMORY);
+  }
+
+  private void write(int bytes) {
+    int until = written + bytes / VALUE;
+    await(() -> written >= until);
+  }
+
+  private void await(BooleanSupplier condition) {
+    BooleanSupplier ends = () -> condition.getAsBoolean() || largestLog > 4 * MEMORY;
+    assertThat(world.runUntil(ends, Duration.ofMinutes(1))).as(cluster::describe).isTrue();
+  }
+
+  private void writeNext() {
+    submit(
+        leader,
+        Operation.Set.of(Key.utf8("k" + started++), Bytes.wrap(new byte[VALUE])),
+        outcome -> {
+          if (outcome instanceof Outcome.Done) {
+            written++;
+          } else {
+            errors.add(outcome);
+          }
+          world.schedule(Duration.ofMillis(5), this::writeNext);
+        });
+  }
+
+  private void submit(SimNode node, Operation operation, Consumer<Outcome> whenDone) {
+    var request =
+        new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
+    cluster.life(node).ifPresent(life -> life.router(Key.utf8("k0")).submit(request, whenDone));
+  }
+
+  private final class Meter implements Invariant {
+    @Override
+    public void stepped(int shard, RaftCore before, Input input, StepResult step, Replicas all) {
+      largestLog = Math.max(largestLog, step.next().log().bytes());
+      snapshots += input instanceof Input.SnapshotTaken ? 1 : 0;
+      for (Effect effect : step.now()) {
+        if (effect instanceof Effect.Send(var _, Message.Append append)) {
+          sentBytes += append.entries().stream().mapToLong(Entry::bytes).sum();
+        }
+      }
+    }
+
+    @Override
+    public void applied(int shard, String node, long index, StateMachine state) {
+      largestDelta = Math.max(largestDelta, state.footprint());
+    }
+  }
+}
