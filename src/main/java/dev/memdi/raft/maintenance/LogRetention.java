@@ -143,12 +143,12 @@ public final class LogRetention {
     long lacks = core.log().bytesAfter(member.match());
     long own = caches.share().log().memoryLogBytes();
     boolean mayLag = forAll && core.log().entryCount() <= caches.share().log().logEntries();
-    double mayLack = Math.max(own, quarter());
+    double mayLack = Math.max((double) own, quarter());
     if (installing.remove(id)
         ? lacks > LEAST_BYTES
         : mayLag && lacks - core.log().bytesAfter(core.commit()) > mayLack) {
       if (catchingUp.putIfAbsent(id, new Allowance()) == null) {
-        catchingUp.get(id).progressed(member.match(), Math.max(lacks, mayLack), now);
+        catchingUp.get(id).progressed(member.match(), Math.max((double) lacks, mayLack), now);
       }
     } else if (heartbeat
         && lacks <= own / 2
@@ -178,7 +178,7 @@ public final class LogRetention {
     } else if (kept > Math.max(allowance.bytes, quarter())) {
       return false;
     } else {
-      allowance.bytes = Math.max(allowance.bytes, kept); // no debt, which would stop writes later
+      allowance.bytes = Math.max(allowance.bytes, (double) kept); // debt would stop writes later
     }
     return true;
   }
