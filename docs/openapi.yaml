@@ -1191,6 +1191,10 @@ paths:
           description: The number of its shards
           schema: {type: integer, minimum: 1, maximum: 1024}
         - {name: durability, in: query, description: Where its data is, schema: {type: string, enum: [memory, async, sync]}}
+        - name: engine
+          in: query
+          description: Its storage engine; memory, rocksdb or the name of a class. With an engine, the default durability is sync
+          schema: {type: string, default: memory}
         - name: on-majority-loss
           in: query
           description: What a shard does if a majority of its voters may have lost writes
@@ -1224,6 +1228,30 @@ paths:
       responses:
         '202':
           description: The keyspace is gone, and the nodes delete its data
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [message]
+                properties:
+                  message: {type: string}
+        '400': {$ref: '#/components/responses/invalid'}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '504': {$ref: '#/components/responses/unknown'}
+
+  /cluster/keyspaces/{name}/engine:
+    put:
+      operationId: changeEngine
+      tags: [cluster]
+      summary: Give a storage engine to a keyspace that was created without one
+      parameters:
+        - {name: name, in: path, required: true, description: The name of the keyspace, schema: {type: string}}
+        - {name: engine, in: query, required: true, description: rocksdb or the name of a class, schema: {type: string}}
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '202':
+          description: Each node moves its data into the engine at its next start
           content:
             application/json:
               schema:
@@ -2372,6 +2400,7 @@ components:
                 description: The number of keys of a leaderless keyspace, as this node has them
               bytes: {type: integer, format: int64, description: The size of these keys and their values}
               durability: {type: string, enum: [memory, async, sync]}
+              engine: {type: string, description: The storage engine on this node; missing for memory}
               onMajorityLoss: {type: string, enum: [wait, continue]}
               ack: {type: string, enum: [one, leader, quorum, disk, all], description: The default for requests}
               read: {type: string, enum: [linearizable, local, one, quorum, all], description: The default for requests}

@@ -30,7 +30,6 @@ import dev.memdi.node.startup.GrpcLibraries;
 import dev.memdi.node.startup.NodeAccess;
 import dev.memdi.node.startup.NodeConfig;
 import dev.memdi.node.storage.DataClaim;
-import dev.memdi.node.storage.EngineNotes;
 import dev.memdi.node.storage.StorageCheck;
 import dev.memdi.node.storage.StoredKeyspaces;
 import dev.memdi.pubsub.Broadcaster;
@@ -106,8 +105,7 @@ public final class Memdi implements Extension {
     this.board =
         new StatusBoard(id, version(), settings.cluster(), memory, new SystemClock(), meters);
     StoredKeyspaces stored = DataClaim.make(system, settings);
-    NodeEngines engines =
-        NodeEngines.start(system, settings, stored, new EngineNotes(system, settings, stored));
+    NodeEngines engines = NodeEngines.start(system, settings, stored);
     StoredData.Source onDisk = StorageCheck.run(system, settings, board.findings());
     Tls.of(system).report(meters, board.findings());
     board.findings().watch(EdgeFindings.of(system)::current);

@@ -103,6 +103,11 @@ public final class GuardedAdministration implements CommandExecutor {
   }
 
   @Override
+  public String engineOf(Keyspace keyspace) {
+    return administration.engineOf(keyspace);
+  }
+
+  @Override
   public Administration within(Duration timeout) {
     return new GuardedAdministration(administration.within(timeout), keyspaces, caller, audit);
   }

@@ -73,8 +73,11 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that can read a log in which a full disk refused writes. */
     public static final int FULL_DISKS = 3;
 
+    /** The lowest level of a node that knows the storage engines of created keyspaces. */
+    public static final int ENGINES = 4;
+
     /** The level of this version. */
-    public static final int LATEST = FINDINGS;
+    public static final int LATEST = ENGINES;
 
     /** A node that holds data. */
     public Node(

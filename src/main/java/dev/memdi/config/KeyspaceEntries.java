@@ -117,7 +117,7 @@ final class KeyspaceEntries {
           engine.equals(EngineNames.MEMORY) || areOnDisk || !engines.isEmpty(),
           ENGINE,
           engine,
-          "applies only to keyspaces on disk: set memdi.cluster.durability to sync or async",
+          "needs a keyspace on disk: set memdi.node.data, and memdi.cluster.durability to sync or async",
           DURABILITY);
       return new Keyspaces(keyspaces);
     } catch (IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package dev.memdi.json;
 
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -36,9 +37,13 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
       @OmitIfEmpty String blind,
       @OmitIfEmpty Optional<Long> keys,
       @OmitIfEmpty Optional<Long> bytes,
-      @OmitIfEmpty Optional<Limits> quota) {
+      @OmitIfEmpty Optional<Limits> quota,
+      @OmitIfEmpty String engine) {
     public static Entry of(
-        Keyspace keyspace, Optional<LeaderlessKeyspace> leaderless, Optional<KeyspaceSize> size) {
+        Keyspace keyspace,
+        Optional<LeaderlessKeyspace> leaderless,
+        Optional<KeyspaceSize> size,
+        String engine) {
       var siblings = leaderless.map(LeaderlessKeyspace::siblings);
       return new Entry(
           keyspace.name(),
@@ -57,7 +62,8 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
           siblings.filter(rule -> rule.shown()).map(rule -> word(rule.blind())).orElse(""),
           size.map(KeyspaceSize::keys),
           size.map(KeyspaceSize::bytes),
-          Optional.of(keyspace.quota()).filter(quota -> !quota.equals(Quota.NONE)).map(Limits::of));
+          Optional.of(keyspace.quota()).filter(quota -> !quota.equals(Quota.NONE)).map(Limits::of),
+          engine.equals(EngineNames.MEMORY) ? "" : engine);
     }
 
     public boolean isLeaderless() {

@@ -4,6 +4,7 @@ import dev.memdi.api.CatalogState;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeUsage;
@@ -92,6 +93,11 @@ public interface Administration {
   /** The settings that were changed for the whole cluster. */
   default CompletionStage<List<ClusterSetting>> settings() {
     return CompletableFuture.failedFuture(new IllegalStateException("there is no catalog"));
+  }
+
+  /** The storage engine that this node has chosen for a keyspace. */
+  default String engineOf(Keyspace keyspace) {
+    return EngineNames.MEMORY;
   }
 
   /** The configured keyspaces on the disk of each node that answers in time, by node name. */

@@ -73,9 +73,4 @@ public final class ClusterLimits {
   boolean allowsSkips() {
     return level >= ClusterView.Node.SKIPS;
   }
-
-  /** Whether all nodes can have leaderless keyspaces that are created at run time. */
-  public boolean createsLeaderless() {
-    return level >= ClusterView.Node.CREATES_LEADERLESS;
-  }
 }

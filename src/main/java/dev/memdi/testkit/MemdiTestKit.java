@@ -144,7 +144,7 @@ public final class MemdiTestKit implements AutoCloseable {
     end(nodes.get(index));
   }
 
-  /** Restarts a stopped or killed node with its old name and address, but without its data. */
+  /** Restarts a stopped or killed node with its old name and address, and its data on disk. */
   public void restart(int index) {
     Node node = nodes.get(index);
     if (node.life.isPresent()) {
@@ -175,9 +175,15 @@ public final class MemdiTestKit implements AutoCloseable {
   private void launch(Node node) {
     Config config = Memdi.configure(config(node));
     ActorSystem<Void> system = ActorSystem.create(Behaviors.<Void>empty(), "memdi", config);
-    Memdi memdi = Memdi.get(system);
-    node.address = memdi.address();
-    node.life = Optional.of(memdi);
+    try {
+      Memdi memdi = Memdi.get(system);
+      node.address = memdi.address();
+      node.life = Optional.of(memdi);
+    } catch (RuntimeException e) { // the system holds the port and the data directory
+      system.terminate();
+      await(system.getWhenTerminated());
+      throw e;
+    }
   }
 
   private Config config(Node node) {

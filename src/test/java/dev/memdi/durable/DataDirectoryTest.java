@@ -7,6 +7,7 @@ import dev.memdi.durable.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,23 @@ class DataDirectoryTest {
   private void had(KeyspaceLayout keyspaces) throws IOException {
     claim(parent, "n1", keyspaces);
     note(parent, "n1", keyspaces);
+  }
+
+  @Test
+  void theFormatRisesWithTheFirstEngineAndStays() throws IOException {
+    Path file = parent.resolve("memdi.properties");
+    had(layout("default:8:sync"));
+    assertThat(file).content().contains("format=2");
+    try (FileDisk disk = FileDisk.open(parent)) {
+      DataDirectory directory = new DataDirectory(disk);
+      directory.noteEngines("n1", engines -> engines.put("a", "rocksdb"));
+      directory.noteCreated("n1", "list");
+      directory.note("n1", layout("default:8:sync,more:1:sync"));
+
+      assertThat(directory.engines()).containsExactly(Map.entry("a", "rocksdb"));
+      assertThat(directory.created()).hasValue("list");
+    }
+    assertThat(file).content().contains("format=4");
   }
 
   @Test

@@ -160,14 +160,15 @@ class RecordJsonTest {
         new LeaderlessKeyspace(
             "carts", Keyspaces.FIRST_CREATED, Ack.ONE, Consistency.QUORUM, Siblings.HIDDEN, 2);
 
-    assertThat(written(KeyspacesJson.Entry.of(orders, Optional.empty(), Optional.empty())))
+    assertThat(
+            written(KeyspacesJson.Entry.of(orders, Optional.empty(), Optional.empty(), "memory")))
         .isEqualTo(
             """
             {"keyspace":"orders","firstShard":8,"shards":4,"durability":"sync",\
             "onMajorityLoss":"wait","ack":"disk","read":"local","mode":"leader","quota":{"keys":9}}\
             """);
     var size = Optional.of(new KeyspaceSize(1, 2));
-    assertThat(written(KeyspacesJson.Entry.of(carts.view(), Optional.of(carts), size)))
+    assertThat(written(KeyspacesJson.Entry.of(carts.view(), Optional.of(carts), size, "memory")))
         .startsWith("{\"keyspace\":\"carts\",\"mode\":\"leaderless\",\"firstShard\":")
         .endsWith("\"read\":\"quorum\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
   }

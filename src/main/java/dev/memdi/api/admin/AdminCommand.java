@@ -1,5 +1,6 @@
 package dev.memdi.api.admin;
 
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
@@ -27,6 +28,7 @@ public sealed interface AdminCommand {
       case CreateKeyspace c -> "create-keyspace";
       case CreateLeaderlessKeyspace c -> "create-keyspace";
       case LimitKeyspace c -> "limit-keyspace";
+      case ChangeEngine c -> "change-engine";
       case DropKeyspace c -> "drop-keyspace";
       case RebuildCatalog c -> "rebuild-catalog";
     };
@@ -47,6 +49,7 @@ public sealed interface AdminCommand {
       case CreateKeyspace c -> c.keyspace().name();
       case CreateLeaderlessKeyspace c -> c.keyspace().name();
       case LimitKeyspace c -> c.name();
+      case ChangeEngine c -> c.name() + " to " + c.engine();
       case DropKeyspace c -> c.name();
       case RebuildCatalog c -> "";
     };
@@ -103,11 +106,28 @@ public sealed interface AdminCommand {
   /**
    * Creates a keyspace with leaders, and waits until all reachable nodes know it. The cluster
    * chooses the shard numbers.
+   *
+   * @param engine see {@link EngineNames}
    */
-  record CreateKeyspace(Keyspace keyspace) implements AdminCommand {}
+  record CreateKeyspace(Keyspace keyspace, String engine) implements AdminCommand {
+    public CreateKeyspace(Keyspace keyspace) {
+      this(keyspace, EngineNames.MEMORY);
+    }
+  }
 
   /** Creates a leaderless keyspace. The cluster chooses its number. */
-  record CreateLeaderlessKeyspace(LeaderlessKeyspace keyspace) implements AdminCommand {}
+  record CreateLeaderlessKeyspace(LeaderlessKeyspace keyspace, String engine)
+      implements AdminCommand {
+    public CreateLeaderlessKeyspace(LeaderlessKeyspace keyspace) {
+      this(keyspace, EngineNames.MEMORY);
+    }
+  }
+
+  /**
+   * Gives a storage engine to a keyspace that was created at run time without one. Each node moves
+   * its data into the engine at its next start.
+   */
+  record ChangeEngine(String name, String engine) implements AdminCommand {}
 
   /** Replaces the whole quota of a keyspace. */
   record LimitKeyspace(String name, Quota quota) implements AdminCommand {}

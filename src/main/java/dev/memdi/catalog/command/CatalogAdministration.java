@@ -41,9 +41,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -60,7 +60,7 @@ public final class CatalogAdministration implements CommandExecutor {
    * @param generations can rebuild the catalog
    * @param router of the catalog's keyspace
    * @param live checks the values of settings
-   * @param createsLeaderless whether all nodes can have created keyspaces without leaders
+   * @param level the lowest feature level of all nodes
    */
   public record Parts(
       CachedCatalog cache,
@@ -69,7 +69,8 @@ public final class CatalogAdministration implements CommandExecutor {
       Router router,
       LiveSettings live,
       ClusterSettings cluster,
-      BooleanSupplier createsLeaderless,
+      IntSupplier level,
+      EngineSupport engines,
       Clock clock) {}
 
   private final Administration administration;
@@ -114,9 +115,12 @@ public final class CatalogAdministration implements CommandExecutor {
               ReplicaMoves.cancel(current, cluster, shard, clock.epochMillis()));
       case AdminCommand.ChangeSetting(String key, Optional<String> value) ->
           writeSetting(key, value);
-      case AdminCommand.CreateKeyspace(Keyspace wanted) -> keyspaces().create(wanted);
-      case AdminCommand.CreateLeaderlessKeyspace(LeaderlessKeyspace wanted) ->
-          keyspaces().create(wanted);
+      case AdminCommand.CreateKeyspace(Keyspace wanted, String engine) ->
+          keyspaces().create(wanted, engine);
+      case AdminCommand.CreateLeaderlessKeyspace(LeaderlessKeyspace wanted, String engine) ->
+          keyspaces().create(wanted, engine);
+      case AdminCommand.ChangeEngine(String name, String engine) ->
+          keyspaces().changeEngine(name, engine);
       case AdminCommand.LimitKeyspace(String name, Quota quota) -> keyspaces().limit(name, quota);
       case AdminCommand.DropKeyspace(String name) -> keyspaces().drop(name);
       case AdminCommand.RebuildCatalog() -> askGenerations(Generations.Rebuild::new);
@@ -183,7 +187,12 @@ public final class CatalogAdministration implements CommandExecutor {
 
   private KeyspaceChanges keyspaces() {
     return new KeyspaceChanges(
-        administration, this::catalogState, begin(), parts.cluster(), parts.createsLeaderless());
+        administration,
+        this::catalogState,
+        begin(),
+        parts.cluster(),
+        parts.level(),
+        parts.engines());
   }
 
   private NodeDrains drains() {
@@ -249,6 +258,11 @@ public final class CatalogAdministration implements CommandExecutor {
   @Override
   public CompletionStage<List<ClusterSetting>> settings() {
     return known().thenApply(SettingEntries::list);
+  }
+
+  @Override
+  public String engineOf(Keyspace keyspace) {
+    return parts.engines().engineOf(keyspace);
   }
 
   @Override

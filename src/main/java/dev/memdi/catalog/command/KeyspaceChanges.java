@@ -4,11 +4,14 @@ import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
 import dev.memdi.api.CatalogState;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Status;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
@@ -22,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -32,15 +35,15 @@ import java.util.function.Supplier;
  * and decides again if another command has changed the keyspaces in between.
  *
  * @param catalogState asks the reachable nodes for the revisions of their cached catalogs
- * @param createsLeaderless whether all nodes support leaderless keyspaces that are created at run
- *     time
+ * @param level the lowest feature level of all nodes
  */
 record KeyspaceChanges(
     Administration administration,
     Supplier<CompletionStage<CatalogState>> catalogState,
     CatalogClient client,
     ClusterSettings settings,
-    BooleanSupplier createsLeaderless) {
+    IntSupplier level,
+    EngineSupport engines) {
   /** The start of the keys of all entries about keyspaces. */
   private static final String ENTRIES = "keyspace";
 
@@ -53,17 +56,20 @@ record KeyspaceChanges(
   private static final Duration NODES_ANSWER_IN = Duration.ofSeconds(1);
 
   /** See {@link Administration#createKeyspace}. */
-  CompletionStage<Verdict> create(Keyspace wanted) {
-    return whyNot(wanted)
+  CompletionStage<Verdict> create(Keyspace wanted, String engine) {
+    return whyNot(wanted, engine)
         .map(CatalogClient::impossible)
         .orElseGet(() ->
             create(
-                wanted.name(), (plan, cluster) -> plan.create(wanted, cluster, settings.expect())));
+                wanted,
+                engine,
+                (plan, cluster) -> plan.create(wanted, engine, cluster, settings.expect())));
   }
 
   /** Rejects settings that only the Java API can ask for. */
-  private Optional<String> whyNot(Keyspace wanted) {
-    if (Keyspace.isInternal(wanted.name()) && !wanted.equals(settings.keyspaces().referee())) {
+  private Optional<String> whyNot(Keyspace wanted, String engine) {
+    if (Keyspace.isInternal(wanted.name())
+        && !(wanted.equals(settings.keyspaces().referee()) && engine.equals(EngineNames.MEMORY))) {
       return Optional.of("keyspace %s belongs to memdi itself".formatted(wanted.name()));
     }
     return wanted.isLeaderless()
@@ -74,25 +80,68 @@ record KeyspaceChanges(
   }
 
   /** See {@link Administration#createKeyspace}. */
-  CompletionStage<Verdict> create(LeaderlessKeyspace wanted) {
-    return createsLeaderless.getAsBoolean()
-        ? create(wanted.name(), (plan, cluster) -> plan.create(wanted, cluster))
+  CompletionStage<Verdict> create(LeaderlessKeyspace wanted, String engine) {
+    return level.getAsInt() >= ClusterView.Node.CREATES_LEADERLESS
+        ? create(
+            wanted.from(0).view(), engine, (plan, cluster) -> plan.create(wanted, engine, cluster))
         : impossible(
             "an earlier release runs on some nodes, which can't create keyspaces without leaders:"
                 + " upgrade all nodes first");
   }
 
   private CompletionStage<Verdict> create(
-      String name, BiFunction<KeyspacePlan, Status.Cluster, Plan> planner) {
-    return settings.hasKeyspace(name)
-        ? impossible("keyspace %s is in memdi.keyspaces already".formatted(name))
-        : decide(
-                plan -> administration.cluster().thenApply(cluster -> planner.apply(plan, cluster)),
-                ATTEMPTS)
-            .thenCompose(verdict ->
-                verdict instanceof Verdict.Accepted accepted
-                    ? untilUsable(name, accepted)
-                    : answer(verdict));
+      Keyspace wanted, String engine, BiFunction<KeyspacePlan, Status.Cluster, Plan> planner) {
+    String name = wanted.name();
+    if (settings.hasKeyspace(name)) {
+      return impossible("keyspace %s is in memdi.keyspaces already".formatted(name));
+    }
+    if (!engine.equals(EngineNames.MEMORY) && !wanted.isOnDisk()) {
+      return impossible(KeyspacePlan.needsDisk(name, engine));
+    }
+    return ifUsable(
+            engine,
+            () ->
+                decide(
+                    plan ->
+                        administration.cluster().thenApply(cluster -> planner.apply(plan, cluster)),
+                    ATTEMPTS))
+        .thenCompose(verdict -> untilKnown(name, verdict, "not all nodes can use all of it yet"));
+  }
+
+  /** See {@link AdminCommand.ChangeEngine}. */
+  CompletionStage<Verdict> changeEngine(String name, String engine) {
+    if (Keyspace.isInternal(name)) {
+      return impossible("keyspace %s belongs to memdi itself".formatted(name));
+    }
+    if (settings.hasKeyspace(name)) {
+      return impossible(
+          "keyspace %s is in memdi.keyspaces: set its engine there, and restart the nodes one by one"
+              .formatted(name));
+    }
+    return ifUsable(engine, () -> decide(plan -> plan.changeEngine(name, engine)))
+        .thenCompose(verdict -> untilKnown(name, verdict, "not all nodes know of it yet"));
+  }
+
+  /** Only this node tries the engine. The others are expected to have the same libraries. */
+  private CompletionStage<Verdict> ifUsable(
+      String engine, Supplier<CompletionStage<Verdict>> command) {
+    if (engine.equals(EngineNames.MEMORY)) {
+      return command.get();
+    }
+    if (!EngineNames.isName(engine)) {
+      return impossible("the engine '%s' %s".formatted(engine, EngineNames.RULE));
+    }
+    if (level.getAsInt() < ClusterView.Node.ENGINES) {
+      return impossible(
+          "an earlier release runs on some nodes, which has no storage engines: upgrade all nodes first");
+    }
+    if (!settings.keyspaces().areOnDisk()) {
+      return impossible(
+          "an engine needs a data directory, and a keyspace with leaders in memdi.keyspaces that is on disk: start the nodes with --data");
+    }
+    return engines
+        .tryToLoad(engine)
+        .thenCompose(problem -> problem.map(CatalogClient::impossible).orElseGet(command));
   }
 
   /** See {@link Administration#dropKeyspace}. */
@@ -145,10 +194,12 @@ record KeyspaceChanges(
    * Delays the answer until every reachable node has the keyspace, so that none refuses a request
    * for it. Reads the catalog again, since the cache may have an earlier keyspace of that name.
    */
-  private CompletionStage<Verdict> untilUsable(String name, Verdict.Accepted accepted) {
+  private CompletionStage<Verdict> untilKnown(String name, Verdict verdict, String ifLate) {
+    if (!(verdict instanceof Verdict.Accepted accepted)) {
+      return answer(verdict);
+    }
     // the keyspace exists, so the command must not fail because a node has just died
-    Verdict late =
-        new Verdict.Accepted(accepted.message() + "; not all nodes can use all of it yet");
+    Verdict late = new Verdict.Accepted(accepted.message() + "; " + ifLate);
     return client
         .read(ENTRIES)
         .thenCompose(catalog -> awaitKeyspace(catalog, name))

@@ -1,6 +1,7 @@
 package dev.memdi.catalog.command;
 
 import dev.memdi.api.Condition;
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -56,11 +57,12 @@ final class KeyspacePlan {
    * @param expect the number of initial voters of its shards. A majority of them is enough: the
    *     shards add the others when these return.
    */
-  Plan create(Keyspace wanted, Status.Cluster cluster, int expect) {
+  Plan create(Keyspace wanted, String engine, Status.Cluster cluster, int expect) {
     String name = wanted.name();
     Optional<Plan> same =
         same(
             name,
+            engine,
             there ->
                 there.leaderless().isEmpty()
                     && there.keyspace().equals(wanted.from(there.number())));
@@ -83,11 +85,12 @@ final class KeyspacePlan {
           "a keyspace needs %d nodes that answer (a majority of memdi.cluster.expect), not %d"
               .formatted(least, initialVoters.size()));
     }
-    return created(new CreatedKeyspace(wanted.from(present.next()), initialVoters));
+    return created(
+        new CreatedKeyspace(wanted.from(present.next()), initialVoters).withEngine(engine));
   }
 
   /** The answer if a keyspace of that name exists. */
-  private Optional<Plan> same(String name, Predicate<CreatedKeyspace> isWanted) {
+  private Optional<Plan> same(String name, String engine, Predicate<CreatedKeyspace> isWanted) {
     if (configured.named(name).isPresent()) {
       return Optional.of(
           Plan.impossible("keyspace %s is in memdi.keyspaces already".formatted(name)));
@@ -95,7 +98,7 @@ final class KeyspacePlan {
     return present
         .named(name)
         .map(there ->
-            isWanted.test(there)
+            isWanted.test(there) && there.engine().equals(engine)
                 ? new Plan(
                     new Verdict.Accepted("keyspace %s exists already".formatted(name)),
                     Optional.empty())
@@ -137,10 +140,13 @@ final class KeyspacePlan {
    *
    * @param wanted its number is chosen here
    */
-  Plan create(LeaderlessKeyspace wanted, Status.Cluster cluster) {
+  Plan create(LeaderlessKeyspace wanted, String engine, Status.Cluster cluster) {
     String name = wanted.name();
     Optional<Plan> same =
-        same(name, there -> there.leaderless().equals(Optional.of(wanted.from(there.number()))));
+        same(
+            name,
+            engine,
+            there -> there.leaderless().equals(Optional.of(wanted.from(there.number()))));
     if (same.isPresent()) {
       return same.get();
     }
@@ -154,7 +160,8 @@ final class KeyspacePlan {
         initialVoters(cluster, cluster.nodes().size());
     return initialVoters.isEmpty()
         ? Plan.impossible("no node answers")
-        : created(new CreatedKeyspace(wanted.from(present.next()), initialVoters));
+        : created(
+            new CreatedKeyspace(wanted.from(present.next()), initialVoters).withEngine(engine));
   }
 
   /** A keyspace that is created again must not find settings of the one before. */
@@ -211,19 +218,44 @@ final class KeyspacePlan {
       return Plan.impossible("keyspace %s has no leaders, and so no quota".formatted(name));
     }
     return created
-        .map(found ->
-            limited(
-                name,
-                quota,
-                counted(
-                    present,
-                    List.of(
-                        new Operation.Set(
-                            ClusterCatalog.keyOfKeyspace(name),
-                            found.with(quota).toEntry().toBytes(),
-                            Expiry.NEVER,
-                            Condition.PRESENT)))))
+        .map(found -> limited(name, quota, replaced(found.with(quota))))
         .orElseGet(() -> Plan.notFound("there is no keyspace " + name));
+  }
+
+  /** Data never leaves an engine by itself: it may not fit into the heap. */
+  Plan changeEngine(String name, String engine) {
+    CreatedKeyspace found = present.named(name).orElse(null);
+    if (found == null) {
+      return Plan.notFound("there is no keyspace " + name);
+    }
+    if (found.engine().equals(engine)) {
+      String message = "keyspace %s has the engine %s already".formatted(name, engine);
+      return new Plan(new Verdict.Accepted(message), Optional.empty());
+    }
+    if (!found.engine().equals(EngineNames.MEMORY)) {
+      return Plan.impossible(
+          "keyspace %s has the engine %s, which it can't leave: make a backup, drop the keyspace, and restore it with --create-keyspaces --engine %s"
+              .formatted(name, found.engine(), engine));
+    }
+    return found.keyspace().isOnDisk()
+        ? Plan.accepted(
+            "keyspace %s changes to %s on each node at its next start: restart the nodes one by one"
+                .formatted(name, engine),
+            replaced(found.withEngine(engine)))
+        : Plan.impossible(needsDisk(name, engine));
+  }
+
+  static String needsDisk(String name, String engine) {
+    return "the engine %s needs the durability sync or async, and keyspace %s has memory"
+        .formatted(engine, name);
+  }
+
+  private Operation.Write replaced(CreatedKeyspace changed) {
+    Key key = ClusterCatalog.keyOfKeyspace(changed.name());
+    return counted(
+        present,
+        List.of(
+            new Operation.Set(key, changed.toEntry().toBytes(), Expiry.NEVER, Condition.PRESENT)));
   }
 
   private static Plan limited(String name, Quota quota, Operation.Write write) {

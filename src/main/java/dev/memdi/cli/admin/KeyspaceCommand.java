@@ -1,5 +1,6 @@
 package dev.memdi.cli.admin;
 
+import dev.memdi.api.EngineNames;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.CommandGroup;
 import dev.memdi.cli.client.NodeClient;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Parameters;
       KeyspaceCommand.Create.class,
       KeyspaceCommand.ListAll.class,
       KeyspaceCommand.Limit.class,
+      KeyspaceCommand.ChangeEngine.class,
       KeyspaceCommand.Drop.class
     })
 public final class KeyspaceCommand extends CommandGroup {
@@ -47,6 +49,7 @@ public final class KeyspaceCommand extends CommandGroup {
         "",
         "  memdi keyspace create orders --shards 4 --durability sync",
         "  memdi keyspace create carts --mode leaderless --merge siblings",
+        "  memdi keyspace create archive --engine rocksdb",
         ""
       })
   public static final class Create extends ClusterCommand {
@@ -91,6 +94,13 @@ public final class KeyspaceCommand extends CommandGroup {
     private Optional<String> durability = Optional.empty();
 
     @Option(
+        names = "--engine",
+        paramLabel = "ENGINE",
+        description =
+            "The storage engine: memory (the default), rocksdb or the name of a class. With an engine, the default durability is sync.")
+    private Optional<String> engine = Optional.empty();
+
+    @Option(
         names = "--ack",
         paramLabel = "ACK",
         description =
@@ -121,6 +131,7 @@ public final class KeyspaceCommand extends CommandGroup {
       blind.ifPresent(value -> settings.put("blind", value));
       shards.ifPresent(value -> settings.put("shards", value));
       durability.ifPresent(value -> settings.put("durability", value));
+      engine.ifPresent(value -> settings.put("engine", value));
       ack.ifPresent(value -> settings.put("ack", value));
       read.ifPresent(value -> settings.put("read", value));
       onMajorityLoss.ifPresent(value -> settings.put("on-majority-loss", value));
@@ -152,6 +163,7 @@ public final class KeyspaceCommand extends CommandGroup {
               "SHARDS",
               "REPLICAS",
               "DURABILITY",
+              "ENGINE",
               "ACK",
               "READ",
               "MERGE",
@@ -167,6 +179,7 @@ public final class KeyspaceCommand extends CommandGroup {
             keyspace.isLeaderless() ? "" : keyspace.shards(),
             keyspace.copies(),
             keyspace.durability(),
+            keyspace.engine().isEmpty() ? EngineNames.MEMORY : keyspace.engine(),
             keyspace.ack(),
             keyspace.read(),
             keyspace.merge(),
@@ -266,6 +279,28 @@ public final class KeyspaceCommand extends CommandGroup {
             .printf(
                 "keyspace %s has %s%n", name, limits.map("a quota of "::concat).orElse("no quota"));
       }
+    }
+  }
+
+  @Command(
+      name = "engine",
+      description = {
+        "Gives a storage engine to a keyspace that was created without one. Each node moves its data into the engine at its next start, so restart the nodes one by one afterwards. The way back is a backup.",
+        "",
+        "  memdi keyspace engine orders rocksdb",
+        ""
+      })
+  public static final class ChangeEngine extends ClusterCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the keyspace.")
+    private String name = "";
+
+    @Parameters(index = "1", paramLabel = "ENGINE", description = "rocksdb or the name of a class.")
+    private String engine = "";
+
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      String target = "/cluster/keyspaces/" + escape(name) + "/engine";
+      submit(node, "PUT", target + query(Map.of("engine", engine)));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.memdi.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.cli.client.ClusterCommand;
@@ -38,6 +39,7 @@ public final class KeyspaceList {
     }
     settings.put("mode", keyspace.mode());
     settings.put("durability", keyspace.durability());
+    settings.put("engine", keyspace.engine());
     settings.put("ack", keyspace.ack());
     settings.put("read", keyspace.read());
     if (keyspace.isLeaderless()) {
@@ -77,6 +79,16 @@ public final class KeyspaceList {
   static boolean wantsContexts(Part.Keyspace keyspace) {
     return "siblings".equals(keyspace.settings().get("merge"))
         && !"replace".equals(keyspace.settings().get("blind"));
+  }
+
+  /** Returns a keyspace with another engine, if it is on disk. */
+  static Part.Keyspace withEngine(Part.Keyspace keyspace, String engine) {
+    SortedMap<String, String> settings = new TreeMap<>(keyspace.settings());
+    settings.remove("engine"); // earlier releases reject the parameter, even with memory
+    if (!engine.equals(EngineNames.MEMORY) && !"memory".equals(settings.get("durability"))) {
+      settings.put("engine", engine);
+    }
+    return new Part.Keyspace(keyspace.name(), keyspace.shards(), settings);
   }
 
   /** Creates a keyspace as it was at the backup, and waits until the node serves it. */

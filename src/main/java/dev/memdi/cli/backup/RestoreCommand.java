@@ -88,6 +88,13 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Create the keyspaces that the cluster lacks, with the settings they had.")
   private boolean createKeyspaces;
 
+  @Option(
+      names = "--engine",
+      paramLabel = "ENGINE",
+      description =
+          "With --create-keyspaces: the storage engine of those that are on disk, in place of the one they had: memory, rocksdb or the name of a class.")
+  private Optional<String> engine = Optional.empty();
+
   @Option(names = "--check", description = "Check the file and list what is in it. Write nothing.")
   private boolean check;
 
@@ -99,6 +106,10 @@ public final class RestoreCommand implements Callable<Integer> {
     if (check && (to.isPresent() || at.given().isPresent())) {
       throw new ParameterException(
           spec.commandLine(), "--check reads only the file: give either a node or --check");
+    }
+    if (engine.isPresent() && !createKeyspaces) {
+      throw new ParameterException(
+          spec.commandLine(), "--engine needs --create-keyspaces: existing keyspaces keep theirs");
     }
     PrintWriter err = spec.commandLine().getErr();
     try {
@@ -184,7 +195,9 @@ public final class RestoreCommand implements Callable<Integer> {
         return ExitCode.SOFTWARE;
       }
       for (Part.Keyspace keyspace : missing) {
-        KeyspaceList.create(node, keyspace, new Retry(PATIENCE));
+        Part.Keyspace wanted =
+            engine.map(name -> KeyspaceList.withEngine(keyspace, name)).orElse(keyspace);
+        KeyspaceList.create(node, wanted, new Retry(PATIENCE));
       }
       raiseRevisions(node, summary, new Retry(PATIENCE), err);
       run.all();

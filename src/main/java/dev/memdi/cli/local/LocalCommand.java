@@ -106,6 +106,13 @@ public final class LocalCommand implements Callable<Integer> {
   private Optional<Durability> durability = Optional.empty();
 
   @Option(
+      names = "--engine",
+      paramLabel = "ENGINE",
+      description =
+          "The storage engine of the configured keyspaces on disk: memory (the default), rocksdb or the name of a class.")
+  private Optional<String> engine = Optional.empty();
+
+  @Option(
       names = "--secure",
       description =
           "Encrypt all connections, and let clients in only if they sign in. The first start makes"
@@ -252,6 +259,7 @@ public final class LocalCommand implements Callable<Integer> {
       durability.ifPresent(
           chosen -> options.addAll(List.of("--durability", NodeOptions.DurabilityWord.of(chosen))));
     }
+    engine.ifPresent(chosen -> options.addAll(List.of("--engine", chosen)));
     if (secure) {
       options.addAll(new LocalSecurity(accessFiles()).options(name));
     }

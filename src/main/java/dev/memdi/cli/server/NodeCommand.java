@@ -144,6 +144,13 @@ public final class NodeCommand implements Callable<Integer> {
   private Optional<Durability> durability = Optional.empty();
 
   @Option(
+      names = "--engine",
+      paramLabel = "ENGINE",
+      description =
+          "The storage engine of the configured keyspaces on disk: memory, rocksdb or the name of a class. Needs --data (memdi.cluster.engine).")
+  private Optional<String> engine = Optional.empty();
+
+  @Option(
       names = "--warm-up",
       paramLabel = "TIME",
       description =
@@ -236,6 +243,7 @@ public final class NodeCommand implements Callable<Integer> {
     data.ifPresent(directory -> keepIn(directory, flags, file));
     durability.ifPresent(
         chosen -> flags.with(DURABILITY, NodeOptions.DurabilityWord.of(chosen), "--durability"));
+    engine.ifPresent(name -> flags.with("memdi.cluster.engine", name, "--engine"));
     warmUp.ifPresent(time -> flags.with("memdi.node.warm-up", time, "--warm-up"));
     settings.forEach(flags::set);
     Config whole = flags.read(file);

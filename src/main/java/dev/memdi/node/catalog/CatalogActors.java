@@ -232,7 +232,8 @@ public record CatalogActors(
             router,
             parts.live(),
             parts.settings().cluster(),
-            parts.limits()::createsLeaderless,
+            parts.limits()::level,
+            parts.engines(),
             parts.clock()));
   }
 }

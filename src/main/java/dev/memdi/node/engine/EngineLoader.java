@@ -4,8 +4,13 @@ import dev.memdi.api.EngineNames;
 import dev.memdi.engine.Engine;
 import dev.memdi.engine.EngineException;
 import dev.memdi.engine.EngineOptions;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates engines by reflection, so that no class of an unused engine is loaded. */
@@ -53,6 +58,22 @@ record EngineLoader(ClassLoader classes) {
           name, "the class must be public, with a public constructor that takes EngineOptions", e);
     } catch (LinkageError e) {
       throw unlinked(name, e);
+    }
+  }
+
+  /** Creates an engine in a temporary directory, and removes both again. */
+  void tryOut(String name, long memoryBytes) {
+    try {
+      Path directory = Files.createTempDirectory("memdi-check");
+      try {
+        create(name, new EngineOptions(directory, memoryBytes)).close();
+      } finally {
+        try (Stream<Path> files = Files.walk(directory)) {
+          files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+        }
+      }
+    } catch (IOException e) {
+      throw unusable(name, "the check needs a temporary directory (java.io.tmpdir): " + e, e);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.memdi.node.engine;
 import static dev.memdi.api.EngineNames.MEMORY;
 
 import dev.memdi.CannotStartException;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.config.Settings;
@@ -20,8 +21,13 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,15 +47,18 @@ public final class NodeEngines implements KeyspaceEngines {
   private final Settings settings;
   private final EngineNotes notes;
   private final EngineLoader loader;
+  private final Executor blocking;
   private final SecureRandom random = new SecureRandom();
   private final Map<String, Choice> choices = new ConcurrentHashMap<>(); // as storesOf names them
+  private final Map<Integer, String> byFirstShard = new ConcurrentHashMap<>(); // of created ones
   private final Map<String, Engine> open = new ConcurrentHashMap<>();
   private boolean closed;
 
-  private NodeEngines(Settings settings, EngineNotes notes, ClassLoader classes) {
+  private NodeEngines(ActorSystem<?> system, Settings settings, StoredKeyspaces stored) {
     this.settings = settings;
-    this.notes = notes;
-    this.loader = new EngineLoader(classes);
+    this.notes = new EngineNotes(system, settings, stored);
+    this.loader = new EngineLoader(system.dynamicAccess().classLoader());
+    this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     settings
         .engines()
         .ofKeyspaces()
@@ -61,30 +70,74 @@ public final class NodeEngines implements KeyspaceEngines {
    * Opens the engines of the node's keyspaces. They close after the system's actors have stopped.
    *
    * @throws CannotStartException if one of them can't be loaded
+   * @throws dev.memdi.config.InvalidConfigException if the data is in other engines
    */
   public static NodeEngines start(
-      ActorSystem<?> system, Settings settings, StoredKeyspaces stored, EngineNotes notes) {
-    NodeEngines engines = new NodeEngines(settings, notes, system.dynamicAccess().classLoader());
+      ActorSystem<?> system, Settings settings, StoredKeyspaces stored) {
+    NodeEngines engines = new NodeEngines(system, settings, stored);
     Adapter.toClassic(system).registerOnTermination(engines::close);
-    stored.found().inOrder().forEach(engines::starting);
-    try {
-      engines.choices.keySet().stream()
-          .flatMap(keyspace -> engines.choice(keyspace).stream())
-          .forEach(choice -> engines.engine(choice.engine));
-    } catch (EngineException e) {
-      throw new CannotStartException(List.of(String.valueOf(e.getMessage())));
-    }
+    loadNeeded(settings, engines::engine);
     return engines;
+  }
+
+  /** Throws as {@link #start} would, but tries the engines in a temporary directory. */
+  public static void check(Settings settings) {
+    EngineLoader loader = new EngineLoader(NodeEngines.class.getClassLoader());
+    loadNeeded(settings, name -> loader.tryOut(name, settings.engines().memoryBytes()));
+  }
+
+  private static void loadNeeded(Settings settings, Consumer<String> load) {
+    List<String> problems =
+        EngineNotes.needed(settings).stream()
+            .flatMap(name -> problem(() -> load.accept(name)).stream())
+            .toList();
+    if (!problems.isEmpty()) {
+      throw new CannotStartException(problems);
+    }
+  }
+
+  private static Optional<String> problem(Runnable load) {
+    try {
+      load.run();
+      return Optional.empty();
+    } catch (EngineException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** A node without data only looks for the class. */
+  @Override
+  public CompletionStage<Optional<String>> tryToLoad(String engine) {
+    Consumer<String> load = settings.node().holdsData() ? this::engine : loader::find;
+    return CompletableFuture.supplyAsync(() -> problem(() -> load.accept(engine)), blocking);
+  }
+
+  @Override
+  public String engineOf(Keyspace keyspace) {
+    return byFirstShard.getOrDefault(keyspace.first(), settings.engines().of(keyspace.name()));
   }
 
   /** A catalog that was rebuilt from an old cache may not know the engine that has the data. */
   @Override
   public void starting(CreatedKeyspace created) {
     String id = EngineNotes.id(created);
-    choices.put(
-        created.id(),
-        new Choice(
-            id, created.keyspace().isOnDisk() ? notes.of(id).orElse(created.engine()) : MEMORY));
+    String engine = created.keyspace().isOnDisk() ? notes.of(id).orElse(created.engine()) : MEMORY;
+    choices.put(created.id(), new Choice(id, engine));
+    byFirstShard.put(created.keyspace().first(), engine);
+  }
+
+  @Override
+  public void dropped(CreatedKeyspace created) {
+    String id = EngineNotes.id(created);
+    choices.values().removeIf(choice -> choice.id.equals(id));
+    byFirstShard.remove(created.keyspace().first());
+    blocking.execute(() -> {
+      try {
+        deleteStores(id);
+      } catch (IOException e) {
+        LOG.warn("can't delete all data of keyspace {}: {}", created.name(), e.getMessage());
+      }
+    });
   }
 
   @Override
@@ -93,7 +146,8 @@ public final class NodeEngines implements KeyspaceEngines {
         number < Keyspaces.FIRST_LEADERLESS
             ? number
             : (number - Keyspaces.FIRST_LEADERLESS) % Keyspaces.MOST_SHARDS;
-    return choice(keyspace)
+    return Optional.ofNullable(choices.get(keyspace))
+        .filter(choice -> settings.node().holdsData() && !choice.engine.equals(MEMORY))
         .map(choice ->
             new ReplicaStores(
                 choice.engine,
@@ -108,7 +162,10 @@ public final class NodeEngines implements KeyspaceEngines {
    * It waits for the disk.
    */
   public void deleteUnused(String keyspace) throws IOException {
-    String id = EngineNotes.leaderlessId(keyspace);
+    deleteStores(EngineNotes.leaderlessId(keyspace));
+  }
+
+  private void deleteStores(String id) throws IOException {
     try {
       notes
           .of(id)
@@ -126,11 +183,6 @@ public final class NodeEngines implements KeyspaceEngines {
   @Override
   public long memoryBytes() {
     return open.values().stream().mapToLong(Engine::memoryBytes).sum();
-  }
-
-  private Optional<Choice> choice(String keyspace) {
-    return Optional.ofNullable(choices.get(keyspace))
-        .filter(choice -> settings.node().holdsData() && !choice.engine.equals(MEMORY));
   }
 
   private synchronized Engine engine(String name) {

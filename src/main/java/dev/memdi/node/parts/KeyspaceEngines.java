@@ -1,11 +1,12 @@
 package dev.memdi.node.parts;
 
+import dev.memdi.catalog.command.EngineSupport;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.table.layered.ReplicaStores;
 import java.util.Optional;
 
 /** The storage engines of a node's keyspaces. */
-public interface KeyspaceEngines {
+public interface KeyspaceEngines extends EngineSupport {
   /** All keyspaces are in memory. */
   KeyspaceEngines NONE = (_, _) -> Optional.empty();
 
@@ -19,6 +20,9 @@ public interface KeyspaceEngines {
 
   /** The node is about to start the replicas of a keyspace that was created at run time. */
   default void starting(CreatedKeyspace created) {}
+
+  /** The replicas of such a keyspace were dropped, and have ended. */
+  default void dropped(CreatedKeyspace created) {}
 
   /** The memory that the caches and buffers of all engines take. It never waits for the disk. */
   default long memoryBytes() {

@@ -284,6 +284,7 @@ public final class CreatedShards {
       gone.add(present.created.keyspace().first());
       present.partitions.ifPresent(leaderless::ended);
       records.dropped(present.created.keyspace());
+      parts.engines().dropped(present.created);
       save(List.of());
     }
   }

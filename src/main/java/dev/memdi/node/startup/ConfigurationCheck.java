@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.memdi.CannotStartException;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.Settings;
+import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.storage.DataClaim;
 import dev.memdi.node.storage.StorageCheck;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ public final class ConfigurationCheck {
     check.warnings.addAll(Settings.warnings(config));
     check.checkSeeds();
     check.collect(check::checkMachine);
+    check.collect(() -> NodeEngines.check(check.settings));
     check.collect(() -> NodeConfig.of(config)); // reads the certificates
     check.collect(() -> check.checkUsers(environment));
     if (!check.problems.isEmpty()) {

@@ -179,7 +179,8 @@ public final class PreflightChecks {
 
   private void checkData() {
     NodeSettings.Storage storage = settings.node().storage();
-    if (settings.storesOnDisk() && storage.isEmbedded()) {
+    if (settings.storesOnDisk()
+        && (storage.isEmbedded() || !settings.engines().ofKeyspaces().isEmpty())) {
       dataProblem(Path.of(storage.data()).toAbsolutePath())
           .ifPresent(why ->
               problems.add("memdi.node.data = %s: %s (--data)".formatted(storage.data(), why)));

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -72,6 +73,23 @@ public final class DataClaim {
           .conflict(settings.cluster()::hasKeyspace)
           .ifPresent(DataClaim::refuse);
       IdentityOnDisk.preview(disk).ifPresent(warnings);
+    } catch (IOException e) {
+      throw refusal(String.valueOf(e.getMessage()));
+    }
+  }
+
+  interface Reading<T> {
+    T of(DataDirectory directory) throws IOException;
+  }
+
+  /** Reads from the data directory without a lock. Empty if no node has claimed it. */
+  static <T> Optional<T> peek(Settings settings, Reading<T> reading) {
+    String data = settings.node().storage().data();
+    if (data.isBlank() || !DataDirectory.isClaimed(Path.of(data))) {
+      return Optional.empty();
+    }
+    try (Disk disk = ReadOnlyDisk.open(Path.of(data))) {
+      return Optional.of(reading.of(new DataDirectory(disk)));
     } catch (IOException e) {
       throw refusal(String.valueOf(e.getMessage()));
     }

@@ -1,13 +1,13 @@
 package dev.memdi.node.storage;
 
+import dev.memdi.api.EngineNames;
 import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DataDirectory;
-import dev.memdi.durable.disk.Disk;
-import dev.memdi.durable.disk.ReadOnlyDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +16,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -26,6 +29,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * ever gets it, and it has no capitals, since a disk may ignore case.
  */
 public final class EngineNotes {
+  private static final String CREATED = "created-";
+
   /** Not an ID: the plugins that have the logs of all stores. */
   private static final String PLUGINS = "plugins";
 
@@ -54,7 +59,7 @@ public final class EngineNotes {
   }
 
   public static String id(CreatedKeyspace created) {
-    return "created-" + created.number();
+    return CREATED + created.number();
   }
 
   private static String id(String kind, String name) {
@@ -73,17 +78,30 @@ public final class EngineNotes {
    * @throws InvalidConfigException if the settings do not fit them
    */
   public static Map<String, String> read(Settings settings) {
-    String data = settings.node().storage().data();
-    if (!settings.node().holdsData() || data.isBlank() || !DataDirectory.isClaimed(Path.of(data))) {
-      return Map.of();
+    Map<String, String> noted = DataClaim.peek(settings, DataDirectory::engines).orElse(Map.of());
+    check(settings, noted);
+    return noted;
+  }
+
+  /**
+   * The engines of the keyspaces that the node knows at its start. Throws as {@link #read} does.
+   */
+  public static Set<String> needed(Settings settings) {
+    Map<String, String> noted = read(settings);
+    Map<String, String> engines = new TreeMap<>();
+    if (settings.cluster().keyspaces().areOnDisk()) {
+      DataClaim.peek(settings, data -> StoredKeyspaces.read(data, settings.node().name()).found())
+          .orElse(CreatedKeyspaces.NONE)
+          .inOrder()
+          .forEach(created -> engines.put(id(created), created.engine()));
+      noted.keySet().stream()
+          .filter(id -> id.startsWith(CREATED))
+          .forEach(id -> engines.put(id, noted.get(id)));
     }
-    try (Disk disk = ReadOnlyDisk.open(Path.of(data))) {
-      Map<String, String> noted = new DataDirectory(disk).engines();
-      check(settings, noted);
-      return noted;
-    } catch (IOException e) {
-      throw DataClaim.refusal(String.valueOf(e.getMessage()));
-    }
+    Set<String> needed = new TreeSet<>(engines.values());
+    needed.addAll(settings.engines().ofKeyspaces().values());
+    needed.remove(EngineNames.MEMORY);
+    return settings.node().holdsData() ? needed : Set.of();
   }
 
   private static void check(Settings settings, Map<String, String> noted) {
@@ -143,8 +161,9 @@ public final class EngineNotes {
   /** Call it after all stores of a keyspace are deleted. */
   public synchronized void forget(String id) throws IOException {
     if (noted.containsKey(id)) {
-      directory().noteEngines(node(), all -> all.remove(id));
-      noted.remove(id);
+      List<String> gone = noted.size() > 2 ? List.of(id) : List.of(id, PLUGINS);
+      directory().noteEngines(node(), all -> all.keySet().removeAll(gone));
+      noted.keySet().removeAll(gone);
     }
   }
 

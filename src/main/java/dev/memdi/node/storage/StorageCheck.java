@@ -89,7 +89,9 @@ public final class StorageCheck {
       return;
     }
     if (!settings.cluster().areOnDisk() || !storage.isEmbedded()) {
-      warnings.accept(storage.data() + " holds data, but no keyspace would be kept there");
+      if (!settings.cluster().areOnDisk() || hasLogs(settings)) {
+        warnings.accept(storage.data() + " holds data, but no keyspace would be kept there");
+      }
       return;
     }
     try (Disk disk = ReadOnlyDisk.open(Path.of(storage.data()))) {
@@ -111,6 +113,11 @@ public final class StorageCheck {
     }
   }
 
+  /** False for a directory that only storage engines have used. */
+  private static boolean hasLogs(Settings settings) {
+    return DataClaim.peek(settings, DataDirectory::wasUsed).orElse(false);
+  }
+
   private boolean hasDirectory() {
     return !storage.data().isBlank() && DataDirectory.isClaimed(Path.of(storage.data()));
   }
@@ -120,7 +127,7 @@ public final class StorageCheck {
       PluginPlaces.of(storage, system.settings().config())
           .check(Note.inFile(places.disk(), PLACES))
           .ifPresent(StorageCheck::refuseData);
-    } else if (hasDirectory()) {
+    } else if (hasLogs(settings)) {
       warn(storage.data(), "memdi.node.journal is " + storage.journal());
     }
     if (!storage.hasEmbeddedJournal()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.MachineClock;
 import dev.memdi.api.Ack;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -63,7 +64,8 @@ class CatalogAdministrationTest {
             router,
             LiveSettings.of(ConfigFactory.empty()),
             Settings.from(ConfigFactory.empty()).cluster(),
-            () -> true,
+            () -> ClusterView.Node.LATEST,
+            new EngineSupport() {},
             new MachineClock()));
   }
 

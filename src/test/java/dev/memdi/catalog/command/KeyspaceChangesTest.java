@@ -1,5 +1,7 @@
 package dev.memdi.catalog.command;
 
+import static dev.memdi.api.EngineNames.MEMORY;
+import static dev.memdi.api.EngineNames.ROCKSDB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -7,6 +9,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Changes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
@@ -58,7 +61,15 @@ class KeyspaceChangesTest {
   private volatile Supplier<CompletionStage<CatalogState>> catalogState =
       () -> cacheOfB(Long.MAX_VALUE);
   private Duration timeout = Duration.ofMinutes(1);
-  private boolean newest = true; // whether all nodes have this release
+  private int level = ClusterView.Node.LATEST;
+  private final EngineSupport engines =
+      new EngineSupport() {
+        @Override
+        public CompletionStage<Optional<String>> tryToLoad(String engine) {
+          return CompletableFuture.completedFuture(
+              Optional.of("no such class").filter(_ -> engine.equals("a.Missing")));
+        }
+      };
 
   private KeyspaceChanges changes(String durability) {
     return changes(durability, "{name=default}");
@@ -82,7 +93,8 @@ class KeyspaceChangesTest {
         () -> catalogState.get(),
         CatalogClients.of(router, CatalogClients.ahead(catalog().entries()), timeout),
         settings,
-        () -> newest);
+        () -> level,
+        engines);
   }
 
   private KeyspaceChanges changes() {
@@ -105,7 +117,7 @@ class KeyspaceChangesTest {
   }
 
   private Verdict create(Keyspace wanted) {
-    return changes().create(wanted).toCompletableFuture().join();
+    return changes().create(wanted, MEMORY).toCompletableFuture().join();
   }
 
   private Verdict drop(String name) {
@@ -215,9 +227,9 @@ class KeyspaceChangesTest {
   void aCreationIsNotAcceptedWhileANodeLacksTheKeyspace() {
     catalogState = () -> cacheOfB(revisionOf("carts"));
 
-    CompletableFuture<Verdict> verdict = changes().create(CARTS).toCompletableFuture();
+    CompletableFuture<Verdict> verdict = changes().create(CARTS, MEMORY).toCompletableFuture();
     assertThat(verdict).isNotDone();
-    assertThat(changes().create(CARTS)).as("a repeated command").isNotDone();
+    assertThat(changes().create(CARTS, MEMORY)).as("a repeated command").isNotDone();
     catalogState = () -> cacheOfB(revisionOf("carts") + 1);
 
     assertThat(verdict.join()).isEqualTo(new Verdict.Accepted("keyspace carts is created"));
@@ -228,7 +240,7 @@ class KeyspaceChangesTest {
     catalogState = CompletableFuture::new;
     timeout = Duration.ofMillis(1);
 
-    assertThat(changes("sync").create(wanted("cache", 4)))
+    assertThat(changes("sync").create(wanted("cache", 4), MEMORY))
         .succeedsWithin(Duration.ofSeconds(30))
         .isEqualTo(
             new Verdict.Accepted("keyspace cache is created; not all nodes can use all of it yet"));
@@ -367,7 +379,7 @@ class KeyspaceChangesTest {
     isImpossible("would have 1025 shards; the maximum is 1024", create(wanted("big", 1015)));
     isImpossible(
         "can only be in memory",
-        changes("memory").create(wanted("safe", 2)).toCompletableFuture().join());
+        changes("memory").create(wanted("safe", 2), MEMORY).toCompletableFuture().join());
     cluster.answering = 1;
     isImpossible("needs 2 nodes that answer", create(wanted("late", 2)));
   }
@@ -389,7 +401,8 @@ class KeyspaceChangesTest {
                 Ack.QUORUM,
                 Consistency.ONE)));
     isImpossible(
-        "can only be in memory", changes("memory").create(CARTS).toCompletableFuture().join());
+        "can only be in memory",
+        changes("memory").create(CARTS, MEMORY).toCompletableFuture().join());
     assertThat(catalog().keyspaces()).isEqualTo(CreatedKeyspaces.NONE);
   }
 
@@ -397,7 +410,7 @@ class KeyspaceChangesTest {
   void aCommandWithoutAnAnswerIsNotCalledRefused() {
     router.loseAnswers(1);
 
-    assertThat(changes().create(wanted("cache", 2)).toCompletableFuture())
+    assertThat(changes().create(wanted("cache", 2), MEMORY).toCompletableFuture())
         .isCompletedExceptionally();
   }
 
@@ -421,7 +434,7 @@ class KeyspaceChangesTest {
           3);
 
   private Verdict create(LeaderlessKeyspace wanted) {
-    return changes().create(wanted).toCompletableFuture().join();
+    return changes().create(wanted, MEMORY).toCompletableFuture().join();
   }
 
   @Test
@@ -448,9 +461,61 @@ class KeyspaceChangesTest {
 
   @Test
   void aKeyspaceWithoutLeadersNeedsThisReleaseOnAllNodes() {
-    newest = false;
+    level = ClusterView.Node.CREATES_LEADERLESS - 1;
     isImpossible("upgrade all nodes first", create(CARTS));
     assertThat(catalog().keyspaces()).isEqualTo(CreatedKeyspaces.NONE);
+  }
+
+  private Verdict create(Keyspace wanted, String engine) {
+    return changes().create(wanted, engine).toCompletableFuture().join();
+  }
+
+  private Verdict changeEngine(String name, String engine) {
+    return changes().changeEngine(name, engine).toCompletableFuture().join();
+  }
+
+  @Test
+  void theEngineIsOneOfTheSettingsInTheCatalog() {
+    create(wanted("archive", 2), ROCKSDB);
+    changes().create(CARTS, ROCKSDB).toCompletableFuture().join();
+    changes().limit("archive", new Quota(1, 0, 0)).toCompletableFuture().join();
+
+    CreatedKeyspaces present = catalog().keyspaces();
+    assertThat(present.inOrder())
+        .extracting(CreatedKeyspace::engine)
+        .containsExactly(ROCKSDB, ROCKSDB);
+    assertThat(CreatedKeyspaces.parse(present.toString())).isEqualTo(present);
+    isImpossible("exists already with other settings", create(CARTS));
+  }
+
+  @Test
+  void aKeyspaceWhoseEngineCannotWorkIsNotCreated() {
+    isImpossible(
+        "needs the durability sync or async", create(wanted("a", 1, Durability.MEMORY), ROCKSDB));
+    isImpossible("no such class", create(wanted("a", 1), "a.Missing"));
+    isImpossible("must be memory, rocksdb", create(wanted("a", 1), "../rocksdb"));
+    isImpossible(
+        "needs a data directory",
+        changes("memory").create(wanted("a", 1), ROCKSDB).toCompletableFuture().join());
+    level = ClusterView.Node.ENGINES - 1;
+    isImpossible("upgrade all nodes first", create(wanted("a", 1), ROCKSDB));
+    assertThat(catalog().keyspaces()).isEqualTo(CreatedKeyspaces.NONE);
+  }
+
+  @Test
+  void aCreatedKeyspaceOnDiskCanGetAnEngineButNotLeaveIt() {
+    create(wanted("orders", 2));
+    create(wanted("cache", 2, Durability.MEMORY));
+    isImpossible("no such class", changeEngine("orders", "a.Missing"));
+    isImpossible("needs the durability sync or async", changeEngine("cache", ROCKSDB));
+    isImpossible("set its engine there", changeEngine("default", ROCKSDB));
+    assertThat(changeEngine("other", ROCKSDB)).isInstanceOf(Verdict.NotFound.class);
+
+    assertThat(changeEngine("orders", ROCKSDB)).isInstanceOf(Verdict.Accepted.class);
+    assertThat(changeEngine("orders", ROCKSDB))
+        .isEqualTo(new Verdict.Accepted("keyspace orders has the engine rocksdb already"));
+    isImpossible("make a backup", changeEngine("orders", MEMORY));
+    assertThat(catalog().keyspaces().named("orders").orElseThrow().engine()).isEqualTo(ROCKSDB);
   }
 
   private static final class FourNodes implements Administration {

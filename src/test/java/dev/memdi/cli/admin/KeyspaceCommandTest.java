@@ -96,10 +96,10 @@ class KeyspaceCommandTest {
     assertThat(outputOf(new KeyspaceCommand.ListAll()))
         .isEqualTo(
             """
-            KEYSPACE  MODE        SHARDS  REPLICAS  DURABILITY  ACK     READ          MERGE  QUOTA    KEYS  SIZE
-            default   leader      1       -         memory      quorum  linearizable  -      -        0     0 B
-            carts     leader      2       -         memory      leader  local         -      1.0 MiB  0     0 B
-            presence  leaderless  -       -         memory      quorum  one           last   -        1     6 B
+            KEYSPACE  MODE        SHARDS  REPLICAS  DURABILITY  ENGINE  ACK     READ          MERGE  QUOTA    KEYS  SIZE
+            default   leader      1       -         memory      memory  quorum  linearizable  -      -        0     0 B
+            carts     leader      2       -         memory      memory  leader  local         -      1.0 MiB  0     0 B
+            presence  leaderless  -       -         memory      memory  quorum  one           last   -        1     6 B
             """);
 
     assertThat(
@@ -122,7 +122,8 @@ class KeyspaceCommandTest {
   void aLeaderlessKeyspaceHasSettingsOfItsOwn() {
     create("notes", "--mode", "leaderless", "--copies", "2", "--merge", "siblings", "--ack", "one");
     assertThat(outputOf(new KeyspaceCommand.ListAll()))
-        .containsPattern("notes +leaderless +- +2 +memory +one +one +siblings +- +0 +0 B\n");
+        .containsPattern(
+            "notes +leaderless +- +2 +memory +memory +one +one +siblings +- +0 +0 B\n");
     assertThat(
             outputOf(
                 new KeyspaceCommand.Create(),

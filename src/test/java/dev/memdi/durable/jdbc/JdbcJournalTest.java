@@ -92,6 +92,25 @@ class JdbcJournalTest {
   }
 
   @Test
+  void anEngineUsesTheDataDirectoryBesideTheDatabase(@TempDir Path data) throws Exception {
+    Config config =
+        ConfigFactory.parseMap(Map.of("memdi.node.data", data.toString()))
+            .withFallback(
+                ConfigFactory.parseString("memdi.cluster { shards = 1, engine = rocksdb }"))
+            .withFallback(postgres.create("engine").config());
+    try (MemdiTestKit node = MemdiTestKit.start(1, config)) {
+      join(node.keyValues(0).set(key(0), Bytes.utf8("v")));
+      node.stop(0);
+      assertThat(data.resolve("memdi.properties")).content().contains("shard-default=rocksdb");
+      node.restart(0);
+
+      assertThat(join(node.keyValues(0).get(key(0)))).isPresent();
+      assertThat(join(node.node(0).administration().health(1)).toString())
+          .doesNotContain("holds data");
+    }
+  }
+
+  @Test
   void aNodeFindsWhatItConfirmedWhenItStartsAgain() throws Exception {
     PostgresServer.Database database = postgres.create("restarts");
     Config config =

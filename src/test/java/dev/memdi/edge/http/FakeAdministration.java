@@ -160,9 +160,14 @@ public final class FakeAdministration implements Administration {
       case AdminCommand.CancelMove(int shard) -> takeBackMove(shard);
       case AdminCommand.ChangeSetting(String key, Optional<String> value) ->
           changeSetting(key, value);
-      case AdminCommand.CreateKeyspace(Keyspace wanted) -> createKeyspace(wanted);
-      case AdminCommand.CreateLeaderlessKeyspace(LeaderlessKeyspace wanted) ->
+      case AdminCommand.CreateKeyspace(Keyspace wanted, String _) -> createKeyspace(wanted);
+      case AdminCommand.CreateLeaderlessKeyspace(LeaderlessKeyspace wanted, String _) ->
           createKeyspace(wanted);
+      case AdminCommand.ChangeEngine(String name, String engine) ->
+          done(
+              new Verdict.Accepted(
+                  "keyspace %s changes to %s on each node at its next start: restart the nodes one by one"
+                      .formatted(name, engine)));
       case AdminCommand.LimitKeyspace(String name, Quota quota) -> limitKeyspace(name, quota);
       case AdminCommand.DropKeyspace(String name) -> dropKeyspace(name);
       case AdminCommand.RebuildCatalog() -> rebuildCatalog();

@@ -11,6 +11,7 @@ import dev.memdi.access.Need;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
+import dev.memdi.api.EngineNames;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 /** Routes that list, create, limit and drop keyspaces while the cluster runs. */
 public final class KeyspaceRoutes {
   private static final String TEMPLATE = "/cluster/keyspaces/{name}";
+  private static final String ENGINE = "engine";
   private static final String BYTES = "bytes";
   private static final String KEYS = "keys";
   private static final String WRITES = "writes-per-second";
@@ -39,7 +41,7 @@ public final class KeyspaceRoutes {
   /** The settings that only leaderless keyspaces have. */
   private static final List<String> OF_LEADERLESS = List.of("copies", "merge", "blind");
 
-  /** The settings of all keyspaces, without the mode and the quota. */
+  /** The settings of all keyspaces, without the mode, the engine and the quota. */
   private static final List<String> SETTINGS =
       List.of(
           "shards", "durability", "on-majority-loss", "ack", "read", "copies", "merge", "blind");
@@ -53,7 +55,7 @@ public final class KeyspaceRoutes {
 
   public static List<Route> routes() {
     String[] settings =
-        Stream.concat(SETTINGS.stream(), Stream.of("mode", BYTES, KEYS, WRITES))
+        Stream.concat(SETTINGS.stream(), Stream.of("mode", ENGINE, BYTES, KEYS, WRITES))
             .toArray(String[]::new);
     return List.of(
         query(
@@ -62,6 +64,7 @@ public final class KeyspaceRoutes {
             context -> context.node().administration().storedData(),
             (context, stored) -> list(context, StoredData.unusedAt(stored))),
         command(PUT, TEMPLATE, KeyspaceRoutes::create, settings),
+        command(PUT, TEMPLATE + "/engine", KeyspaceRoutes::changeEngine, ENGINE),
         command(PUT, TEMPLATE + "/quota", KeyspaceRoutes::limit, BYTES, KEYS, WRITES),
         command(
             DELETE,
@@ -74,7 +77,8 @@ public final class KeyspaceRoutes {
     List<KeyspacesJson.Entry> keyspaces = new ArrayList<>();
     for (Router router : context.node().routers().all()) {
       Keyspace keyspace = context.backend().settings().keyspace(router.keyspace());
-      keyspaces.add(KeyspacesJson.Entry.of(keyspace, router.leaderless(), router.size()));
+      String engine = context.node().administration().engineOf(keyspace);
+      keyspaces.add(KeyspacesJson.Entry.of(keyspace, router.leaderless(), router.size(), engine));
     }
     return new KeyspacesJson(
         keyspaces,
@@ -85,8 +89,28 @@ public final class KeyspaceRoutes {
 
   private static AdminCommand create(RequestContext context) {
     return context.choice("mode", Mode.LEADER) == Mode.LEADERLESS
-        ? new AdminCommand.CreateLeaderlessKeyspace(leaderless(context))
-        : new AdminCommand.CreateKeyspace(wanted(context));
+        ? new AdminCommand.CreateLeaderlessKeyspace(leaderless(context), engine(context))
+        : new AdminCommand.CreateKeyspace(wanted(context), engine(context));
+  }
+
+  private static AdminCommand changeEngine(RequestContext context) {
+    if (context.text(ENGINE).isEmpty()) {
+      throw Rejection.invalid("name the engine, such as engine=rocksdb");
+    }
+    return new AdminCommand.ChangeEngine(context.path().text(), engine(context));
+  }
+
+  private static String engine(RequestContext context) {
+    String engine = context.text(ENGINE).orElse(EngineNames.MEMORY);
+    if (!EngineNames.isName(engine)) {
+      throw Rejection.invalid("engine: '%s' %s".formatted(engine, EngineNames.RULE));
+    }
+    return engine;
+  }
+
+  /** The durability if none is given. */
+  private static Durability durabilityOr(Durability usual, RequestContext context) {
+    return engine(context).equals(EngineNames.MEMORY) ? usual : Durability.SYNC;
   }
 
   private static String name(RequestContext context) {
@@ -106,6 +130,7 @@ public final class KeyspaceRoutes {
       }
     }
     Map<String, String> given = new TreeMap<>();
+    given.put("durability", RequestContext.word(durabilityOr(Durability.MEMORY, context)));
     for (String setting : SETTINGS) {
       context.text(setting).ifPresent(value -> given.put(setting, value));
     }
@@ -130,7 +155,8 @@ public final class KeyspaceRoutes {
     if (shards < 1 || shards > Keyspaces.MOST_SHARDS) {
       throw Rejection.invalid("shards: %d is not from 1 to 1024".formatted(shards));
     }
-    Durability durability = context.choice("durability", standard.durability());
+    Durability durability =
+        context.choice("durability", durabilityOr(standard.durability(), context));
     Ack ack = context.choice("ack", durability.gives(standard.ack()) ? standard.ack() : Ack.QUORUM);
     if (ack == Ack.ONE || ack == Ack.ALL) {
       throw Rejection.invalid(needsLeaderless("ack", ack));

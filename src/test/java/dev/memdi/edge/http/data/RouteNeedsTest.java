@@ -80,6 +80,9 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry(
               "PUT /cluster/keyspaces/{name}/quota",
               new Example("/cluster/keyspaces/orders/quota?bytes=1GiB")),
+          Map.entry(
+              "PUT /cluster/keyspaces/{name}/engine",
+              new Example("/cluster/keyspaces/orders/engine?engine=rocksdb")),
           Map.entry("DELETE /cluster/keyspaces/{name}", new Example("/cluster/keyspaces/orders")),
           Map.entry("GET /cluster/shards", new Example("/cluster/shards?key=a")),
           Map.entry(
