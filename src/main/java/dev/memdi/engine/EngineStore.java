@@ -16,7 +16,7 @@ public interface EngineStore extends EngineReader, AutoCloseable {
 
   /** The contents of a store at one moment. Later writes don't show. */
   interface View extends EngineReader, AutoCloseable {
-    /** Releases the view. It may be closed again, also after its store. */
+    /** Releases the view, whose reads then throw. It may be repeated, also after its store. */
     @Override
     void close();
   }
