@@ -48,6 +48,7 @@ class ArchiveIT {
     }
     assertThat(home.resolve("lib"))
         .isDirectoryContaining("glob:**/grpc-netty-*")
+        .isDirectoryContaining("glob:**/rocksdbjni-*-linux64.jar")
         .isDirectoryContaining("glob:**/logback-classic-*")
         .isDirectoryContaining("glob:**/jline-terminal-ffm-*")
         .isDirectoryContaining("glob:**/netty-tcnative-boringssl-static-*");

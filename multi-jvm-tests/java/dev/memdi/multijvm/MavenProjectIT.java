@@ -46,7 +46,8 @@ class MavenProjectIT {
         .content()
         .contains("counted to 2", "test kit: 3", "BoringSSL can't be loaded")
         .contains("cache: CaffeineCachingProvider", "log: JDK14LoggerFactory", "/pekko-actor_")
-        .doesNotContain("/logback-", "/picocli-", "/jline-", "/netty-tcnative", "/spring-");
+        .doesNotContain(
+            "/logback-", "/picocli-", "/jline-", "/netty-tcnative", "/spring-", "/rocksdbjni");
   }
 
   @Test

@@ -113,6 +113,9 @@ final class ImportRules {
               "io.grpc..", "com.google.protobuf..", "com.google.common..", "dev.memdi.grpc..")
           .because("applications don't get these libraries with memdi");
 
+  static final ArchRule ROCKSDB_ONLY_IN_ITS_ENGINE =
+      only("org.rocksdb..", resideInAPackage("dev.memdi.engine.rocksdb.."));
+
   /** It comes with the contract of journals and snapshot stores; all other tests are JUnit's. */
   static final ArchRule SCALATEST_ONLY_IN_THE_TCK_TESTS =
       only(

@@ -123,6 +123,7 @@ final class ImportSpecimens {
             "OPTIONAL_LIBRARIES_ONLY_WHERE_THEY_ARE_THERE",
             "dev.memdi.node",
             "picocli.CommandLine x;")
+        .breaking("ROCKSDB_ONLY_IN_ITS_ENGINE", "dev.memdi.engine", "org.rocksdb.RocksDB x;")
         .breaking("GRPC_ONLY_IN_ITS_EDGE", "dev.memdi.node", "io.grpc.Status x;")
         .breaking(
             "SCALATEST_ONLY_IN_THE_TCK_TESTS", "dev.memdi.durable.journal", "org.scalatest.Any x;");

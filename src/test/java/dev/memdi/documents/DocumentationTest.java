@@ -23,6 +23,7 @@ class DocumentationTest {
   private static final Set<String> FOREIGN_CLASSES =
       Set.of(
           "AccessedExpiryPolicy",
+          "AssertionError",
           "CacheManager",
           "CacheWriter",
           "CompletableFuture",
@@ -37,6 +38,7 @@ class DocumentationTest {
           "KeyValue",
           "LoggingCacheErrorHandler",
           "RedisCache",
+          "RocksDB",
           "ThreadLocalRandom",
           "TouchedExpiryPolicy");
 

@@ -7,6 +7,7 @@ import dev.memdi.engine.EngineStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,9 +51,10 @@ public final class RocksEngine implements Engine {
   public EngineStore open(String name) {
     return guard.call(() -> {
       Path path = pathOfClosed(name);
-      boolean create = !Files.exists(path.resolve(CURRENT));
+      List<String> files = Files.notExists(path) ? List.of() : list(path);
+      boolean create = !files.contains(CURRENT);
       if (create) {
-        if (Files.exists(path) && list(path).anyMatch(file -> file.endsWith(".sst"))) {
+        if (files.stream().anyMatch(file -> file.endsWith(".sst"))) {
           throw EngineException.damage(path + " has data, but no file " + CURRENT, null);
         }
         remove(path); // what a crash during the creation has left
@@ -61,6 +63,8 @@ public final class RocksEngine implements Engine {
       // RocksDB syncs only the entries of its own directory.
       try (FileChannel entries = FileChannel.open(directory)) {
         entries.force(true);
+      } catch (AccessDeniedException _) {
+        // Windows opens no directory, and needs no such sync.
       }
       EngineStore store = new RocksStore(path, create, settings, () -> open.remove(name));
       open.put(name, store);
@@ -71,7 +75,7 @@ public final class RocksEngine implements Engine {
   @Override
   public List<String> names() {
     return guard.call(() ->
-        list(directory)
+        list(directory).stream()
             .filter(NAME.asMatchPredicate())
             .filter(name -> Files.isDirectory(directory.resolve(name)))
             .sorted()
@@ -108,18 +112,18 @@ public final class RocksEngine implements Engine {
 
   /** {@link #CURRENT} goes first, so that a part of a store never passes for a whole one. */
   private static void remove(Path store) throws IOException {
-    if (Files.exists(store)) {
+    if (!Files.notExists(store)) {
       Files.deleteIfExists(store.resolve(CURRENT));
-      for (String file : list(store).toList()) {
+      for (String file : list(store)) {
         Files.delete(store.resolve(file));
       }
       Files.delete(store);
     }
   }
 
-  private static Stream<String> list(Path directory) throws IOException {
+  private static List<String> list(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
-      return files.map(file -> file.getFileName().toString()).toList().stream();
+      return files.map(file -> file.getFileName().toString()).toList();
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }

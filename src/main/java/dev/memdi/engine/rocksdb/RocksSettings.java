@@ -3,7 +3,6 @@ package dev.memdi.engine.rocksdb;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
@@ -13,7 +12,6 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.Priority;
-import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBufferManager;
 
 /** The options of a node's stores, and the memory that they share. */
@@ -25,6 +23,7 @@ final class RocksSettings implements AutoCloseable {
 
   private final LRUCache cache;
   private final WriteBufferManager memtables;
+  private final long mostPinned;
   private final BloomFilter filter = new BloomFilter(10);
   private final Options options = new Options();
 
@@ -32,9 +31,10 @@ final class RocksSettings implements AutoCloseable {
     // Few shards, so that one has room for a large value. Data can't evict the indexes and filters
     // from their half.
     cache = new LRUCache(memoryBytes, 3, false, 0.5);
-    // The cache shrinks by what the memtables take. Above their limit, a store that is written
-    // flushes. It does not wait for the others, since an idle one would never flush.
-    memtables = new WriteBufferManager(memoryBytes / 2, cache, false);
+    // The cache shrinks by what the memtables take. RocksDB's own limit on them is too weak: writes
+    // go on while flushes queue up. With its stalls, they would wait for idle stores forever.
+    memtables = new WriteBufferManager(memoryBytes, cache, false);
+    mostPinned = memoryBytes / 2;
     options
         .setWriteBufferManager(memtables)
         .setWriteBufferSize(Math.clamp(memoryBytes / 8, MIB, 32 * MIB))
@@ -58,6 +58,11 @@ final class RocksSettings implements AutoCloseable {
   /** Options for one store, which the caller closes. */
   Options newOptions() {
     return new Options(options);
+  }
+
+  /** Whether memtables, and the little else that can't be evicted, take half of the memory. */
+  boolean isShortOfMemory() {
+    return cache.getPinnedUsage() > mostPinned;
   }
 
   long memoryBytes() {
@@ -88,11 +93,6 @@ final class RocksSettings implements AutoCloseable {
         // Even a single deletion reaches the last level, and frees its space.
         .setTtl(Duration.ofDays(1).toSeconds())
         .setMaxCompactionTriggerWakeupSeconds(Duration.ofHours(1).toSeconds());
-    // A file is compacted at once if half of its keys are deleted, or nearly all of a long run.
-    try (var tombstones =
-        TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(50_000, 45_000, 0.5)) {
-      options.setTablePropertiesCollectorFactory(List.of(tombstones));
-    }
   }
 
   private void limitFiles() {

@@ -22,8 +22,13 @@ import org.rocksdb.WriteOptions;
 
 /** One RocksDB. No lock is held while a visitor runs, so a scan never holds up {@link #close}. */
 final class RocksStore implements EngineStore {
-  /** RocksDB checks its limits of memory only between batches. */
+  /** The memory is checked after this much. */
   private static final int BATCH_BYTES = 1 << 20;
+
+  /** A store may keep this much in its memtable, however short the memory is. */
+  private static final int LEAST_FLUSH_BYTES = 128 << 10;
+
+  private static final int ROW_OVERHEAD = 32;
 
   /** A scan puts only this much into the cache. */
   private static final int CACHED_SCAN_BYTES = 32 << 10;
@@ -35,26 +40,32 @@ final class RocksStore implements EngineStore {
 
   private final Path path;
   private final NativeGuard guard;
+  private final RocksSettings settings;
   private final Runnable onClose;
   private final SstFileManager files;
   private final RocksDB db;
   private final Options options;
+  private final WriteOptions unlogged;
+  private final DeletedSpace deleted;
   private final Set<Borrowed> borrowed = ConcurrentHashMap.newKeySet();
+  private long unflushedBytes;
 
   RocksStore(Path path, boolean create, RocksSettings settings, Runnable onClose) {
     this.path = path;
+    this.settings = settings;
     this.onClose = onClose;
     guard = new NativeGuard("the store " + path);
     files = guard.call(() -> new SstFileManager(Env.getDefault()));
-    Options own = settings.newOptions().setCreateIfMissing(create).setSstFileManager(files);
-    options = own;
+    options = settings.newOptions().setCreateIfMissing(create).setSstFileManager(files);
     try {
-      db = guard.call(() -> RocksDB.open(own, path.toString()));
+      db = guard.call(() -> RocksDB.open(options, path.toString()));
     } catch (RuntimeException e) {
-      own.close();
+      options.close();
       files.close();
       throw e;
     }
+    unlogged = new WriteOptions().setDisableWAL(true);
+    deleted = new DeletedSpace(db, guard, path, this::diskBytes);
   }
 
   @Override
@@ -70,13 +81,12 @@ final class RocksStore implements EngineStore {
   @Override
   public void write(List<Change> ascending) {
     guard.run(() -> {
-      try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
-          WriteBatch batch = new WriteBatch()) {
+      deleted.add(ascending);
+      try (WriteBatch batch = new WriteBatch()) {
         long bytes = 0;
         for (Change change : ascending) {
           if (bytes >= BATCH_BYTES) {
-            db.write(unlogged, batch);
-            batch.clear();
+            write(batch, bytes);
             bytes = 0;
           }
           byte[] value = change.value();
@@ -85,9 +95,9 @@ final class RocksStore implements EngineStore {
           } else {
             batch.put(change.key(), value);
           }
-          bytes += change.key().length + (value == null ? 0 : value.length);
+          bytes += ROW_OVERHEAD + change.key().length + (value == null ? 0 : value.length);
         }
-        db.write(unlogged, batch);
+        write(batch, bytes);
       }
     });
   }
@@ -96,20 +106,16 @@ final class RocksStore implements EngineStore {
   public void deleteRange(byte[] from, byte[] to) {
     guard.run(() -> {
       if (Arrays.compareUnsigned(from, to) < 0) {
-        try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
-          db.deleteRange(unlogged, from, to);
-        }
+        deleted.add(from, to);
+        db.deleteRange(unlogged, from, to);
       }
     });
   }
 
   @Override
   public void sync() {
-    guard.run(() -> {
-      try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
-        db.flush(waiting);
-      }
-    });
+    guard.run(this::flush);
+    deleted.compactIfDue();
   }
 
   @Override
@@ -124,16 +130,33 @@ final class RocksStore implements EngineStore {
 
   @Override
   public void close() {
-    // Ends a write or a sync that waits for compactions.
+    // Ends the calls that wait for a flush or a compaction.
     guard.ifOpen(() -> db.cancelAllBackgroundWork(false));
     guard.close(() -> {
       borrowed.forEach(Borrowed::free);
       borrowed.clear();
       db.close();
+      unlogged.close();
       options.close();
       files.close();
       onClose.run();
     });
+  }
+
+  private void write(WriteBatch batch, long bytes) throws RocksDBException {
+    db.write(unlogged, batch);
+    batch.clear();
+    unflushedBytes += bytes;
+    if (unflushedBytes >= LEAST_FLUSH_BYTES && settings.isShortOfMemory()) {
+      flush();
+    }
+  }
+
+  private void flush() throws RocksDBException {
+    try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
+      db.flush(waiting);
+    }
+    unflushedBytes = 0;
   }
 
   private void scan(@Nullable RocksView view, byte[] from, byte[] to, Visitor visitor) {
