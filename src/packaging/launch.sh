@@ -14,7 +14,8 @@ case "$1 $MEMDI_JAVA_OPTS $JDK_JAVA_OPTIONS $JAVA_TOOL_OPTIONS $_JAVA_OPTIONS" i
 esac
 
 # The jar's manifest lists its libraries, so older ones that are still in lib/ are ignored.
-set -- -cp "$program/memdi.jar" dev.memdi.Main "$@"
+# The user's jars come last, so that the start cache still fits.
+set -- -cp "$program/memdi.jar${MEMDI_CLASSPATH:+:$MEMDI_CLASSPATH}" dev.memdi.Main "$@"
 
 # The start cache. The JVM ignores a cache that does not match. It logs nothing, because memdi also works
 # without one.

@@ -44,6 +44,13 @@ class LauncherTest {
     assertThat(optionsOfJava("", "local")).doesNotContain(G1);
   }
 
+  @Test
+  void theUsersJarsFollowMemdisOwn() throws Exception {
+    assertThat(launched("MEMDI_CLASSPATH=", "echo $*", "node")).contains("/memdi.jar dev.memdi");
+    assertThat(launched("MEMDI_CLASSPATH='/my jars/*'", "printf '%s|' \"$@\"", "node"))
+        .contains("/memdi.jar:/my jars/*|dev.memdi.Main|");
+  }
+
   private String optionsOfJava(String chosen, String command) throws Exception {
     String others = "JDK_JAVA_OPTIONS= JAVA_TOOL_OPTIONS= _JAVA_OPTIONS=";
     return launched("MEMDI_JAVA_OPTS=\"%s\" %s".formatted(chosen, others), "echo $*", command);

@@ -31,7 +31,7 @@ class EmbeddingPageTest {
   private static final String TAGS = "(?m)^(import org.junit.jupiter.api.Tag;|@Tag\\(.*)\n";
 
   @ParameterizedTest
-  @ValueSource(strings = {"embedding.md", "frameworks.md", "java-client.md"})
+  @ValueSource(strings = {"embedding.md", "engines.md", "frameworks.md", "java-client.md"})
   void thePageShowsTheExampleAsItIsTested(String name) throws IOException {
     Path file = Path.of("docs", name);
     String page = Files.readString(file);
@@ -75,6 +75,12 @@ class EmbeddingPageTest {
     String own = Files.readString(Path.of("client", "pom.xml"));
     String page = Files.readString(Path.of("docs", "java-client.md"));
     assertThat(version(page, "memdi-client")).isEqualTo(version(own, "memdi-client"));
+  }
+
+  @Test
+  void theEnginesPageHasTheVersionOfRocksDb() throws IOException {
+    assertThat(version(Files.readString(Path.of("docs", "engines.md")), "rocksdbjni"))
+        .isEqualTo(first(Files.readString(Path.of("pom.xml")), "<rocksdb.version>"));
   }
 
   @Test
