@@ -2292,6 +2292,7 @@ components:
           properties:
             used: {type: integer, format: int64}
             limit: {type: integer, format: int64}
+        engine: {$ref: '#/components/schemas/EngineUsage'}
         shards:
           type: array
           items:
@@ -2587,6 +2588,30 @@ components:
           type: array
           description: What an operator should know, although the cluster may be well. Missing if there are none
           items: {type: string}
+        engines:
+          type: array
+          description: The nodes that answered and have a storage engine. Missing if there are none
+          items: {$ref: '#/components/schemas/EngineUsage'}
+    EngineUsage:
+      type: object
+      description: The space that a node's storage engines take, in bytes. Missing if no keyspace has an engine
+      required: [node, memory, disk, free, reserve, full, keyspaces]
+      properties:
+        node: {type: string}
+        memory: {type: integer, format: int64, description: Caches and buffers}
+        disk: {type: integer, format: int64, description: All stores}
+        free: {type: integer, format: int64, description: The free space of the disk}
+        reserve: {type: integer, format: int64, description: The space that must stay free}
+        full: {type: boolean, description: Whether the disk has only its reserve left}
+        keyspaces:
+          type: array
+          items:
+            type: object
+            required: [keyspace, engine, disk]
+            properties:
+              keyspace: {type: string}
+              engine: {type: string}
+              disk: {type: integer, format: int64, description: The stores of the keyspace on this node}
     Load:
       type: object
       required: [nodes]

@@ -21,6 +21,7 @@ import dev.memdi.node.NodeStart;
 import dev.memdi.node.embedded.EmbeddedBackend;
 import dev.memdi.node.embedded.FirstViewWait;
 import dev.memdi.node.embedded.PendingWatchPolls;
+import dev.memdi.node.engine.DiskGuard;
 import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.partition.LeaderlessMeters;
 import dev.memdi.node.parts.SystemClock;
@@ -106,7 +107,9 @@ public final class Memdi implements Extension {
         new StatusBoard(id, version(), settings.cluster(), memory, new SystemClock(), meters);
     StoredKeyspaces stored = DataClaim.make(system, settings);
     NodeEngines engines = NodeEngines.start(system, settings, stored);
-    StoredData.Source onDisk = StorageCheck.run(system, settings, board.findings());
+    DiskGuard.start(system, live, board, engines);
+    StoredData.Source onDisk =
+        StorageCheck.run(system, settings, board.findings(), engines::deleteUnused);
     Tls.of(system).report(meters, board.findings());
     board.findings().watch(EdgeFindings.of(system)::current);
     NodeGuardian.Sessions parts =

@@ -2,6 +2,7 @@ package dev.memdi.admin;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
@@ -78,7 +79,12 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
    */
   record Describe(long query, ActorRef<Command> replyTo, boolean findings) implements Query {}
 
-  record Report(long query, Status.Node node, List<Finding> findings) implements Answer {
+  record Report(long query, Status.Node node, List<Finding> findings, Optional<EngineUsage> engine)
+      implements Answer {
+    Report(long query, Status.Node node, List<Finding> findings) {
+      this(query, node, findings, Optional.empty());
+    }
+
     Report {
       findings = List.copyOf(findings);
     }
@@ -137,6 +143,8 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   /** See {@code Administration.node}; {@code whenDone} runs on this actor's thread. */
   record GetNode(Consumer<Status.Node> whenDone) implements Command {}
+
+  record GetEngine(Consumer<Optional<EngineUsage>> whenDone) implements Command {}
 
   /** Asks all nodes for their state. */
   record GetCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) implements Command {}
@@ -245,6 +253,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
         }
       }
       case GetNode(Consumer<Status.Node> whenDone) -> whenDone.accept(ownReport());
+      case GetEngine asked -> asked.whenDone().accept(parts.board().engine());
       case GetCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) ->
           queryStates(report ->
               whenDone.accept(NodeHealth.cluster(view, removalPlan.unwanted(), report), report));

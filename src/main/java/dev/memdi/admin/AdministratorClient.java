@@ -1,5 +1,6 @@
 package dev.memdi.admin;
 
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
@@ -42,6 +43,11 @@ public final class AdministratorClient implements CommandExecutor {
   @Override
   public CompletionStage<ClusterHealth> health(int replicas) {
     return tell(whenDone -> new Administrator.GetHealth(replicas, whenDone));
+  }
+
+  @Override
+  public CompletionStage<Optional<EngineUsage>> engine() {
+    return tell(Administrator.GetEngine::new);
   }
 
   @Override

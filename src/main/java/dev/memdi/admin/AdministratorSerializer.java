@@ -1,5 +1,6 @@
 package dev.memdi.admin;
 
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
@@ -15,6 +16,7 @@ import dev.memdi.routing.StoredData;
 import java.io.NotSerializableException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,6 +32,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   private static final String REPORT = "r1";
   private static final String DESCRIBE_WITH_FINDINGS = "d2";
   private static final String REPORT_WITH_FINDINGS = "r2";
+  private static final String REPORT_WITH_ENGINE = "r3";
   private static final String DESCRIBE_LOSSES = "e1";
   private static final String LOSS_REPORT = "s1";
   private static final String DESCRIBE_USAGE = "f1";
@@ -66,7 +69,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   private static int reportSize(Administrator.Report report) {
     Status.Node node = report.node();
     int name = node.id().name().length() + 16; // the names of other nodes are about as long
-    int bytes = 256;
+    int bytes = 256 + 256 * report.engine().map(engine -> engine.keyspaces().size()).orElse(0);
     for (Status.Replica replica : node.replicas()) {
       bytes += 64 + name * (replica.peers().size() + 2);
     }
@@ -81,6 +84,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
     return switch (message) {
       case Administrator.Describe describe ->
           describe.findings() ? DESCRIBE_WITH_FINDINGS : DESCRIBE;
+      case Administrator.Report report when report.engine().isPresent() -> REPORT_WITH_ENGINE;
       case Administrator.Report report ->
           report.findings().isEmpty() ? REPORT : REPORT_WITH_FINDINGS;
       case Administrator.DescribeLosses _ -> DESCRIBE_LOSSES;
@@ -132,9 +136,10 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
     switch (answer) {
       case Administrator.Report report -> {
         StatusCodec.writeNode(report.node(), out);
-        if (!report.findings().isEmpty()) {
+        if (!report.findings().isEmpty() || report.engine().isPresent()) {
           FindingCodec.write(report.findings(), out);
         }
+        report.engine().ifPresent(engine -> writeEngine(engine, out));
       }
       case Administrator.LossReport report -> StatusCodec.writeLosses(report.losses(), out);
       case Administrator.UsageReport report -> StatusCodec.writeUsage(report.usage(), out);
@@ -156,6 +161,12 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       case REPORT_WITH_FINDINGS ->
           new Administrator.Report(
               in.takeVarint(), StatusCodec.readNode(in), FindingCodec.read(in));
+      case REPORT_WITH_ENGINE ->
+          new Administrator.Report(
+              in.takeVarint(),
+              StatusCodec.readNode(in),
+              FindingCodec.read(in),
+              Optional.of(readEngine(in)));
       case DESCRIBE_LOSSES -> new Administrator.DescribeLosses(in.takeVarint(), refs.read(in));
       case LOSS_REPORT -> new Administrator.LossReport(in.takeVarint(), StatusCodec.readLosses(in));
       case DESCRIBE_USAGE -> new Administrator.DescribeUsage(in.takeVarint(), refs.read(in));
@@ -173,6 +184,32 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       case FULL -> new Administrator.Full(StatusCodec.readNodeId(in), readShortage(in));
       default -> throw unknown(name);
     };
+  }
+
+  private static void writeEngine(EngineUsage engine, ByteWriter out) {
+    out.putText(engine.node());
+    List.of(engine.memory(), engine.disk(), engine.free(), engine.reserve())
+        .forEach(out::putSigned);
+    out.putBoolean(engine.full());
+    out.putVarint(engine.keyspaces().size());
+    for (EngineUsage.Stored stored : engine.keyspaces()) {
+      out.putText(stored.keyspace());
+      out.putText(stored.engine());
+      out.putSigned(stored.disk());
+    }
+  }
+
+  private static EngineUsage readEngine(ByteReader in) {
+    return new EngineUsage(
+        in.takeText(),
+        in.takeSigned(),
+        in.takeSigned(),
+        in.takeSigned(),
+        in.takeSigned(),
+        in.takeBoolean(),
+        in.takeList(
+            "keyspaces",
+            () -> new EngineUsage.Stored(in.takeText(), in.takeText(), in.takeSigned())));
   }
 
   private static void writeNames(List<String> names, ByteWriter out) {

@@ -1,6 +1,7 @@
 package dev.memdi.admin;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
@@ -32,6 +33,7 @@ final class ClusterReport {
   private final ClusterView view;
   private final SortedMap<NodeId, Status.Node> reports;
   private final SortedMap<NodeId, List<Finding>> findings = new TreeMap<>();
+  private final SortedMap<NodeId, EngineUsage> engines = new TreeMap<>();
 
   /**
    * @param configured the number of shards in the configuration; those that were created at run
@@ -59,7 +61,13 @@ final class ClusterReport {
     all.forEach(report -> nodes.put(report.node().id(), report.node()));
     ClusterReport combined = new ClusterReport(configured, view, nodes);
     all.forEach(report -> combined.findings.put(report.node().id(), report.findings()));
+    all.forEach(report -> report.engine().ifPresent(it -> combined.engines.put(report.from(), it)));
     return combined;
+  }
+
+  /** The usage of each node that has a storage engine. */
+  List<EngineUsage> engines() {
+    return List.copyOf(engines.values());
   }
 
   /** The problems and warnings of each node that has reported. */

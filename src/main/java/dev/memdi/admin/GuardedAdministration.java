@@ -10,6 +10,7 @@ import dev.memdi.api.CatalogState;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeUsage;
@@ -135,6 +136,11 @@ public final class GuardedAdministration implements CommandExecutor {
   @Override
   public CompletionStage<ClusterHealth> health(int replicas) {
     return guarded(Verb.STATUS, "see-cluster", "", () -> administration.health(replicas));
+  }
+
+  @Override
+  public CompletionStage<Optional<EngineUsage>> engine() {
+    return guarded(Verb.STATUS, "see-node", "", administration::engine);
   }
 
   @Override

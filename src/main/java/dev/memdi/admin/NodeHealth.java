@@ -176,7 +176,9 @@ final class NodeHealth {
             board.keyspaces(),
             board.leaderless().stream().map(LeaderlessReport::keyspace).toList(),
             settings.expect() == 1);
-    return new ClusterDiagnosis(cluster(view, unwanted, report), evidence, replicas).health();
+    return new ClusterDiagnosis(cluster(view, unwanted, report), evidence, replicas)
+        .health()
+        .with(report.engines());
   }
 
   static Status.Cluster cluster(

@@ -1,5 +1,6 @@
 package dev.memdi.admin;
 
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
@@ -61,6 +62,11 @@ public interface NodeReport {
   /** The memory and disk use of this node's data. */
   default NodeUsage usage() {
     return new NodeUsage(node().id(), node().memory(), 0, List.of());
+  }
+
+  /** The space that this node's storage engines take; empty if no keyspace has one. */
+  default Optional<EngineUsage> engine() {
+    return Optional.empty();
   }
 
   /** Counts how long this node's clients wait for shards' leaders. */

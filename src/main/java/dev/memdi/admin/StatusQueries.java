@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -178,7 +179,8 @@ final class StatusQueries {
           new Administrator.Report(
               number,
               ownState.get(),
-              describe.findings() ? parts.board().findings().current() : List.of());
+              describe.findings() ? parts.board().findings().current() : List.of(),
+              describe.findings() ? parts.board().engine() : Optional.empty());
       case Administrator.DescribeLosses _ ->
           new Administrator.LossReport(number, parts.losses().get());
       case Administrator.DescribeUsage _ ->

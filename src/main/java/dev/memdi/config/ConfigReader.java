@@ -97,22 +97,22 @@ final class ConfigReader {
     return read(key, "a size, such as 128KiB", 0L, path -> Sizes.read(config, path));
   }
 
-  /** Reads a size, or a share of {@code whole} such as 50%. */
-  long bytesOrShare(String key, long whole) {
+  /** Reads a size, or a share such as 50% of the thing that {@code whole} names. */
+  SizeOrShare bytesOrShare(String key, String whole) {
     return read(
         key,
-        "a size, such as 2GiB, or a share of the heap, such as 50%",
-        1L,
+        "a size, such as 2GiB, or a share of " + whole + ", such as 50%",
+        new SizeOrShare(1, 0),
         path -> {
           String given = config.getString(path).strip();
           if (!given.endsWith("%")) {
-            return Sizes.read(config, path);
+            return new SizeOrShare(Sizes.read(config, path), 0);
           }
           double percent = Double.parseDouble(given.substring(0, given.length() - 1));
           if (!(percent > 0 && percent <= 100)) {
             throw new IllegalArgumentException(given);
           }
-          return (long) (whole * (percent / 100));
+          return new SizeOrShare(0, percent);
         });
   }
 

@@ -9,9 +9,11 @@ import java.util.TreeMap;
  * The settings of storage engines.
  *
  * @param memoryBytes the memory for the caches and buffers of each engine
+ * @param diskReserve the part of the disk that writes must leave free
  * @param ofKeyspaces the engine of each keyspace in {@code memdi.keyspaces}, unless it is memory
  */
-public record EngineSettings(long memoryBytes, SortedMap<String, String> ofKeyspaces) {
+public record EngineSettings(
+    long memoryBytes, SizeOrShare diskReserve, SortedMap<String, String> ofKeyspaces) {
   private static final String MEMORY = "memdi.engine.memory";
 
   public EngineSettings {
@@ -24,7 +26,10 @@ public record EngineSettings(long memoryBytes, SortedMap<String, String> ofKeysp
   }
 
   static EngineSettings read(ConfigReader reader, KeyspaceEntries.All keyspaces) {
-    return new EngineSettings(reader.bytes(MEMORY), keyspaces.engines());
+    return new EngineSettings(
+        reader.bytes(MEMORY),
+        reader.bytesOrShare("memdi.engine.disk-reserve", "the disk"),
+        keyspaces.engines());
   }
 
   void check(Problems problems, NodeSettings node) {

@@ -39,7 +39,7 @@ public record Limits(
         reader.integer("memdi.limits.batch-operations"),
         reader.integer("memdi.limits.scan"),
         reader.bytes("memdi.limits.session-pending-bytes"),
-        reader.bytesOrShare("memdi.limits.memory", Math.max(1, heap() - OWN_NEEDS)));
+        reader.bytesOrShare("memdi.limits.memory", "the heap").of(Math.max(1, heap() - OWN_NEEDS)));
   }
 
   /**

@@ -34,6 +34,7 @@ final class LiveKeys {
           "memdi.requests.read",
           "memdi.limits.value",
           "memdi.limits.scan",
+          "memdi.engine.disk-reserve",
           "memdi.cluster.rebalance-after",
           "memdi.cluster.on-majority-loss");
 

@@ -1,5 +1,6 @@
 package dev.memdi.json;
 
+import dev.memdi.api.EngineUsage;
 import dev.memdi.json.RecordJson.OmitIfEmpty;
 import java.util.List;
 
@@ -10,4 +11,5 @@ public record HealthJson(
     List<String> problems,
     List<String> affectedKeyspaces,
     List<String> silentNodes,
-    @OmitIfEmpty List<String> warnings) {}
+    @OmitIfEmpty List<String> warnings,
+    @OmitIfEmpty List<EngineUsage> engines) {}

@@ -1,6 +1,7 @@
 package dev.memdi.json;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.json.RecordJson.NullIfEmpty;
@@ -30,8 +31,10 @@ public final class StatusJson {
       boolean ready,
       String readiness,
       List<Replica> shards,
-      Status.Memory memory) {
-    public static Node of(Status.Node node, IntFunction<String> keyspaceOf) {
+      Status.Memory memory,
+      @OmitIfEmpty Optional<EngineUsage> engine) {
+    public static Node of(
+        Status.Node node, Optional<EngineUsage> engine, IntFunction<String> keyspaceOf) {
       return new Node(
           node.id().name(),
           hex(node.id()),
@@ -40,7 +43,8 @@ public final class StatusJson {
           node.ready(),
           node.readiness(),
           node.replicas().stream().map(replica -> Replica.of(replica, keyspaceOf)).toList(),
-          node.memory());
+          node.memory(),
+          engine);
     }
   }
 

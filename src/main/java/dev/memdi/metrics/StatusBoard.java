@@ -5,6 +5,7 @@ import dev.memdi.admin.NodeReport;
 import dev.memdi.admin.Readiness;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
@@ -36,7 +37,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +61,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   private final MeterRegistry registry;
   private final Shard catalog;
   private final LoadMeter load;
+  private volatile @Nullable EngineMeters engines;
   private volatile boolean hasCatalog;
 
   private record Shard(Keyspace keyspace, ReplicaBoard replica, ShardMeters meters) {
@@ -130,6 +134,46 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   @Override
   public void fullNodes(Map<String, Shortage> byNode) {
     memory.reported(byNode);
+  }
+
+  /** Records a measurement of the engines' memory and disk. Only one thread calls it. */
+  public void measured(long engineMemory, long free, long reserve) {
+    Map<String, EngineUsage.Stored> stored = new TreeMap<>();
+    shards.forEach((number, shard) -> addStores(stored, shard.keyspace().name(), number));
+    for (LeaderlessReport keyspace : leaderless.keyspaces()) {
+      keyspace.partitions().forEach(number -> addStores(stored, keyspace.keyspace(), number));
+    }
+    long disk = stored.values().stream().mapToLong(EngineUsage.Stored::disk).sum();
+    EngineUsage now =
+        new EngineUsage(
+            self.name(),
+            engineMemory,
+            disk,
+            free,
+            reserve,
+            memory.isDiskFullHere(),
+            List.copyOf(stored.values()));
+    EngineMeters meters =
+        Objects.requireNonNullElseGet(engines, () -> new EngineMeters(registry, now));
+    meters.show(now);
+    engines = meters;
+  }
+
+  private void addStores(Map<String, EngineUsage.Stored> sums, String keyspace, int shard) {
+    memory
+        .stores(shard)
+        .ifPresent(stores -> {
+          EngineUsage.Stored before = sums.get(keyspace);
+          long disk = stores.diskBytes() + (before == null ? 0 : before.disk());
+          sums.put(keyspace, new EngineUsage.Stored(keyspace, stores.engineName(), disk));
+        });
+  }
+
+  @Override
+  public Optional<EngineUsage> engine() {
+    return Optional.ofNullable(engines)
+        .map(EngineMeters::usage)
+        .filter(usage -> !usage.keyspaces().isEmpty());
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.memdi.node;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.EngineUsage;
 import dev.memdi.catalog.rebuild.GenerationRules;
 import dev.memdi.cluster.admission.AdmissionController;
 import dev.memdi.cluster.discovery.ClusterMemory;
@@ -115,11 +116,19 @@ public record NodeStart(
     return new NodeDescription(settings.node().zone(), capacity(report.used()), report);
   }
 
-  /** The space that the replicas may take. A disk that reports no free space counts as full. */
+  /**
+   * The space that the replicas may take, which leaves the engines' reserve free. A disk that
+   * reports no free space counts as full.
+   */
   private Space capacity(Space used) {
     NodeSettings.Storage storage = settings.node().storage();
     boolean isOnDisk = settings.cluster().keyspaces().areOnDisk() && storage.isEmbedded();
-    long disk = isOnDisk ? used.disk() + new File(storage.data()).getUsableSpace() : Long.MAX_VALUE;
+    Optional<Long> reserve = board.engine().map(EngineUsage::reserve);
+    long disk =
+        isOnDisk || reserve.isPresent()
+            ? Math.max(
+                0, used.disk() + new File(storage.data()).getUsableSpace() - reserve.orElse(0L))
+            : Long.MAX_VALUE;
     return new Space(settings.limits().memory(), disk);
   }
 

@@ -5,6 +5,7 @@ import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
 import dev.memdi.api.EngineNames;
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeUsage;
@@ -41,6 +42,11 @@ public interface Administration {
    */
   default CompletionStage<ClusterHealth> health(int replicas) {
     return cluster().thenApply(cluster -> ClusterHealth.of(cluster, replicas));
+  }
+
+  /** The space that this node's storage engines take; empty if no keyspace has one. */
+  default CompletionStage<Optional<EngineUsage>> engine() {
+    return CompletableFuture.completedFuture(Optional.empty());
   }
 
   /** Why this node fails the probe; empty if it passes. */

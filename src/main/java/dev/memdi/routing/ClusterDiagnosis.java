@@ -133,7 +133,8 @@ public final class ClusterDiagnosis {
     addMissingNodes();
     addMissingReplicas();
     List<String> away = silent.stream().filter(name -> !answering.contains(name)).toList();
-    return new ClusterHealth(summary(), problems, warnings, availability.affected(), away);
+    return new ClusterHealth(
+        summary(), problems, warnings, availability.affected(), away, List.of());
   }
 
   private String summary() {

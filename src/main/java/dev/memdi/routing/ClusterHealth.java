@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Status;
 import java.util.List;
 
@@ -12,18 +13,25 @@ import java.util.List;
  * @param warnings what an operator should know, although the cluster may be well
  * @param affected the keyspaces in which requests can fail
  * @param silent the names of the members that do not answer
+ * @param engines the usage of each node that has a storage engine
  */
 public record ClusterHealth(
     String summary,
     List<String> problems,
     List<String> warnings,
     List<String> affected,
-    List<String> silent) {
+    List<String> silent,
+    List<EngineUsage> engines) {
   public ClusterHealth {
     problems = List.copyOf(problems);
     warnings = List.copyOf(warnings);
     affected = List.copyOf(affected);
     silent = List.copyOf(silent);
+    engines = List.copyOf(engines);
+  }
+
+  public ClusterHealth with(List<EngineUsage> usage) {
+    return new ClusterHealth(summary, problems, warnings, affected, silent, usage);
   }
 
   public boolean isWell() {

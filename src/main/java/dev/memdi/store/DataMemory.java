@@ -57,11 +57,6 @@ public final class DataMemory {
       return stores != null;
     }
 
-    /** The name of the replica's engine; empty for a table in memory. */
-    public Optional<String> engine() {
-      return Optional.ofNullable(stores).map(ReplicaStores::engineName);
-    }
-
     /** The size of the replica's stores. */
     public long diskBytes() {
       ReplicaStores engine = stores;
@@ -98,6 +93,11 @@ public final class DataMemory {
 
   public Share share(int shard) {
     return shares.computeIfAbsent(shard, _ -> new Share());
+  }
+
+  /** The stores of the shard's replica on this node; empty for a table in memory. */
+  public Optional<ReplicaStores> stores(int shard) {
+    return Optional.ofNullable(shares.get(shard)).map(share -> share.stores);
   }
 
   /** The shard was dropped. Its share still counts until its owner has given the bytes back. */

@@ -2,6 +2,7 @@
 
 import { json, repeat } from './api.js';
 import { byId, element, list, say } from './dom.js';
+import { showEngines } from './engines.js';
 import { showLeaderless } from './leaderless.js';
 import { showLoad } from './load.js';
 import { showLosses, showMoves } from './moves.js';
@@ -52,6 +53,7 @@ async function refresh() {
   showNodes(nodes);
   showShards(cluster.shards, nodes);
   showLeaderless(keyspaces);
+  showEngines(health.engines);
   showLoad(nodes);
   byId('cluster').removeAttribute('aria-busy');
 }

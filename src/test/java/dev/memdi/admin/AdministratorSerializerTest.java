@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
@@ -70,6 +71,10 @@ class AdministratorSerializerTest {
   void reports(@ForAll long queryStates, @ForAll Status.Node node) {
     roundtrip(new Administrator.Report(queryStates, node, List.of()));
     roundtrip(new Administrator.Report(queryStates, node, List.of(FINDING)));
+    var engine =
+        new EngineUsage(
+            "a", 1, 2, 3, 1L << 50, true, List.of(new EngineUsage.Stored("k", "rocksdb", 2)));
+    roundtrip(new Administrator.Report(queryStates, node, List.of(), Optional.of(engine)));
   }
 
   /** Release 0.1.0 knows only these two manifests, and refuses further bytes. */

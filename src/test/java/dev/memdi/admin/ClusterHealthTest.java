@@ -80,6 +80,7 @@ class ClusterHealthTest {
                 List.of(),
                 List.of("b: carts is unused"),
                 List.of(),
+                List.of(),
                 List.of()));
   }
 

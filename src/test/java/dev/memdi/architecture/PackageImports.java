@@ -94,7 +94,8 @@ record PackageImports(String name, List<String> mayImport) {
               "raft",
               "raft.core",
               "routing",
-              "store"),
+              "store",
+              "table"),
           row(
               "node",
               ROOT, // for CannotStartException, which is released

@@ -10,6 +10,7 @@ import dev.memdi.testkit.MemdiTestKit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /** Three nodes with HTTP, for a browser. */
 final class ConsoleCluster implements AutoCloseable {
@@ -20,10 +21,14 @@ final class ConsoleCluster implements AutoCloseable {
 
   /** {@code settings} are further ones of all nodes. */
   ConsoleCluster(String settings) throws Exception {
+    this(settings, _ -> "");
+  }
+
+  ConsoleCluster(String settings, IntFunction<String> ofNode) throws Exception {
     try {
       for (int i = 0; i < NODES; i++) {
         ports.add(Ports.free());
-        nodes.add(Memdi.start(config(i, settings)));
+        nodes.add(Memdi.start(config(i, settings + "\n" + ofNode.apply(i))));
       }
       for (Memdi node : nodes) {
         node.whenReady().toCompletableFuture().get(60, TimeUnit.SECONDS);

@@ -3,6 +3,7 @@ package dev.memdi.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Texts;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** People see in the web console how the cluster is, and send commands. */
 @Tag("console")
@@ -97,6 +99,21 @@ class ConsoleClusterTest {
     presence.set("alice", "online");
     browser.text("#leaderless-rows tr", "presence 1 11 B"::equals);
     assertThat(browser.run(OVERFLOW_WITH_LONG_TEXTS)).as("pixels to scroll").isEqualTo(0L);
+  }
+
+  @Test
+  void storageEnginesAreShownOnlyIfThereAreAny(@TempDir Path data) throws Exception {
+    assertThat(browser.run("return document.querySelector('#engines').hidden")).isEqualTo(true);
+    browser.closeTabs();
+    cluster.close();
+    cluster =
+        new ConsoleCluster(
+            "memdi.cluster { durability = sync, engine = rocksdb }",
+            node -> "memdi.node.data = \"%s\"".formatted(data.resolve("n" + node)));
+    browser.openTab(cluster.console(0, ""));
+    browser.text("#engine-rows tr", text -> text.matches("node-0 all( [\\d.]+ \\w*B){2,4}"));
+    browser.text("#engine-rows tr:last-child", text -> text.startsWith("node-2 default (rocksdb)"));
+    cluster.close(); // before its directories are deleted
   }
 
   /** A transfer may come to nothing, so it is repeated until the page shows the new leader. */

@@ -112,7 +112,10 @@ class SettingsTest {
                     1000),
                 settings.raft()),
         () -> assertEquals(new StoreSettings(16 << 20), settings.store()),
-        () -> assertEquals(new EngineSettings(256 << 20, new TreeMap<>()), settings.engines()),
+        () ->
+            assertEquals(
+                new EngineSettings(256 << 20, new SizeOrShare(0, 10), new TreeMap<>()),
+                settings.engines()),
         () ->
             assertEquals(
                 new Limits(

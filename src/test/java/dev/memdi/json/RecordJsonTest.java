@@ -74,7 +74,7 @@ class RecordJsonTest {
             peers);
     var node = new Status.Node(A, "1", Duration.ZERO, true, "", List.of(replica), MEMORY);
     assertJson(
-        StatusJson.Node.of(node, KEYSPACES),
+        StatusJson.Node.of(node, Optional.empty(), KEYSPACES),
 """
 {"node":"a","incarnation":"ffffffffffffffff","version":"1","uptimeMillis":0,"ready":true,
 "readiness":"","shards":[{"shard":1,"keyspace":null,"role":"follower",
@@ -176,7 +176,7 @@ class RecordJsonTest {
   @Test
   void missingFieldsAreEmptyAndUnknownOnesAreIgnored() throws IOException {
     assertThat(read("{\"well\":true,\"later\":{\"a\":[1]}}", HealthJson.class))
-        .isEqualTo(new HealthJson(true, "", List.of(), List.of(), List.of(), List.of()));
+        .isEqualTo(new HealthJson(true, "", List.of(), List.of(), List.of(), List.of(), List.of()));
     assertThat(read("{}", PlacementJson.Node.class).memory())
         .isEqualTo(ClusterPlacement.Space.UNKNOWN);
   }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
@@ -17,6 +19,8 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.durable.IncompleteLogException;
 import dev.memdi.durable.LogHealth;
+import dev.memdi.engine.SimEngine;
+import dev.memdi.placement.core.Space;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Parameters;
 import dev.memdi.raft.core.RaftCore;
@@ -27,9 +31,15 @@ import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.MembershipChange;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.store.DataMemory;
+import dev.memdi.store.KeyspaceUse;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StateMachines;
+import dev.memdi.store.StoreListener;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.layered.Delta;
+import dev.memdi.table.layered.FlushRules;
+import dev.memdi.table.layered.LayeredTable;
+import dev.memdi.table.layered.ReplicaStores;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -37,6 +47,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class StatusBoardTest {
@@ -351,6 +362,37 @@ class StatusBoardTest {
   @Test
   void aShardInMemoryHasNoPersistedIndex() {
     assertThat(meters.find("memdi.raft.persisted.index").tag("shard", "1").gauges()).isEmpty();
+  }
+
+  @Test
+  void replicaInAnEngineCountsWithItsDeltaInMemoryAndWithItsStoresOnDisk() {
+    SimEngine engine = new SimEngine(new SplittableRandom(1));
+    ReplicaStores stores = new ReplicaStores("sim", engine, "r", () -> 1, FlushRules.SOUND);
+    memory.share(1).storedIn(stores);
+    StateMachine state = new StateMachine(1, 0, StoreRules.SOUND, new LayeredTable(stores));
+    BurstEncoder writes = new BurstEncoder(1);
+    writes.add(1, Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1000])));
+    state.apply(1, 1_000, List.of(writes.build(1)), StateMachines.NOBODY);
+    StoreListener listener = KeyspaceUse.unlimited().listener(1, board.storeListener(1));
+    listener.applied(1, 1, state);
+    assertThat(memory.used()).isGreaterThan(1000);
+
+    Delta delta = state.capture(1 << 10).delta().orElseThrow();
+    delta.flush();
+    state.flushed(delta);
+    listener.flushed(state);
+    board.measured(7, 8, 9);
+
+    long disk = stores.diskBytes();
+    assertThat(disk).isGreaterThan(1000);
+    assertThat(memory.used()).isZero();
+    assertThat(board.placement(ClusterView.EMPTY).used()).isEqualTo(new Space(0, disk));
+    var stored = new EngineUsage.Stored("default", "sim", disk);
+    assertThat(board.engine())
+        .contains(new EngineUsage(SELF.name(), 7, disk, 8, 9, false, List.of(stored)));
+    assertThat(meters.get("memdi.engine.disk.bytes").tag("keyspace", "default").gauge().value())
+        .isEqualTo(disk);
+    assertThat(meters.get("memdi.engine.memory.bytes").gauge().value()).isEqualTo(7);
   }
 
   @Test

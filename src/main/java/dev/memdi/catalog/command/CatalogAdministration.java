@@ -9,6 +9,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -290,6 +291,11 @@ public final class CatalogAdministration implements CommandExecutor {
   @Override
   public CompletionStage<ClusterHealth> health(int replicas) {
     return administration.health(replicas);
+  }
+
+  @Override
+  public CompletionStage<Optional<EngineUsage>> engine() {
+    return administration.engine();
   }
 
   @Override

@@ -1,10 +1,12 @@
 package dev.memdi.cli.admin;
 
+import static dev.memdi.cli.terminal.ProgressPrinter.bytes;
+
+import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Status;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Retry;
-import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.cli.terminal.TextTable;
 import dev.memdi.json.HealthJson;
@@ -42,10 +44,34 @@ public final class MonitoringCommands {
           health.problems().forEach(problem -> out().println("  " + problem));
         }
         health.warnings().forEach(warning -> out().println("Warning: " + warning));
+        if (!health.engines().isEmpty()) {
+          printEngines(health.engines());
+        }
       }
       if (!health.well()) {
         fail();
       }
+    }
+
+    private void printEngines(List<EngineUsage> engines) {
+      TextTable table =
+          new TextTable("NODE", "KEYSPACE", "ENGINE", "DISK", "MEMORY", "FREE", "RESERVE");
+      for (EngineUsage node : engines) {
+        table.add(
+            node.node(),
+            "",
+            "",
+            bytes(node.disk()),
+            bytes(node.memory()),
+            bytes(node.free()),
+            bytes(node.reserve()));
+        for (EngineUsage.Stored stored : node.keyspaces()) {
+          table.add(
+              node.node(), stored.keyspace(), stored.engine(), bytes(stored.disk()), "", "", "");
+        }
+      }
+      out().println();
+      table.print(out());
     }
   }
 
@@ -116,7 +142,7 @@ public final class MonitoringCommands {
     }
 
     private static String space(Status.Memory memory) {
-      return ProgressPrinter.bytes(memory.used()) + " of " + ProgressPrinter.bytes(memory.limit());
+      return bytes(memory.used()) + " of " + bytes(memory.limit());
     }
   }
 

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -52,6 +53,7 @@ public final class NodeEngines implements KeyspaceEngines {
   private final Map<String, Choice> choices = new ConcurrentHashMap<>(); // as storesOf names them
   private final Map<Integer, String> byFirstShard = new ConcurrentHashMap<>(); // of created ones
   private final Map<String, Engine> open = new ConcurrentHashMap<>();
+  private volatile ObjIntConsumer<ReplicaStores> listener = (_, _) -> {};
   private boolean closed;
 
   private NodeEngines(ActorSystem<?> system, Settings settings, StoredKeyspaces stored) {
@@ -146,15 +148,23 @@ public final class NodeEngines implements KeyspaceEngines {
         number < Keyspaces.FIRST_LEADERLESS
             ? number
             : (number - Keyspaces.FIRST_LEADERLESS) % Keyspaces.MOST_SHARDS;
-    return Optional.ofNullable(choices.get(keyspace))
-        .filter(choice -> settings.node().holdsData() && !choice.engine.equals(MEMORY))
-        .map(choice ->
-            new ReplicaStores(
-                choice.engine,
-                new OfKeyspace(choice),
-                choice.id + "-" + own,
-                random::nextLong,
-                FlushRules.SOUND));
+    Optional<ReplicaStores> stores =
+        Optional.ofNullable(choices.get(keyspace))
+            .filter(choice -> settings.node().holdsData() && !choice.engine.equals(MEMORY))
+            .map(choice ->
+                new ReplicaStores(
+                    choice.engine,
+                    new OfKeyspace(choice),
+                    choice.id + "-" + own,
+                    random::nextLong,
+                    FlushRules.SOUND));
+    stores.ifPresent(made -> listener.accept(made, number));
+    return stores;
+  }
+
+  /** Passes the stores of each new replica to {@code made}, with the number of its shard. */
+  void onStores(ObjIntConsumer<ReplicaStores> made) {
+    listener = made;
   }
 
   /**

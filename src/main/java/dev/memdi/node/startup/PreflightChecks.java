@@ -34,7 +34,7 @@ public final class PreflightChecks {
 
   /** The files of a node in its data directory. */
   private static final Pattern OWN =
-      Pattern.compile("journal-.*|snapshot-.*|lock|identity|memdi\\.properties");
+      Pattern.compile("journal-.*|snapshot-.*|engine-.*|lock|identity|memdi\\.properties");
 
   private final Config config;
   private final Settings settings;

@@ -10,12 +10,15 @@ import dev.memdi.durable.journal.StoredEvent;
 import dev.memdi.durable.journal.StoredEvent.StoredObject;
 import dev.memdi.raft.storage.LogText;
 import dev.memdi.raft.wire.LogSerializer;
+import java.io.File;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Implements {@code memdi log inspect}: prints what is in a data directory. */
 public final class LogInspection {
@@ -67,7 +70,25 @@ public final class LogInspection {
       throws IOException {
     var inspection = new LogInspection(out, records);
     Inspection.inspect(ReadOnlyDisk.open(directory), records, inspection::tell);
+    for (File engine : children(directory.toFile())) {
+      if (engine.getName().startsWith("engine-")) {
+        out.printf(
+            "%s: the stores of a storage engine, %d bytes; not checked%n",
+            engine.getName(), size(engine));
+      }
+    }
     return inspection.conclude(directory);
+  }
+
+  /** Empty for a file, or for a folder that a running node has just deleted. */
+  private static List<File> children(File folder) {
+    return Stream.ofNullable(folder.listFiles()).flatMap(Stream::of).sorted().toList();
+  }
+
+  private static long size(File file) {
+    return file.isFile()
+        ? file.length()
+        : children(file).stream().mapToLong(LogInspection::size).sum();
   }
 
   private void tell(InspectionFinding finding) {

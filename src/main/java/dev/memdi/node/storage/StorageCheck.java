@@ -41,6 +41,13 @@ public final class StorageCheck {
   private static final String PLACES = "plugin-directories.txt";
   private static final String ORIGIN = "journal-of-snapshots.txt";
 
+  /** The stores of leaderless keyspaces in storage engines. */
+  public interface UnusedStores {
+    /** Deletes those of one keyspace. Blocks. */
+    void delete(String keyspace) throws IOException;
+  }
+
+  private final UnusedStores stores;
   private final ActorSystem<?> system;
   private final Settings settings;
   private final Findings findings;
@@ -49,7 +56,9 @@ public final class StorageCheck {
   private final String node;
   private final KeyspaceLayout layout;
 
-  private StorageCheck(ActorSystem<?> system, Settings settings, Findings findings) {
+  private StorageCheck(
+      ActorSystem<?> system, Settings settings, Findings findings, UnusedStores stores) {
+    this.stores = stores;
     this.system = system;
     this.settings = settings;
     this.findings = findings;
@@ -65,11 +74,12 @@ public final class StorageCheck {
    *
    * @throws InvalidConfigException if the settings do not fit the stored data
    */
-  public static StoredData.Source run(ActorSystem<?> system, Settings settings, Findings findings) {
+  public static StoredData.Source run(
+      ActorSystem<?> system, Settings settings, Findings findings, UnusedStores stores) {
     if (!settings.node().holdsData()) {
       return StoredData.Source.NONE;
     }
-    StorageCheck check = new StorageCheck(system, settings, findings);
+    StorageCheck check = new StorageCheck(system, settings, findings, stores);
     try {
       return settings.cluster().areOnDisk() ? check.onDisk() : check.inMemory();
     } catch (IOException e) {
@@ -289,7 +299,7 @@ public final class StorageCheck {
 
   private UnusedData unused(Note note) throws IOException {
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-    return new UnusedData(note, places, settings.cluster().leaderless(), blocking);
+    return new UnusedData(note, places, stores, settings.cluster().leaderless(), blocking);
   }
 
   private StoredData.Source serve(UnusedData unused) {

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the logs of leaderless keyspaces that the configuration lacks or has in memory, until an
- * operator drops them. A note lists all configured leaderless keyspaces that have logs, one per
- * line, with their state.
+ * Keeps the logs and stores of leaderless keyspaces that the configuration lacks or has in memory,
+ * until an operator drops them. A note lists all configured leaderless keyspaces that have logs,
+ * one per line, with their state.
  */
 final class UnusedData implements StoredData.Source {
   private static final Logger LOG = LoggerFactory.getLogger(UnusedData.class);
@@ -44,6 +44,7 @@ final class UnusedData implements StoredData.Source {
 
   private final Note note;
   private final Logs logs;
+  private final StorageCheck.UnusedStores stores;
   private final Map<String, LeaderlessKeyspace> configured = new TreeMap<>();
   private final Executor blocking;
   private final Set<String> dropping = ConcurrentHashMap.newKeySet();
@@ -54,10 +55,16 @@ final class UnusedData implements StoredData.Source {
    *
    * @param blocking runs the deletions that operators request
    */
-  UnusedData(Note note, Logs logs, List<LeaderlessKeyspace> keyspaces, Executor blocking)
+  UnusedData(
+      Note note,
+      Logs logs,
+      StorageCheck.UnusedStores stores,
+      List<LeaderlessKeyspace> keyspaces,
+      Executor blocking)
       throws IOException {
     this.note = note;
     this.logs = logs;
+    this.stores = stores;
     this.blocking = blocking;
     this.noted = parse(note.read());
     keyspaces.forEach(keyspace -> configured.put(keyspace.name(), keyspace));
@@ -68,6 +75,7 @@ final class UnusedData implements StoredData.Source {
       if (keyspace.isOnDisk()) {
         if (state == State.DROPPED) {
           logs.delete(name);
+          stores.delete(name);
         } else if (state == State.STALE) {
           logs.markStale(name);
         }
@@ -173,6 +181,7 @@ final class UnusedData implements StoredData.Source {
     if (next.replace(keyspace, State.DROPPED) != null) {
       write(new TreeMap<>(next));
       logs.delete(keyspace);
+      stores.delete(keyspace); // last, since a log whose store is missing counts as damaged
       next.remove(keyspace);
       write(next);
       LOG.info("keyspace {} was dropped: deleted its unused data", keyspace);

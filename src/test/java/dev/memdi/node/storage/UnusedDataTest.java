@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 class UnusedDataTest implements Note, UnusedData.Logs {
   private String noted = "";
   private final List<String> done = new ArrayList<>();
+  private final List<String> withoutStores = new ArrayList<>();
   private boolean failing;
 
   @Override
@@ -52,7 +53,8 @@ class UnusedDataTest implements Note, UnusedData.Logs {
   private UnusedData start(String name, Durability durability) throws IOException {
     LeaderlessKeyspace keyspace =
         new LeaderlessKeyspace(name, 0, durability, Ack.ONE, Consistency.ONE, Siblings.HIDDEN, 3);
-    UnusedData data = new UnusedData(this, this, List.of(keyspace), Runnable::run);
+    UnusedData data =
+        new UnusedData(this, this, withoutStores::add, List.of(keyspace), Runnable::run);
     data.resumeDrops();
     return data;
   }
@@ -71,6 +73,7 @@ class UnusedDataTest implements Note, UnusedData.Logs {
         .contains("keyspace carts has data on disk", "memdi keyspace drop carts");
     assertThat(start("carts", Durability.SYNC).stored().unused()).containsExactly("crats");
     assertThat(done).isEmpty();
+    assertThat(withoutStores).isEmpty();
   }
 
   @Test
@@ -96,6 +99,7 @@ class UnusedDataTest implements Note, UnusedData.Logs {
     List.of("lists", "", "carts", "carts").forEach(data::dropUnused);
 
     assertThat(done).containsExactly("delete carts");
+    assertThat(withoutStores).containsExactly("carts");
     assertThat(data.findings()).isEmpty();
     assertThat(noted).isEqualTo("lists");
   }
@@ -117,5 +121,6 @@ class UnusedDataTest implements Note, UnusedData.Logs {
     noted = interrupted;
     assertThat(start("carts", Durability.MEMORY).stored()).isEqualTo(StoredData.NONE);
     assertThat(done).containsExactly("delete carts", "delete carts");
+    assertThat(withoutStores).containsExactly("carts", "carts");
   }
 }

@@ -45,11 +45,7 @@ public final class ClusterRoutes {
 
   private static Stream<Route> queries() {
     return Stream.of(
-        query(
-            "/status",
-            Need.STATUS,
-            context -> admin(context).node(),
-            (context, node) -> StatusJson.Node.of(node, keyspaceOf(context))),
+        query("/status", Need.STATUS, ClusterRoutes::status, (_, status) -> status),
         query("/cluster", Need.STATUS, context -> admin(context).cluster(), ClusterRoutes::cluster),
         query(
             "/cluster/health",
@@ -129,6 +125,17 @@ public final class ClusterRoutes {
     return context.integer("from").orElse(0L);
   }
 
+  /** The second query comes only after the first, so that a denial is audited once. */
+  private static CompletionStage<StatusJson.Node> status(RequestContext context) {
+    Administration admin = admin(context);
+    return admin
+        .node()
+        .thenCompose(node ->
+            admin
+                .engine()
+                .thenApply(engine -> StatusJson.Node.of(node, engine, keyspaceOf(context))));
+  }
+
   private static StatusJson.Cluster cluster(RequestContext context, Status.Cluster cluster) {
     return StatusJson.Cluster.of(cluster, keyspaceOf(context), context.backend().warnings().get());
   }
@@ -140,7 +147,8 @@ public final class ClusterRoutes {
         health.problems(),
         health.affected(),
         health.silent(),
-        health.warnings());
+        health.warnings(),
+        health.engines());
   }
 
   private static CatalogJson catalog(CatalogState state) {
