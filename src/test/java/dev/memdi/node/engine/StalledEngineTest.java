@@ -1,0 +1,129 @@
+package dev.memdi.node.engine;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.engine.Engine;
+import dev.memdi.engine.EngineException;
+import dev.memdi.engine.EngineOptions;
+import dev.memdi.engine.EngineStore;
+import dev.memdi.testing.Await;
+import dev.memdi.testkit.MemdiTestKit;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node whose engine, named by its class, stalls every flush. */
+@Timeout(120)
+@Tag("cluster")
+@Tag("long")
+class StalledEngineTest {
+  private static final int SHARDS = 64;
+  private static final CompletableFuture<Void> END = new CompletableFuture<>();
+  private static final AtomicInteger STORES = new AtomicInteger();
+  private static final AtomicInteger ENGINES = new AtomicInteger();
+
+  public static final class Stalling implements Engine {
+    public Stalling(EngineOptions options) {
+      ENGINES.incrementAndGet();
+    }
+
+    @Override
+    public EngineStore open(String name) {
+      STORES.incrementAndGet();
+      return new EmptyStore();
+    }
+
+    @Override
+    public List<String> names() {
+      return List.of();
+    }
+
+    @Override
+    public void delete(String name) {}
+
+    @Override
+    public void close() {
+      ENGINES.decrementAndGet();
+    }
+  }
+
+  private static final class EmptyStore implements EngineStore, EngineStore.View {
+    @Override
+    public void write(List<Change> ascending) {
+      END.join();
+      throw EngineException.failure("the test has ended", null);
+    }
+
+    @Override
+    public byte[] get(byte[] key) {
+      return null;
+    }
+
+    @Override
+    public void scan(byte[] from, byte[] to, Visitor visitor) {}
+
+    @Override
+    public void sync() {}
+
+    @Override
+    public View view() {
+      return this;
+    }
+
+    @Override
+    public long diskBytes() {
+      return 0;
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void readsGoOnWhileTheFlushesOfAllShardsStall(@TempDir Path data) throws Exception {
+    Config config =
+        ConfigFactory.parseString(
+            """
+            memdi.node.data = "%s"
+            memdi.cluster { shards = %d, durability = async, engine = "%s" }
+            memdi.raft.snapshot.log-entries = 4
+            memdi.requests.timeout = 60s
+            """
+                .formatted(data, SHARDS, Stalling.class.getName()));
+    try (MemdiTestKit node = MemdiTestKit.start(1, config)) {
+      try {
+        AtomicInteger keys = new AtomicInteger();
+        Await.that(
+            "each shard has a snapshot to flush",
+            () -> {
+              CompletableFuture<?>[] writes = new CompletableFuture<?>[2 * SHARDS];
+              for (int i = 0; i < writes.length; i++) {
+                Key key = Key.utf8("k" + keys.incrementAndGet());
+                writes[i] = node.keyValues(0).set(key, Bytes.EMPTY).toCompletableFuture();
+              }
+              CompletableFuture.allOf(writes).join();
+              return STORES.get() >= SHARDS;
+            });
+
+        for (int i = 0; i < 2 * SHARDS; i++) { // a missing key needs the engine
+          var read = node.keyValues(0).get(Key.utf8("missing" + i)).toCompletableFuture();
+          assertThat(read.get(30, SECONDS)).isEmpty();
+        }
+        assertThat(ENGINES).hasValue(1);
+      } finally {
+        END.complete(null);
+      }
+    }
+    assertThat(ENGINES).as("the engine closes with its node").hasValue(0);
+  }
+}
