@@ -78,9 +78,16 @@ public final class EngineNotes {
    * @throws InvalidConfigException if the settings do not fit them
    */
   public static Map<String, String> read(Settings settings) {
-    Map<String, String> noted = DataClaim.peek(settings, DataDirectory::engines).orElse(Map.of());
-    check(settings, noted);
-    return noted;
+    try {
+      Map<String, String> noted = DataClaim.peek(settings, DataDirectory::engines).orElse(Map.of());
+      check(settings, noted);
+      return noted;
+    } catch (InvalidConfigException e) {
+      if (settings.storesOnDisk()) {
+        throw e;
+      }
+      return Map.of(); // such a node starts whatever it finds
+    }
   }
 
   /**

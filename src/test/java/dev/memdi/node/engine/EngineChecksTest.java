@@ -22,6 +22,7 @@ import dev.memdi.node.startup.ConfigurationCheck;
 import dev.memdi.node.storage.EngineNotes;
 import java.io.IOException;
 import java.net.URL;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -161,6 +162,14 @@ class EngineChecksTest {
     String engine = "cluster { engine = a.Missing, seeds = [\"other:1\"] }\n";
     assertThat(EngineNotes.needed(settings(engine))).containsExactly("a.Missing");
     assertThat(EngineNotes.needed(settings(engine + "node.holds-data = off"))).isEmpty();
+  }
+
+  @Test
+  void aNodeInMemoryStartsBesideAnUnreadableDirectory() throws IOException {
+    Files.createDirectory(data.resolve("memdi.properties"));
+    assertThatThrownBy(() -> EngineNotes.needed(settings("")))
+        .isInstanceOf(InvalidConfigException.class);
+    assertThat(EngineNotes.needed(settings("cluster.durability = memory"))).isEmpty();
   }
 
   @Test
