@@ -195,7 +195,7 @@ final class CoreDriver {
     }
     notifier.tell(core, addresses);
     if (!retention.review(core, environment.clock().nanos(), input instanceof Input.Heartbeat)) {
-      logger.debug("shard {}: a member does not take its snapshot, which starts again", shard);
+      logger.debug("shard {}: gives up a snapshot, since the log after it is too long", shard);
       step(new Input.GiveUpSnapshot());
     }
     compact();
@@ -300,6 +300,7 @@ final class CoreDriver {
 
   private void execute(Effect effect) {
     switch (effect) {
+      case Effect.Send(NodeId _, Message.SnapshotChunk _) when retention.waitsForTurn() -> {}
       case Effect.Send(NodeId to, Message.SnapshotChunk chunk) ->
           snapshots.send(to, chunk, isPaced(to), whole -> send(to, whole));
       case Effect.Send send when holdback.drops(send.message(), core) -> {}

@@ -5,6 +5,7 @@ import dev.memdi.config.RaftSettings;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Divides the memory that a node has for logs and histories among the replicas that it holds. So
@@ -24,11 +25,14 @@ public final class CacheBudget {
   /** Smaller deltas would cost more in snapshots than they save. */
   private static final long LEAST_DELTA = 256 << 10;
 
+  private static final int NO_SHARD = -1;
+
   private final Limits limits;
   private final RaftSettings raft;
   private final long historyBytes;
   private final Set<Integer> shards = new HashSet<>();
   private final Set<Integer> retaining = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger turn = new AtomicInteger(NO_SHARD);
   private volatile Share share;
 
   /**
@@ -61,6 +65,7 @@ public final class CacheBudget {
   public synchronized void stopped(int shard) {
     shards.remove(shard);
     retaining.remove(shard);
+    endTurn(shard);
     share = share(Math.max(1, shards.size()));
   }
 
@@ -72,6 +77,17 @@ public final class CacheBudget {
   /** What each such leader may keep. An engine leaves more, since its data is not in the heap. */
   public long retainedBytes(boolean hasEngine) {
     return limits.beside(Long.MAX_VALUE, Math.max(1, retaining.size()), hasEngine ? 2 : 4);
+  }
+
+  /** Whether that shard is now the one whose snapshot goes first. */
+  public boolean takeTurn(int shard) {
+    return turn.compareAndSet(NO_SHARD, shard) || turn.get() == shard;
+  }
+
+  public void endTurn(int shard) {
+    if (turn.get() == shard) {
+      turn.set(NO_SHARD);
+    }
   }
 
   private Share share(int replicas) {

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * beside them. Three quarters of the budget open with the chunks of a snapshot, and the rest while
  * the member stores it. Then the member must catch up, so writes get half of what it acknowledges.
  * A member that makes no progress holds up no writes, and loses its entries instead.
+ *
+ * <p>Large snapshots that hold up writes take turns. If n of them were sent at once, each would
+ * have an nth of the budget for n times as long.
  */
 public final class LogRetention {
   /** A member that lacks less after its snapshot gets that at once. */
@@ -23,6 +27,9 @@ public final class LogRetention {
 
   /** Writes wait for a member's progress for this many election timeouts. */
   private static final int PATIENCE = 3;
+
+  /** Well below the time after which the balancer cancels a move without progress. */
+  private static final long LONGEST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /** The bytes of the log that may be kept for a snapshot or a member. */
   private static final class Allowance {
@@ -52,6 +59,9 @@ public final class LogRetention {
   private long room = Long.MAX_VALUE;
   private long needsAfter = Long.MAX_VALUE;
   private boolean usesBudget;
+  private boolean waits;
+  private boolean mayWait; // only once, so that each snapshot is sent in the end
+  private long waitsSince;
 
   /**
    * @param forAll whether snapshots are so large that entries are kept for any member that lags,
@@ -66,6 +76,11 @@ public final class LogRetention {
   /** The bytes of writes that may be appended now. */
   public long room() {
     return room;
+  }
+
+  /** Whether no chunks are sent now, because another shard has the turn. */
+  public boolean waitsForTurn() {
+    return waits;
   }
 
   /** The log must not be compacted beyond this index. */
@@ -92,6 +107,9 @@ public final class LogRetention {
       leader.peers().forEach((id, member) -> review(core, id, member, now, heartbeat));
       keeps = reviewSnapshot(core, leader, now);
     }
+    if (forAll && (snapshot == null || transfer.stuck)) {
+      caches.endTurn(shard);
+    }
     boolean uses =
         snapshot != null
             || !catchingUp.isEmpty()
@@ -110,8 +128,13 @@ public final class LogRetention {
       return true;
     }
     long kept = core.log().bytesAfter(ready.base().index());
+    if (waits && now - waitsSince < LONGEST_WAIT_NANOS && !caches.takeTurn(shard)) {
+      return kept <= caches.share().log().memoryLogBytes(); // a newer snapshot needs no log
+    }
     if (!ready.equals(snapshot)) { // it stays stuck, so that writes do not wait at each attempt
       snapshot = ready;
+      mayWait = forAll && !waits;
+      waits = false;
       transfer.bytes = (double) kept + caches.share().log().memoryLogBytes();
       transfer.position = 0;
       transfer.progressAt = begunAt = lastChunkAt = reviewedAt = now;
@@ -128,6 +151,17 @@ public final class LogRetention {
     long storing = Math.max(core.parameters().storingNanos(), lastChunkAt - begunAt);
     if (transfer.position >= ready.chunks() - 1 && now - lastChunkAt < storing && !transfer.stuck) {
       transfer.progressed(transfer.position, quarter() * (now - reviewedAt) / storing, now);
+    }
+    boolean holdsWrites = kept >= transfer.bytes && !transfer.stuck;
+    if (forAll
+        && holdsWrites
+        && !caches.takeTurn(shard)
+        && mayWait
+        && transfer.position < ready.chunks() / 2) {
+      waits = true;
+      waitsSince = now;
+      snapshot = null;
+      return false;
     }
     return keeps(core, transfer, kept, now);
   }

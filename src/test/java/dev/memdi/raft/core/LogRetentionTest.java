@@ -17,7 +17,7 @@ class LogRetentionTest {
   private final Settings settings =
       Settings.from(ConfigFactory.parseString("memdi.limits.memory = 8MiB"));
   private final CacheBudget caches = new CacheBudget(settings.limits(), settings.raft(), 0);
-  private final LogRetention retention = new LogRetention(0, caches, false);
+  private LogRetention retention = new LogRetention(0, caches, false);
   private final Subject leader = Subject.leader("b", "c");
   private Log.Base base = beginSnapshot();
 
@@ -85,6 +85,31 @@ class LogRetentionTest {
     assertThat(retention.room()).as("writes do not wait again").isEqualTo(Long.MAX_VALUE);
     has(1);
     assertThat(roomKib()).isEqualTo(1024 + 128);
+  }
+
+  @Test
+  void largeSnapshotThatHoldsUpWritesWaitsForItsTurnWithoutKeepingTheLog() {
+    caches.stopped(0);
+    retention = new LogRetention(0, caches, true);
+    assertThat(caches.takeTurn(1)).isTrue();
+    assertThat(roomKib()).isEqualTo(1024);
+    write(1024);
+
+    assertThat(review()).isFalse();
+    leader.tell(new Input.GiveUpSnapshot());
+    base = beginSnapshot();
+    assertThat(retention.waitsForTurn()).isTrue();
+    assertThat(retention.room()).isEqualTo(Long.MAX_VALUE);
+    write(1025);
+    assertThat(review()).isFalse();
+
+    caches.endTurn(1);
+    assertThat(roomKib()).isEqualTo(1024);
+    assertThat(retention.waitsForTurn()).isFalse();
+    assertThat(caches.takeTurn(1)).isFalse();
+    leader.acknowledged("b");
+    assertThat(review()).isTrue();
+    assertThat(caches.takeTurn(1)).isTrue();
   }
 
   @Test
