@@ -78,6 +78,20 @@ class PlacementPlanTest extends PlannedCluster {
     assertObstacle("no other node has enough room");
   }
 
+  @Test
+  void replicaInAnEngineMovesOnlyToADiskWithRoom() {
+    inEngine = true;
+    nodes("a", "b", "c");
+    for (int i = 0; i < 9; i++) {
+      shard(i, true, "a", "b", "c");
+    }
+    nodes.put("d", new CatalogNode("d", "", new Space(100 * SIZE, SIZE), State.IN, 0, 0));
+    assertObstacle("no other node has enough room");
+
+    nodes.put("e", new CatalogNode("e", "", new Space(1, 10 * SIZE), State.IN, 0, 0));
+    assertThat(((Reassign) next()).after().nodes()).contains("e").doesNotContain("d");
+  }
+
   private void assertObstacle(String reason) {
     Hold hold = (Hold) next();
     assertThat(hold.detail()).isEqualTo("not all replicas can be where they should be");

@@ -27,6 +27,13 @@ class PlannedCluster {
 
   PlacementSettings settings = DefaultPlacement.SETTINGS;
 
+  /** Whether nodes and shards have disk space in place of memory, as with a storage engine. */
+  boolean inEngine;
+
+  Space space(long bytes) {
+    return inEngine ? new Space(0, bytes) : new Space(bytes, 0);
+  }
+
   void nodes(String... names) {
     for (String name : names) {
       node(name, "", State.IN, 0);
@@ -34,7 +41,7 @@ class PlannedCluster {
   }
 
   void node(String name, String zone, State state, long since) {
-    nodes.put(name, new CatalogNode(name, zone, new Space(10 * SIZE, 0), state, since, 0));
+    nodes.put(name, new CatalogNode(name, zone, space(10 * SIZE), state, since, 0));
   }
 
   void shard(int number, boolean onDisk, String... assigned) {
@@ -47,7 +54,7 @@ class PlannedCluster {
 
   void tell(int shard, List<String> voters, long idleSeconds) {
     List<String> answering = voters.stream().filter(v -> !silent.containsKey(v)).toList();
-    Space size = new Space(SIZE, 0);
+    Space size = space(SIZE);
     RequestOrigin none = new RequestOrigin(voters.getFirst(), 0);
     told.put(
         shard, new ShardReport(shard, 1, size, 0, voters, answering, idleSeconds * 1_000, none));
@@ -70,7 +77,7 @@ class PlannedCluster {
           leads.add(report);
         }
       }
-      PlacementReport report = new PlacementReport(node, new Space(used, 0), leads);
+      PlacementReport report = new PlacementReport(node, space(used), leads);
       long at = NOW - 1_000 * silent.getOrDefault(node, 0L);
       reports = reports.with(List.of(report), at - 10_000).with(List.of(report), at);
     }
