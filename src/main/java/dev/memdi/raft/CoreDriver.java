@@ -498,10 +498,15 @@ final class CoreDriver {
   }
 
   RejectedBurst rejection(long number) {
-    return new RejectedBurst(
-        shard,
-        number,
-        new RejectedBurst.Reason.NotLeader(
-            core.leader().filter(id -> !id.equals(core.self())).flatMap(addresses::peer)));
+    return new RejectedBurst(shard, number, new RejectedBurst.Reason.NotLeader(followed()));
+  }
+
+  /** The leader that this replica follows. */
+  Optional<ActorRef<Replicator.Command>> otherLeader() {
+    return followed().map(refs::replicator);
+  }
+
+  private Optional<Peer> followed() {
+    return core.leader().filter(id -> !id.equals(core.self())).flatMap(addresses::peer);
   }
 }

@@ -84,6 +84,14 @@ public final class DirectReads {
       return appliedIndex >= core.commit();
     }
 
+    /**
+     * Whether the replica answers local reads. A learner may still be empty, however recently it
+     * has heard from its leader.
+     */
+    boolean servesLocalReads() {
+      return core.isLeader() || core.mayCampaign();
+    }
+
     /** The time since the replica last heard from its leader; zero for the leader itself. */
     Duration staleness(long now) {
       if (core.isLeader()) {
@@ -216,7 +224,10 @@ public final class DirectReads {
   private @Nullable Glance local(Opening current) {
     PublishedTable.View view = current.publishedTable.look();
     Permit permit = current.permit;
-    if (view == null || permit == null || !permit.reflects(view.appliedIndex())) {
+    if (view == null
+        || permit == null
+        || !permit.servesLocalReads()
+        || !permit.reflects(view.appliedIndex())) {
       return null;
     }
     long now = clock.nanos();

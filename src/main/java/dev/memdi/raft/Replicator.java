@@ -72,9 +72,12 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       long number, ActorRef<SnapshotExporter.Reply> replyTo, ActorRef<RejectedBurst> rejectTo)
       implements Command, RemoteMessage {}
 
-  /** Reads of this replica's current state, which may be old. */
+  /** Reads of this replica's current state, which may be old. A learner lets its leader answer. */
   public record ReadLocal(List<NumberedRead> reads, ActorRef<Answers> replyTo)
       implements Command, RemoteMessage {}
+
+  /** Reads of what this very replica holds, even if it is a learner. */
+  public record ReadHere(ReadLocal read) implements Command {}
 
   /**
    * Transfers leadership to that node, because an operator chose it, or to the best successor. The
@@ -259,6 +262,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case Read m -> batcher.read(m);
       case OpenSnapshot m -> batcher.openSnapshot(m);
       case ReadLocal m -> batcher.readLocal(m);
+      case ReadHere m -> batcher.readHere(m.read());
       case Propose m when plan.isUnderstood(m.burst()) -> batcher.propose(m.burst());
       case Propose m -> {} // the store proposes it again
       case Flush m -> batcher.flush();

@@ -183,7 +183,16 @@ final class RequestBatcher {
             : Props.empty());
   }
 
+  /** A learner passes the reads on. If it knows no leader, their session repeats them. */
   void readLocal(Replicator.ReadLocal read) {
+    if (driver.readPermit().servesLocalReads()) {
+      readHere(read);
+    } else {
+      driver.otherLeader().ifPresent(leader -> leader.tell(read));
+    }
+  }
+
+  void readHere(Replicator.ReadLocal read) {
     if (pressure.reads.isFull()) {
       Outcome busy = new Outcome.Refused(new Refusal.Busy("the queue of waiting reads"));
       var all = read.reads().stream().map(it -> new Answers.Answer(it.sequence(), busy)).toList();

@@ -27,7 +27,9 @@ final class OwnReplicaRead {
           ActorRef<Answers> replyTo =
               context.messageAdapter(Answers.class, all -> all.answers().getFirst().outcome());
           replicator.tell(
-              new Replicator.ReadLocal(List.of(new NumberedRead(1, question.read())), replyTo));
+              new Replicator.ReadHere(
+                  new Replicator.ReadLocal(
+                      List.of(new NumberedRead(1, question.read())), replyTo)));
           timers.startSingleTimer(LATE, question.timeout());
           return Behaviors.receiveMessage(outcome -> {
             question.whenDone().accept(outcome);

@@ -293,6 +293,21 @@ class DirectReadsTest {
   }
 
   @Test
+  void learnerIsNotReadLocally() {
+    leadAndShow("v1");
+    core =
+        RaftCore.blank(
+            Stage.SELF.id(),
+            core.parameters(),
+            SafetyRules.RAFT,
+            Stage.initialVoters(Stage.OTHER, Stage.THIRD).configuration(),
+            clock.nanos(),
+            0);
+    step(new Input.TermSeen(2));
+    assertThat(read(Consistency.LOCAL)).isEmpty();
+  }
+
+  @Test
   void otherReadsAreAskedOfTheActors() {
     leadAndShow("v1");
     assertThat(reads.read(new Operation.Count(Bytes.EMPTY), Consistency.LINEARIZABLE)).isNull();
