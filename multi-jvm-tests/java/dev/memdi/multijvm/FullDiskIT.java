@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A node with a full disk acknowledges nothing, blocks no other node, and recovers. */
 @Tag("long")
 class FullDiskIT {
-  private static final SmallDisks DISKS = new SmallDisks();
+  private static final SmallDisks DISKS = new SmallDisks(8);
 
   @RegisterExtension static final RealCluster CLUSTER = RealCluster.direct(2).on(DISKS);
 

@@ -79,6 +79,9 @@ final class HttpMapping {
    * Converts the response to {@code operation} into an outcome. Fails on an unexpected response.
    */
   static Outcome outcome(Operation operation, HttpResponse<byte[]> answer) throws IOException {
+    if (answer.statusCode() == 507 && text(answer).contains("disk-full")) {
+      return new Outcome.Refused(new Refusal.Unavailable(text(answer)));
+    }
     return switch (answer.statusCode()) {
       case 200, 201, 204 -> new Outcome.Done(result(operation, answer), assurance(answer));
       case 404 -> new Outcome.Done(nothing(operation), assurance(answer));

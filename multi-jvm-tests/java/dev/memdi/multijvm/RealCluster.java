@@ -129,6 +129,12 @@ final class RealCluster
         .with("memdi.raft.snapshot.log-entries", 250);
   }
 
+  /** Keeps the default keyspace in RocksDB. Its replicas flush every 60 entries. */
+  RealCluster inRocksDb() {
+    return with("memdi.keyspaces", RocksStores.KEYSPACES)
+        .with("memdi.raft.snapshot.log-entries", 60);
+  }
+
   /** Lets the nodes acknowledge a write before it is on disk ({@code async}). */
   RealCluster lagging() {
     return with("memdi.cluster.durability", "async");

@@ -15,18 +15,22 @@ import org.junit.jupiter.api.Assumptions;
  * and given room again. To mount one takes root; where that can't be done, the test is skipped.
  */
 final class SmallDisks implements Disks {
-  private static final String SIZE = "size=8m";
   private static final byte[] BLOCK = new byte[4096];
 
   private final Map<String, Path> mounted = new LinkedHashMap<>();
+  private final String size;
   private Path folder = Path.of("");
+
+  SmallDisks(int mebibytes) {
+    size = "size=" + mebibytes + "m";
+  }
 
   @Override
   public void open(List<String> nodes, Path where) throws IOException, InterruptedException {
     folder = where;
     for (String node : nodes) {
       Path disk = Files.createTempDirectory("memdi-disk-" + node + "-");
-      int exit = run("mount", "-t", "tmpfs", "-o", SIZE, "memdi-test", disk.toString());
+      int exit = run("mount", "-t", "tmpfs", "-o", size, "memdi-test", disk.toString());
       if (exit != 0) {
         Files.delete(disk);
         close();
@@ -67,6 +71,16 @@ final class SmallDisks implements Disks {
     }
   }
 
+  /** Fills the node's disk until {@code freeBytes} are left. */
+  void fillUpTo(Node node, long freeBytes) throws IOException {
+    try (OutputStream filler = Files.newOutputStream(filler(node))) {
+      long usable = Files.getFileStore(filler(node)).getUsableSpace();
+      for (; usable > freeBytes; usable -= BLOCK.length) {
+        filler.write(BLOCK);
+      }
+    }
+  }
+
   /** There is room again. */
   void makeRoom(Node node) throws IOException {
     Files.delete(filler(node));
@@ -85,7 +99,7 @@ final class SmallDisks implements Disks {
     mounted.clear();
   }
 
-  private static void copy(Path from, Path to) throws IOException {
+  static void copy(Path from, Path to) throws IOException {
     if (Files.exists(from)) {
       try (Stream<Path> all = Files.walk(from)) {
         for (Path path : all.toList()) {

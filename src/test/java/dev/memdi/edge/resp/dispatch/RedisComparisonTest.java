@@ -7,6 +7,7 @@ import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RedisTools;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.edge.resp.StandardCommands;
+import dev.memdi.engine.ObservedEngine;
 import dev.memdi.testing.SharesClusters;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,18 +35,39 @@ class RedisComparisonTest {
   @Test
   void bothAnswerAlike() throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
-    try (RespNode node = RespNode.sharedOne();
-        RedisServer redis = RedisServer.start(directory)) {
-      try (RawRespClient theirs = redis.raw();
-          RawRespClient ours = node.raw(0)) {
-        List<String> differences = new ArrayList<>();
-        for (String line : Files.readAllLines(SCRIPT)) {
-          if (!line.isBlank() && !line.startsWith("#")) {
-            compare(line, theirs, ours, differences);
-          }
+    try (RespNode node = RespNode.sharedOne()) {
+      assertThat(differences(node)).isEmpty();
+    }
+  }
+
+  @Test
+  void bothAnswerAlikeWithRocksDbAndFrequentFlushes() throws Exception {
+    assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
+    ObservedEngine.Use engine = ObservedEngine.below(directory);
+    String settings =
+        """
+        memdi.node.data = "%s"
+        memdi.keyspaces = [ { name = default, durability = sync, engine = %s } ]
+        memdi.raft.snapshot.log-entries = 1
+        """
+            .formatted(directory.resolve("memdi"), ObservedEngine.class.getName());
+    try (RespNode node = RespNode.start(1, settings)) {
+      assertThat(differences(node)).isEmpty();
+    }
+    assertThat(engine.returned()).hasSizeGreaterThan(10);
+  }
+
+  private List<String> differences(RespNode node) throws Exception {
+    try (RedisServer redis = RedisServer.start(directory);
+        RawRespClient theirs = redis.raw();
+        RawRespClient ours = node.raw(0)) {
+      List<String> differences = new ArrayList<>();
+      for (String line : Files.readAllLines(SCRIPT)) {
+        if (!line.isBlank() && !line.startsWith("#")) {
+          compare(line, theirs, ours, differences);
         }
-        assertThat(differences).isEmpty();
       }
+      return differences;
     }
   }
 
