@@ -31,10 +31,10 @@ def wait(what, condition, seconds=120):
 class Node:
     """A process of ./memdi node with default settings and more; what it says goes to the file log."""
 
-    def __init__(self, number, base_http_port, base_cluster_port, log=os.devnull, more=(), login=OPEN):
+    def __init__(self, number, base_http_port, base_cluster_port, log=os.devnull, more=(), login=OPEN, root=ROOT):
         self.name, self.http, self.log, self.login = "n%d" % number, base_http_port + number, log, login
         seeds = ",".join("127.0.0.1:%d" % (base_cluster_port + i) for i in range(3))
-        self.command = [os.path.join(ROOT, "memdi"), "node", "--name", self.name,
+        self.command = [os.path.join(root, "memdi"), "node", "--name", self.name,
                         "--http", "127.0.0.1:%d" % self.http,
                         "--cluster", "127.0.0.1:%d" % (base_cluster_port + number),
                         "--seeds", seeds, *login.options, *more]

@@ -83,6 +83,23 @@ class GrpcLoad:
         return result
 
 
+class RandomValues:
+    """bench/peers/RandomValues.java, which stays up: SET and verified GET of values that don't compress."""
+
+    def __init__(self, keys, value_bytes):
+        self.process = subprocess.Popen(
+            [java(), "-XX:+UseSerialGC", os.path.join(HERE, "peers", "RandomValues.java"), str(keys), str(value_bytes)],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
+
+    def run(self, system, work, connections, pipeline, seconds):
+        """A `fill` ends when each key is written, and fails after `seconds`."""
+        self.process.stdin.write("%d %s %d %d %d\n" % (system.resp, work, connections, pipeline, seconds))
+        result = json.loads(self.process.stdout.readline() or '{"error": "it has ended"}')
+        if "error" in result:
+            raise SystemExit("bench/peers/RandomValues.java: " + result["error"])
+        return result
+
+
 class Loader:
     """bench/peers/Loader.java, which stays up: for what the clients in C cannot ask."""
 

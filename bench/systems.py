@@ -20,13 +20,15 @@ class Memdi:
     """Three nodes; on disk if `durable`. Ports: HTTP from 4101, the Redis protocol from 4201, gRPC from 4251."""
     name = "memdi"
 
-    def __init__(self, folder, more=(), durable=True):
-        self.durable = durable
-        self.nodes = [Node(i, 4101, 26621, os.path.join(folder, "memdi-%d.log" % i),
-                           (["--data", os.path.join(folder, "memdi-%d" % i)] if durable else [])
-                           + ["--resp", "127.0.0.1:%d" % (4201 + i), "--grpc", "127.0.0.1:%d" % (4251 + i), *more])
+    def __init__(self, folder, more=(), durable=True, number=0, root=ROOT):
+        """`number` gives a second cluster other ports. `root` is the folder of the build."""
+        self.durable, first = durable, 3 * number
+        self.port, self.resp, self.grpc = 4101 + first, 4201 + first, 4251 + first
+        self.nodes = [Node(i, self.port, 26621 + first, os.path.join(folder, "memdi-%d.log" % (first + i)),
+                           (["--data", os.path.join(folder, "memdi-%d" % (first + i))] if durable else [])
+                           + ["--resp", "127.0.0.1:%d" % (self.resp + i), "--grpc", "127.0.0.1:%d" % (self.grpc + i),
+                              *more], root=root)
                       for i in range(3)]
-        self.port, self.resp, self.grpc = self.nodes[0].http, 4201, 4251
 
     def await_ready(self):
         wait("memdi", lambda: whole(self.nodes), 600)
@@ -69,14 +71,26 @@ class OneMemdi:
     """A cluster of one node, in memory unless `more` has a --data."""
     name = "memdi"
 
-    def __init__(self, folder, more=(), number=0):
-        """`number` gives further ones other ports."""
-        self.port, self.resp, seeds = 4131 + number, 4231 + number, "127.0.0.1:%d" % (26631 + number)
-        self.process = subprocess.Popen(
-            [os.path.join(ROOT, "memdi"), "node", "--name", "one", "--http", "127.0.0.1:%d" % self.port,
-             "--resp", "127.0.0.1:%d" % self.resp, "--cluster", seeds, "--seeds", seeds,
-             "--set", "memdi.cluster.expect=1", "--set", "memdi.cluster.replicas=1", *more],
-            stdout=subprocess.DEVNULL, stderr=open(os.path.join(folder, "memdi-one.log"), "a"))
+    def __init__(self, folder, more=(), number=0, root=ROOT, heap=None, joins=None):
+        """`number` gives further ones other ports. `heap` is in MiB. With `joins`, it is a node of that one's cluster."""
+        self.port, self.resp, self.address = 4131 + number, 4231 + number, "127.0.0.1:%d" % (26631 + number)
+        self.node, self.log = "two" if joins else "one", os.path.join(folder, "memdi-one-%d.log" % number)
+        self.command = [
+            os.path.join(root, "memdi"), "node", "--name", self.node, "--http", "127.0.0.1:%d" % self.port,
+            "--resp", "127.0.0.1:%d" % self.resp, "--cluster", self.address, "--seeds", (joins or self).address,
+            "--set", "memdi.cluster.expect=1", "--set", "memdi.cluster.replicas=1", *more]
+        self.environment = dict(os.environ)
+        if heap:
+            self.environment["MEMDI_JAVA_OPTS"] = os.environ.get("MEMDI_JAVA_OPTS", "") + " -Xmx%dm" % heap
+        self.start()
+
+    def start(self):
+        with open(self.log, "a") as log:
+            self.process = subprocess.Popen(self.command, stdout=subprocess.DEVNULL, stderr=log, env=self.environment)
+
+    def stop(self, kill=False):
+        self.process.send_signal(signal.SIGKILL if kill else signal.SIGTERM)
+        self.process.wait()
 
     def await_ready(self):
         wait("memdi", lambda: get(self.port, "/health/ready")[0] == 200, 600)
@@ -177,6 +191,23 @@ class Redis:
 
     def served(self, key):
         return self.ask(b"GET %s\r\n" % key.encode()).startswith(b"$100")
+
+
+class Kvrocks(Redis):
+    """One Kvrocks with a thread for each core. Its write-ahead log is fsynced for each write, or never."""
+    name, resp = "kvrocks", 24911
+
+    def __init__(self, folder, cache_mib, sync):
+        self.folder, self.ports = folder, [self.resp]
+        self.options = ["--workers", str(os.cpu_count()), "--rocksdb.block_cache_size", str(cache_mib),
+                        "--rocksdb.write_options.sync", "yes" if sync else "no"]
+        self.start()
+
+    def start(self):
+        with open(os.path.join(self.folder, "kvrocks.log"), "a") as log:
+            self.running = [subprocess.Popen(
+                ["kvrocks", "--bind", "127.0.0.1", "--port", str(self.resp),
+                 "--dir", os.path.join(self.folder, "kvrocks"), *self.options], stdout=log, stderr=log)]
 
 
 class Hazelcast:
