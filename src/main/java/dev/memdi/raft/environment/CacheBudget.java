@@ -84,6 +84,11 @@ public final class CacheBudget {
     return turn.compareAndSet(NO_SHARD, shard) || turn.get() == shard;
   }
 
+  public boolean isTurnOfAnother(int shard) {
+    int holder = turn.get();
+    return holder != NO_SHARD && holder != shard;
+  }
+
   public void endTurn(int shard) {
     if (turn.get() == shard) {
       turn.set(NO_SHARD);

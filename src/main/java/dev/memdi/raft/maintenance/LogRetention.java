@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * the member stores it. Then the member must catch up, so writes get half of what it acknowledges.
  * A member that makes no progress holds up no writes, and loses its entries instead.
  *
- * <p>Large snapshots that hold up writes take turns. If n of them were sent at once, each would
- * have an nth of the budget for n times as long.
+ * <p>Large snapshots take turns once one holds up writes. If n of them were sent at once, each
+ * would have an nth of the budget for n times as long.
  */
 public final class LogRetention {
   /** A member that lacks less after its snapshot gets that at once. */
@@ -150,14 +150,15 @@ public final class LogRetention {
     // the last chunk is acknowledged when all is on disk, which may take as long as the sending
     long storing = Math.max(core.parameters().storingNanos(), lastChunkAt - begunAt);
     if (transfer.position >= ready.chunks() - 1 && now - lastChunkAt < storing && !transfer.stuck) {
-      transfer.progressed(transfer.position, quarter() * (now - reviewedAt) / storing, now);
+      double before = Math.sqrt((double) Math.max(0, reviewedAt - lastChunkAt) / storing);
+      double opened = Math.sqrt((double) (now - lastChunkAt) / storing); // it is usually quick
+      transfer.progressed(transfer.position, quarter() * (opened - before), now);
     }
-    boolean holdsWrites = kept >= transfer.bytes && !transfer.stuck;
-    if (forAll
-        && holdsWrites
-        && !caches.takeTurn(shard)
-        && mayWait
-        && transfer.position < ready.chunks() / 2) {
+    if (forAll && kept >= transfer.bytes && !transfer.stuck) {
+      var _ = caches.takeTurn(shard);
+    }
+    // also if it has room: a client that waits for the other shard sends no writes to this one
+    if (mayWait && caches.isTurnOfAnother(shard) && transfer.position < ready.chunks() / 2) {
       waits = true;
       waitsSince = now;
       snapshot = null;

@@ -88,12 +88,11 @@ class LogRetentionTest {
   }
 
   @Test
-  void largeSnapshotThatHoldsUpWritesWaitsForItsTurnWithoutKeepingTheLog() {
+  void largeSnapshotWaitsWithoutKeepingTheLogWhileAnotherHoldsUpWrites() {
     caches.stopped(0);
     retention = new LogRetention(0, caches, true);
-    assertThat(caches.takeTurn(1)).isTrue();
     assertThat(roomKib()).isEqualTo(1024);
-    write(1024);
+    assertThat(caches.takeTurn(1)).isTrue();
 
     assertThat(review()).isFalse();
     leader.tell(new Input.GiveUpSnapshot());
@@ -117,7 +116,7 @@ class LogRetentionTest {
     has(CHUNKS - 1);
     write((int) roomKib());
 
-    leader.after(leader.core.parameters().storingNanos() / 2_000_000);
+    leader.after(leader.core.parameters().storingNanos() / 4_000_000);
 
     assertThat(roomKib()).isEqualTo(256);
   }
