@@ -25,6 +25,7 @@ public final class SimEngine implements Engine {
     /** Of one row. */
     WRITE,
     SYNC,
+    VIEW,
     DELETE
   }
 
@@ -77,6 +78,11 @@ public final class SimEngine implements Engine {
       files.durable.putAll(files.present);
       stores.put(name, files);
     });
+  }
+
+  /** Whether a store has a row of the lowest kind, which marks that a flush has begun. */
+  public boolean isMarked(String store) {
+    return stores.get(store).present.lowerKey(new byte[] {1}) != null;
   }
 
   /** The number of views that are not closed. */
@@ -203,6 +209,7 @@ public final class SimEngine implements Engine {
 
     @Override
     public View view() {
+      faults.before(Call.VIEW, name);
       copies.add(new Copy(new TreeMap<>(rows())));
       views++;
       return copies.getLast();
