@@ -71,7 +71,7 @@ public final class BPlusTree implements RankedCells {
   private Object owner = new Object();
   private TreeNode root = new LeafNode(owner);
 
-  /** The size of an entry for purposes of dividing by size. */
+  /** The size of an entry for dividing by size. Engines store sums of it, so it can't change. */
   public static long weight(byte[] cell) {
     return (long) OVERHEAD + cell.length - Cell.keyAt(cell);
   }

@@ -15,6 +15,8 @@ import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.loss.RemovedWriteRules;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.StoredValue;
+import dev.memdi.table.layered.FlushRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -111,6 +113,51 @@ final class Bugs {
               @Override
               public boolean logComplete(TailState recall) {
                 return true;
+              }
+            }));
+  }
+
+  /** Bugs in how a delta gets into a storage engine. */
+  static List<Bug> ofEngines() {
+    return List.of(
+        Bug.of(
+            "flushes a delta before its snapshot is saved",
+            new FlushRules() {
+              @Override
+              public boolean flushesAfterSave() {
+                return false;
+              }
+            }),
+        Bug.of(
+            "drops flushed cells without a sync",
+            new FlushRules() {
+              @Override
+              public boolean syncsFlush() {
+                return false;
+              }
+            }),
+        Bug.of(
+            "drops a cell that is newer than the flushed one",
+            new FlushRules() {
+              @Override
+              public boolean isFlushed(StoredValue present, StoredValue flushed) {
+                return true;
+              }
+            }),
+        Bug.of(
+            "flushes no tombstones",
+            new FlushRules() {
+              @Override
+              public boolean flushesTombstones() {
+                return false;
+              }
+            }),
+        Bug.of(
+            "deletes a store before a saved snapshot names its successor",
+            new FlushRules() {
+              @Override
+              public boolean keepsReplacedStore() {
+                return false;
               }
             }));
   }

@@ -55,6 +55,11 @@ class DeliberateBugsTest {
       keeps a snapshot without its term and its vote | NoIdentityTwice | 1
       keeps a snapshot without its members | the cluster does not recover | 1
       votes although it may have forgotten what it acknowledged | NoVoteAfterAmnesia | 3
+      flushes a delta before its snapshot is saved | StoresStayIntact | 0
+      drops flushed cells without a sync | StoresStayIntact | 0
+      drops a cell that is newer than the flushed one | AppliedPrefixesAgree | 0
+      flushes no tombstones | StoresStayIntact | 0
+      deletes a store before a saved snapshot names its successor | StoresStayIntact | 6
       """;
 
   private static Stream<PlantedBug> table() {
@@ -74,6 +79,10 @@ class DeliberateBugsTest {
     plant(StepBugs.all(), Scenario.threeNodes(), scenarios);
     plant(Bugs.onDisk(), Scenario.threeNodes().onDisk(), scenarios);
     plant(Bugs.ofLaggingDisks(), Scenario.threeNodes().lagging(), scenarios);
+    plant(
+        Bugs.ofEngines(),
+        Scenario.threeNodes().onDisk().with(Scenario.Tables.IN_ENGINE),
+        scenarios);
     return scenarios;
   }
 

@@ -227,7 +227,8 @@ final class Directories {
   private static SortedMap<String, String> files(SimDisk disk) {
     SortedMap<String, String> files = new TreeMap<>();
     disk.names().stream()
-        .filter(name -> !name.contains("/")) // quarantined
+        // a quarantined log matters only where it keeps a damaged store from being deleted
+        .filter(name -> disk.hasEngine() || !name.contains("/"))
         .forEach(name -> files.put(name, HexFormat.of().formatHex(disk.content(name))));
     return files;
   }

@@ -3,8 +3,13 @@ package dev.memdi.sim;
 import dev.memdi.api.Durability;
 import dev.memdi.engine.EngineException;
 import dev.memdi.engine.SimEngine;
+import dev.memdi.raft.core.Effect;
+import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.StepResult;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
+import dev.memdi.sim.invariant.Invariant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +18,9 @@ import java.util.random.RandomGenerator;
 
 /** Injects the faults of storage engines, one after the other, until the trouble is over. */
 final class EngineFaults {
+  private static final List<SimEngine.Call> RARE_CALLS =
+      List.of(SimEngine.Call.OPEN, SimEngine.Call.VIEW, SimEngine.Call.DELETE);
+
   private final World world;
   private final Cluster cluster;
   private final SimEngines engines;
@@ -42,7 +50,7 @@ final class EngineFaults {
   }
 
   private void next() {
-    if (world.nanos() >= scenario.trouble().toNanos()) {
+    if (isOver()) {
       return;
     }
     SimNode node = nodes.get(random.nextInt(nodes.size()));
@@ -51,7 +59,7 @@ final class EngineFaults {
       case 1 -> fail(node, SimEngine.Call.READ, 0.05);
       case 2 -> fail(node, SimEngine.Call.WRITE, 0.1);
       case 3 -> fail(node, SimEngine.Call.SYNC, 0.5);
-      case 4 -> fail(node, random.nextBoolean() ? SimEngine.Call.OPEN : SimEngine.Call.DELETE, 1);
+      case 4 -> fail(node, RARE_CALLS.get(random.nextInt(RARE_CALLS.size())), 1);
       case 5 -> engines.slow(node, "store", Duration.ofMillis(20));
       case 6 -> engines.slow(node, "flushes", Duration.ofMillis(800));
       case 7 -> engines.slow(node, "transfers", Duration.ofMillis(300));
@@ -88,13 +96,52 @@ final class EngineFaults {
         node,
         (call, store) -> {
           boolean writes = call == SimEngine.Call.WRITE || call == SimEngine.Call.SYNC;
-          if (writes && random.nextInt(10) == 0 && cluster.mayDie(node)) {
-            coverage.count("power cut in a write");
+          if (writes && !isOver() && random.nextInt(10) == 0 && cluster.mayDie(node)) {
+            coverage.count(
+                engines.of(node).isMarked(store)
+                    ? "power cut in a flush"
+                    : "power cut in a new store");
             engines.heal(node);
             losingPower.add(node);
             throw EngineException.failure("the power is cut", null);
           }
         });
+  }
+
+  /** Watches for transfers, since random faults would rarely hit their few milliseconds. */
+  Invariant transfers() {
+    return new Invariant() {
+      @Override
+      public void stepped(int shard, RaftCore before, Input input, StepResult step, Replicas all) {
+        for (Effect effect : step.now()) {
+          if (effect instanceof Effect.InstallSnapshot) {
+            installs(world.node(before.self().name()));
+          } else if (effect instanceof Effect.KeepChunk && random.nextInt(40) == 0) {
+            cutPowerInWrite(world.node(before.self().name()));
+          }
+        }
+      }
+    };
+  }
+
+  /** May cut the power at about the time when the leader's snapshot replaces a store. */
+  private void installs(SimNode node) {
+    boolean inMemory = engines.of(node).names().isEmpty();
+    coverage.count(inMemory ? "transfer into memory" : "transfer into an engine");
+    if (!isOver() && random.nextInt(3) == 0) {
+      world.schedule(
+          Duration.ofNanos(random.nextLong(8_000_000)),
+          () -> {
+            if (node.alive() && cluster.mayDie(node)) {
+              coverage.count("power cut after a transfer");
+              restart(node);
+            }
+          });
+    }
+  }
+
+  private boolean isOver() {
+    return world.nanos() >= scenario.trouble().toNanos();
   }
 
   private void damage(SimNode node) {

@@ -2,6 +2,7 @@ package dev.memdi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.cluster.admission.AdmissionRules;
 import dev.memdi.sim.Scenario.Tables;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -12,14 +13,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Simulated clusters whose tables are in a storage engine, under all faults. {@code
- * -Dsim.seed=SEED} runs one seed alone, {@code -Dsim.seeds=N} the first N.
+ * Simulated clusters whose tables are in a storage engine, under all faults. The seed modulo five
+ * selects the scenario. {@code -Dsim.seed=SEED} runs one seed alone, {@code -Dsim.seeds=N} the
+ * first N.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class EngineSimulationTest {
   private static final Coverage COVERAGE = new Coverage();
-  private static final int QUICK_SEEDS = 1;
-  private static final int ALL_SEEDS = 6;
+  private static final int QUICK_SEEDS = 2;
+  private static final int ALL_SEEDS = 25;
+
+  private static final List<String> RARE_PATHS =
+      List.of(
+          "backup checked",
+          "changed to an engine",
+          "engine failed",
+          "engine fails to read",
+          "engine fails to sync",
+          "engine fails to write",
+          "graceful stop",
+          "power cut after a transfer",
+          "power cut in a flush",
+          "power cut in a new store",
+          "replica moves",
+          "store given up",
+          "transfer into memory");
 
   static LongStream seeds() {
     return Seeds.fixed(QUICK_SEEDS, ALL_SEEDS);
@@ -27,31 +45,9 @@ class EngineSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void threeNodes(long seed) {
-    run(seed, Scenario.threeNodes().onDisk().with(Tables.IN_ENGINE));
-  }
-
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
-  void threeNodesWhoseDisksLagBehind(long seed) {
-    run(seed, Scenario.threeNodes().lagging().with(Tables.IN_ENGINE));
-  }
-
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
-  void replicasMoveBetweenNodesThatDifferInEngine(long seed) {
-    run(seed, Scenario.withSpares().onDisk().with(Tables.MIXED));
-  }
-
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
-  void nodesChangeFromMemoryToAnEngine(long seed) {
-    run(seed, Scenario.threeNodes().onDisk().with(Tables.MOVING_TO_ENGINE));
-  }
-
-  private static void run(long seed, Scenario scenario) {
-    try (Simulation simulation = new Simulation(seed, scenario)) {
-      Simulation.Report report = simulation.withFieldWriters().run();
+  void nothingIsLostAndNothingIsLeftOver(long seed) {
+    try (Simulation simulation = simulation(seed)) {
+      Simulation.Report report = simulation.run();
       synchronized (COVERAGE) {
         COVERAGE.addAll(report.coverage());
       }
@@ -59,10 +55,30 @@ class EngineSimulationTest {
     }
   }
 
+  private static Simulation simulation(long seed) {
+    Scenario three = Scenario.threeNodes().onDisk().with(Tables.IN_ENGINE);
+    return switch (Math.floorMod(seed, 5)) {
+      case 1 -> withHashes(seed, three);
+      case 2 -> withHashes(seed, three.lagging());
+      case 3 -> withHashes(seed, Scenario.withSpares().onDisk().with(Tables.MIXED));
+      case 4 -> withHashes(seed, three.with(Tables.MOVING_TO_ENGINE));
+      default -> Simulation.withMixedUpDisks(seed, three.ofOneShard(), AdmissionRules.SOUND);
+    };
+  }
+
+  private static Simulation withHashes(long seed, Scenario scenario) {
+    return new Simulation(seed, scenario).withFieldWriters();
+  }
+
+  /** Runs that never took the rare paths are not taken for a pass. */
   @AfterAll
   static void theRarePathsWereTaken() {
-    for (String path : List.of("flush", "snapshot installed")) {
-      assertThat(COVERAGE.of(path)).as(path).isPositive();
+    if (Seeds.areAll(QUICK_SEEDS, QUICK_SEEDS)) {
+      List.of("flush", "transfer into an engine", "recovery from an engine")
+          .forEach(path -> assertThat(COVERAGE.of(path)).as(path).isPositive());
+    }
+    if (Seeds.areAll(QUICK_SEEDS, ALL_SEEDS)) {
+      RARE_PATHS.forEach(path -> assertThat(COVERAGE.of(path)).as(path).isPositive());
     }
   }
 }

@@ -152,6 +152,9 @@ final class SimEngines {
     if (watchers.isChecking()) {
       return;
     }
+    if (call == SimEngine.Call.OPEN && of(machine).names().contains(store)) {
+      watchers.coverage().count("recovery from an engine");
+    }
     if (call == SimEngine.Call.DELETE && intact.needs(store)) {
       world.fail(
           new AssertionError(

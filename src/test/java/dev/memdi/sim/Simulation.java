@@ -148,7 +148,12 @@ final class Simulation implements AutoCloseable {
       rot(world.nodes().getFirst());
     }
     if (scenario.hasEngines()) {
-      new EngineFaults(world, cluster, scenario, coverage).play();
+      EngineFaults faults = new EngineFaults(world, cluster, scenario, coverage);
+      watchers.checkAlso(faults.transfers());
+      faults.play();
+      Backups backups = new Backups(world, cluster, scenario, coverage);
+      watchers.checkAlso(backups);
+      backups.play();
     }
     if ((scenario.has(Durability.ASYNC) || scenario.hasEngines())
         && !scenario.has(Durability.MEMORY)) {
@@ -350,9 +355,9 @@ final class Simulation implements AutoCloseable {
     }
   }
 
-  /** Whatever was damaged is healed by now. */
+  /** Whatever was damaged is healed by now. A machine that was refused with a copy is left out. */
   private void checkNothingIsQuarantined() {
-    for (SimNode node : world.nodes()) {
+    for (SimNode node : world.nodes().subList(0, scenario.nodes())) {
       node.disks().all().stream()
           .flatMap(disk -> disk.names().stream())
           .filter(name -> name.startsWith("damaged-"))
