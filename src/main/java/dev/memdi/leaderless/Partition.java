@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.engine.EngineException;
 import dev.memdi.leaderless.conditional.ConditionalWrites;
 import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.PartitionState;
@@ -14,6 +15,7 @@ import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.replication.CatalogMembers;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.replication.PartitionAssignment;
+import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.leaderless.core.replication.TargetAssignment;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.Version;
@@ -32,6 +34,7 @@ import dev.memdi.leaderless.replication.QuorumReads;
 import dev.memdi.leaderless.replication.WaitingWrites;
 import dev.memdi.leaderless.replication.WriteFanOut;
 import dev.memdi.leaderless.request.Coordinator;
+import dev.memdi.leaderless.request.OpenRequests;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +94,10 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   private static final int EXPIRED_AT_ONCE = 500;
   private static final long PAGE_BYTES = 4 << 20;
   private static final Duration TICK = Duration.ofMillis(500);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /** A partition in an engine drops replicated writes if its mailbox is behind by that much. */
+  private static final long LAG_NANOS = 1_000_000_000;
 
   private final PartitionParts parts;
   private final Clock clock;
@@ -106,9 +113,12 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   private final PendingAcks acks;
   private final AntiEntropy antiEntropy;
   private final AssignmentFollower assignment;
+  private final OpenRequests open = new OpenRequests();
   private ClusterView view = ClusterView.EMPTY;
   private Optional<AssignmentChanged> lastAssignment = Optional.empty();
   private boolean flushing;
+  private long flushAskedAt;
+  private boolean failed;
   private int reportedCount; // of replicas
 
   Partition(
@@ -143,7 +153,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
             others::stable);
     this.reads = new QuorumReads(replica, nodes, clock);
     this.writes = new WaitingWrites(others);
-    Executor thread = code -> context.getSelf().tell(new Resume(code));
+    Executor thread = code -> context.getSelf().tell(new Resume(() -> runUnlessFailed(code)));
     ConditionalWrites conditional =
         new ConditionalWrites(
             replica, nodes, operations, reads, writes, parts.sequencer(), thread, clock);
@@ -166,7 +176,45 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
 
   @Override
   public Receive<PartitionCommand> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
+    return newReceiveBuilder().onAnyMessage(this::guarded).build();
+  }
+
+  private Behavior<PartitionCommand> guarded(PartitionCommand command) {
+    try {
+      return on(command);
+    } catch (EngineException e) {
+      if (command instanceof OpenSnapshot || command instanceof PartitionLogMessage.Shutdown) {
+        getContext().getSelf().tell(command); // the recovery answers it
+      }
+      return engineFailed(e);
+    }
+  }
+
+  /** Recovers from disk, as another writer. To other replicas, this looks like a restart. */
+  private Behavior<PartitionCommand> engineFailed(EngineException cause) {
+    failed = true;
+    timers.cancelAll();
+    open.fail("the storage engine of this node has failed: " + cause.getMessage());
+    assignment.end();
+    parts.listener().quorumChanged(ReadQuorum.NONE);
+
+    PartitionRecovery recovery =
+        PartitionRecovery.after(getContext(), timers, parts, replica, cause);
+    lastAssignment.ifPresent(recovery::on);
+    recovery.on(new ViewChanged(view));
+    nodes.absent().members().map(MembersChanged::new).ifPresent(recovery::on);
+    return recovery;
+  }
+
+  /** A late answer of the sequencer must not change the table of this partition's successor. */
+  private void runUnlessFailed(Runnable code) {
+    if (!failed) {
+      code.run();
+    }
+  }
+
+  private Consumer<Outcome> tracked(Request request, Consumer<Outcome> whenDone) {
+    return parts.table().isInEngine() ? open.add(request, whenDone) : whenDone;
   }
 
   private Behavior<PartitionCommand> on(PartitionCommand command) {
@@ -174,6 +222,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       case Local local -> onLocal(local);
       case PartitionMessage message -> onReplica(message);
       case PartitionLogMessage.Shutdown(Runnable whenDone) -> shutDown(whenDone);
+      case PartitionLogMessage.EngineFailed(EngineException cause) -> engineFailed(cause);
       case PartitionLogMessage message -> onLog(message);
       default -> Behaviors.unhandled();
     };
@@ -182,9 +231,9 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   private Behavior<PartitionCommand> onLocal(Local command) {
     switch (command) {
       case Submit(Request request, Consumer<Outcome> whenDone) ->
-          coordinator.submit(request, whenDone);
+          coordinator.submit(request, tracked(request, whenDone));
       case ReadHere(Request request, Consumer<Outcome> whenDone) ->
-          coordinator.readHere(request, whenDone);
+          coordinator.readHere(request, tracked(request, whenDone));
       case OpenSnapshot(Consumer<Optional<PartitionSnapshot>> whenDone) ->
           whenDone.accept(
               others.isComplete()
@@ -219,7 +268,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       }
       case Tick _ -> tick();
       case Expire _ -> {
-        if (operations.expiry().expire(EXPIRED_AT_ONCE)) {
+        if (!replica.isCongested() && operations.expiry().expire(EXPIRED_AT_ONCE)) {
           getContext().getSelf().tell(new Expire());
         }
       }
@@ -233,8 +282,12 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       nodesChanged();
     }
     switch (nodes.expand(message)) {
+      case PartitionMessage.Replicate _, PartitionMessage.SyncDigest _, PartitionMessage.SyncPage _
+          when isOverloaded() -> {} // anti-entropy repeats them
       case PartitionMessage.Replicate states -> {
-        replica.merge(states.put());
+        if (!replica.lacksRoomFor(states.put())) {
+          replica.merge(states.put());
+        }
         onStatus(states);
         acks.add(states.from(), states.status().forDisk());
       }
@@ -275,6 +328,11 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     return stepped();
   }
 
+  private boolean isOverloaded() {
+    return parts.table().isInEngine()
+        && (replica.isCongested() || (flushing && clock.nanos() - flushAskedAt > LAG_NANOS));
+  }
+
   private void watch(PartitionMessage.WatchRequest watch) {
     ActorRef<PartitionCommand> self = getContext().getSelf();
     Consumer<Changes> answer =
@@ -298,8 +356,11 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   }
 
   private Behavior<PartitionCommand> onLog(PartitionLogMessage message) {
+    boolean wasCongested = replica.isCongested();
     if (replica.on(message)) {
       acks.stored();
+      coordinator.review();
+    } else if (wasCongested) {
       coordinator.review();
     }
     return stepped();
@@ -310,6 +371,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     parts.table().endChanges(); // of the table's pages
     if (!flushing) {
       flushing = true;
+      flushAskedAt = parts.table().isInEngine() ? clock.nanos() : 0;
       getContext().getSelf().tell(new Flush());
     }
     assignment.report();
@@ -320,6 +382,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   /** Sends and logs the writes since the last flush, and acknowledges those of other replicas. */
   private void flush() {
     operations.expiry().dropTombstones();
+    antiEntropy.endNeedless();
     Map<Key, DotSet> written = operations.takeWritten();
     replica.awaitDisk(writes.waitForDisk() || assignment.waitForDisk());
     others.wrote();
@@ -345,6 +408,9 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     }
     if (!reads.isEmpty() && !timers.isTimerActive(QuorumReads.class)) {
       timers.startSingleTimer(QuorumReads.class, new Resume(coordinator::review), QuorumReads.LATE);
+    }
+    if (replica.awaitsRetry() && !timers.isTimerActive(RETRY)) {
+      timers.startSingleTimer(RETRY, new PartitionLogMessage.Continue(), RETRY);
     }
     long expiry =
         timers.isTimerActive(Expire.class) ? Version.NO_DEADLINE : parts.table().nextDeadline();

@@ -3,18 +3,21 @@ package dev.memdi.leaderless;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.cluster.admission.AdmissionStatus;
+import dev.memdi.config.Settings;
+import dev.memdi.durable.BlockingWorker;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
+import dev.memdi.engine.EngineException;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.log.LogOpener;
-import dev.memdi.leaderless.log.PartitionChunks;
+import dev.memdi.leaderless.log.PartitionFlusher;
+import dev.memdi.leaderless.log.PartitionLoader;
 import dev.memdi.leaderless.log.PartitionLog;
 import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.log.PartitionStorage;
-import dev.memdi.leaderless.log.StoredPartition;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.request.Coordinator;
 import java.time.Duration;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -32,7 +36,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * A partition while its log is read. Requests wait. Messages of other nodes are dropped: they come
- * again.
+ * again. After a failure of its storage engine, a partition starts here once more.
  */
 public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> {
   /** The number of chunks or events to read before other partitions get their turn. */
@@ -43,39 +47,112 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
 
   private record Waiting(Partition.Submit submit, long deadline) {}
 
+  /** It follows all messages of the actors that have stopped. */
+  private record Reopen() implements PartitionCommand {}
+
+  /** A log that is being read. */
+  private record Reading(
+      PartitionLogMessage.Opened log, PartitionLoader loader, Optional<PartitionFlusher> flusher) {}
+
   private final PartitionParts parts;
   private final TimerScheduler<PartitionCommand> timers;
   private final PartitionStorage storage;
-  private final ActorRef<Object> opener;
+
   private final List<Waiting> waiting = new ArrayList<>();
   private Optional<PartitionCommand> view = Optional.empty();
   private Optional<PartitionCommand> members = Optional.empty();
   private Optional<PartitionCommand> assignment = Optional.empty();
-  private Optional<PartitionLogMessage.Opened> opened = Optional.empty();
+  private Optional<ActorRef<Object>> opener = Optional.empty(); // empty after a failure
+  private Optional<Reading> reading = Optional.empty();
+  private Optional<PartitionLog> unsaved = Optional.empty();
   private PartitionState state;
-  private int read; // of the chunks
+  private boolean storeDamaged;
+  private boolean reopening;
+  private long flushes;
 
   private PartitionRecovery(
       ActorContext<PartitionCommand> context,
       TimerScheduler<PartitionCommand> timers,
       PartitionParts parts,
-      PartitionStorage storage) {
+      PartitionStorage storage,
+      long writer) {
     super(context);
     this.parts = parts;
     this.timers = timers;
     this.storage = storage;
-    this.state = parts.emptyState(parts.self().incarnation());
-    this.opener =
-        context.spawn(LogOpener.create(storage, context.getSelf().narrow()), "log-opener");
+    this.state = parts.emptyState(writer);
     parts.listener().catchesUp(true);
     timers.startTimerWithFixedDelay(
         PartitionLogMessage.Continue.class, new PartitionLogMessage.Continue(), TIMEOUT_CHECK);
   }
 
-  /** A partition that keeps its data on disk. */
+  /** A partition that keeps its data on disk. With an engine, it needs a blocking dispatcher. */
   public static Behavior<PartitionCommand> create(PartitionParts parts, PartitionStorage storage) {
     return Behaviors.withTimers(timers ->
-        Behaviors.setup(context -> new PartitionRecovery(context, timers, parts, storage)));
+        Behaviors.setup(context ->
+            new PartitionRecovery(context, timers, parts, storage, parts.self().incarnation())
+                .open()));
+  }
+
+  /** Takes the place of a replica whose engine has failed. Its writer may have lost dots. */
+  static PartitionRecovery after(
+      ActorContext<PartitionCommand> context,
+      TimerScheduler<PartitionCommand> timers,
+      PartitionParts parts,
+      LocalReplica failed,
+      EngineException cause) {
+    PartitionStorage storage = failed.log().orElseThrow().storage();
+    long writer = parts.rules().nextWriter(failed.state().writer());
+    PartitionRecovery recovery = new PartitionRecovery(context, timers, parts, storage, writer);
+    recovery.unsaved = failed.log().filter(_ -> !failed.isSync() && !cause.isDamage());
+    recovery.engineFailed(cause);
+    return recovery;
+  }
+
+  private PartitionRecovery open() {
+    ActorRef<PartitionLogMessage> self = getContext().getSelf().narrow();
+    opener =
+        Optional.of(
+            getContext().spawn(LogOpener.create(storage, self, storeDamaged), "log-opener"));
+    storeDamaged = false;
+    reopening = false;
+    return this;
+  }
+
+  private void engineFailed(EngineException cause) {
+    String what = cause.isDamage() ? "has found damage" : "has failed, and is tried again";
+    String reason = "the storage engine %s: %s".formatted(what, cause.getMessage());
+    getContext().getLog().error("{}: {}", storage.name(), reason);
+    storage.health().failed(reason);
+    storeDamaged = cause.isDamage();
+    opener = Optional.empty();
+    if (unsaved.isEmpty()) {
+      stopChildren();
+    }
+  }
+
+  private void stopChildren() {
+    getContext().getChildren().forEach(getContext()::stop);
+  }
+
+  /** Saves what only the heap has, and waits until the log and the flush have stopped. */
+  private void afterFailure(PartitionLogMessage message) {
+    if (unsaved.isPresent()) {
+      try {
+        if (unsaved.get().salvage(message)) {
+          unsaved = Optional.empty();
+          stopChildren();
+        }
+      } catch (EngineException e) { // the first store can't be created
+        engineFailed(EngineException.failure(String.valueOf(e.getMessage()), e));
+      }
+    } else if (message instanceof PartitionLogMessage.Opened late) {
+      late.found().chunks().ifPresent(Chunked.Chunks::release);
+    } else if (!reopening && getContext().getChildren().isEmpty()) {
+      reopening = true;
+      getContext().getSelf().tell(new Reopen());
+    }
+    refuseLate();
   }
 
   @Override
@@ -83,16 +160,25 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     return newReceiveBuilder().onAnyMessage(this::on).build();
   }
 
-  private Behavior<PartitionCommand> on(PartitionCommand command) {
+  Behavior<PartitionCommand> on(PartitionCommand command) {
     switch (command) {
+      case PartitionLogMessage.Shutdown settle -> settle.whenDone().run();
+      case PartitionLogMessage message when opener.isEmpty() -> afterFailure(message);
+      case Reopen _ -> {
+        beginAgain();
+        open();
+      }
       case PartitionLogMessage.Opened now -> {
-        opened = Optional.of(now);
-        return readOn(now);
+        Optional<PartitionFlusher> flusher = storage.engine().map(this::flusher);
+        reading =
+            Optional.of(
+                new Reading(now, new PartitionLoader(now.found(), state, flusher), flusher));
+        return readOn(reading.get());
       }
       case PartitionLogMessage.Continue again -> {
         refuseLate();
-        if (opened.isPresent()) {
-          return readOn(opened.get());
+        if (reading.isPresent()) {
+          return readOn(reading.get());
         }
       }
       case PartitionLogMessage.Lost lost -> beginAgain();
@@ -103,7 +189,8 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
           waiting.add(
               new Waiting(submit, parts.clock().nanos() + submit.request().timeout().toNanos()));
       case Partition.OpenSnapshot copy -> copy.whenDone().accept(Optional.empty());
-      case PartitionLogMessage.Shutdown settle -> settle.whenDone().run();
+      case Partition.ReadHere read ->
+          read.whenDone().accept(new Outcome.Refused(Refusal.Unavailable.NO_REPLICA));
       case Partition.Drop drop -> {
         Outcome dropped = new Outcome.Refused(Coordinator.DROPPED);
         waiting.forEach(each -> each.submit().whenDone().accept(dropped));
@@ -115,12 +202,24 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     return this;
   }
 
+  private PartitionFlusher flusher(PartitionStorage.InEngine engine) {
+    return new PartitionFlusher(engine, this::flush, getContext().getSelf().narrow());
+  }
+
+  /** The worker is a child, so a later recovery waits for its end. */
+  private void flush(Runnable task) {
+    getContext()
+        .spawn(
+            BlockingWorker.once(task),
+            "flush-" + ++flushes,
+            DispatcherSelector.fromConfig(Settings.ENGINE_FLUSHES));
+  }
+
   private void beginAgain() {
-    opened.flatMap(log -> log.found().chunks()).ifPresent(Chunked.Chunks::release);
-    opened = Optional.empty();
-    read = 0;
+    reading.flatMap(each -> each.log().found().chunks()).ifPresent(Chunked.Chunks::release);
+    reading = Optional.empty();
     parts.table().clear();
-    state = parts.emptyState(parts.self().incarnation());
+    state = parts.emptyState(state.writer());
   }
 
   private void refuseLate() {
@@ -131,15 +230,21 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     late.forEach(each -> each.submit().whenDone().accept(new Outcome.Refused(refusal)));
   }
 
-  private Behavior<PartitionCommand> readOn(PartitionLogMessage.Opened log) {
+  private Behavior<PartitionCommand> readOn(Reading now) {
+    PartitionLogMessage.Opened log = now.log();
     try {
-      if (!readSome(log.found())) {
+      if (!readSome(now.loader())) {
         getContext().getSelf().tell(new PartitionLogMessage.Continue());
         return this;
       }
-    } catch (RuntimeException e) { // a damaged snapshot
+    } catch (EngineException e) {
       beginAgain();
-      opener.tell(new DurableLog.Unreadable(e));
+      engineFailed(e);
+      return this;
+    } catch (RuntimeException e) { // a damaged snapshot
+
+      beginAgain();
+      opener.orElseThrow().tell(new DurableLog.Unreadable(e));
       return this;
     }
     timers.startTimerWithFixedDelay(
@@ -161,7 +266,8 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
                       admission.wrote();
                       return new PartitionLogMessage.Replied(reply);
                     }),
-            opener);
+            opener.orElseThrow(),
+            now.flusher());
     written.begin(log);
     boolean isFirst = !log.found().state().hasBegun() && !log.replacesDamaged();
     StoredChange.Complete found =
@@ -170,29 +276,13 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     return new Partition(getContext(), timers, parts, replica, true);
   }
 
-  /** Returns whether that was all. The snapshot comes first. */
-  private boolean readSome(DurableLog.Recovered<StoredPartition> found) {
-    int chunks = found.chunks().map(Chunked.Chunks::count).orElse(0);
+  /** Returns whether that was all. */
+  private static boolean readSome(PartitionLoader loader) {
     for (int i = 0; i < AT_A_TIME; i++) {
-      if (read < chunks) {
-        state.merge(PartitionChunks.read(found.chunks().orElseThrow().chunk(read++)));
-        continue;
-      }
-      Optional<StoredChange> next = found.state().next();
-      if (next.isEmpty()) {
+      if (!loader.readNext()) {
         return true;
       }
-      apply(next.get());
     }
     return false;
-  }
-
-  private void apply(StoredChange change) {
-    switch (change) {
-      case StoredChange.Keys keys -> state.merge(keys.put());
-      case StoredChange.Synced synced -> state.merge(synced.page());
-      case StoredChange.Begun begun -> {}
-      case StoredChange.Complete complete -> {}
-    }
   }
 }

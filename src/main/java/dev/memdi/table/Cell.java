@@ -148,7 +148,7 @@ public final class Cell {
   }
 
   /** Compares the cell's key with another. */
-  static int compare(byte[] cell, byte[] key) {
+  public static int compare(byte[] cell, byte[] key) {
     int at = keyAt(cell);
     return Arrays.compareUnsigned(cell, at, at + keyLength(cell), key, 0, key.length);
   }

@@ -41,7 +41,16 @@ record PackageImports(String name, List<String> mayImport) {
               "tls"),
           row("grpc.v1"), // generated from src/main/proto
           row("edge.grpc", "api", "access", "admin", "config", "grpc.v1", "routing", "tls"),
-          row("routing", "api", "access", "config", "cluster", "raft", "raft.core", "leaderless"),
+          row(
+              "routing",
+              "api",
+              "access",
+              "config",
+              "cluster",
+              "engine",
+              "raft",
+              "raft.core",
+              "leaderless"),
           row("admin", "api", "access", "config", "cluster", "raft", "raft.core", "routing"),
           row("pubsub", "api", "cluster"),
           row(

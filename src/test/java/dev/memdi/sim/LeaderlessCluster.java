@@ -35,7 +35,7 @@ final class LeaderlessCluster implements AutoCloseable {
   private static final int EXPECT = 3;
 
   private final World world;
-  private final LeaderlessRun run;
+  private LeaderlessRun run;
   private final LeaderlessChecks checks;
   private final LeaderlessClients clients;
   private final PartitionPlan plan;
@@ -109,7 +109,7 @@ final class LeaderlessCluster implements AutoCloseable {
   }
 
   /** The names of the nodes that have a replica. */
-  private Set<String> replicas() {
+  Set<String> replicas() {
     return run.hasAssignment() ? new TreeSet<>(assignment.assignment().nodes()) : members;
   }
 
@@ -163,6 +163,15 @@ final class LeaderlessCluster implements AutoCloseable {
   /** Nodes hear nothing of the catalog any more, as if it had lost its majority. */
   void loseCatalog() {
     hasCatalog = false;
+  }
+
+  /** Nodes that start from now on have this storage. */
+  void useDisks(LeaderlessDisks disks) {
+    run = run.on(disks);
+  }
+
+  SimReplica replica(SimNode machine) {
+    return running.get(machine.name());
   }
 
   /** An operator removes a dead node. */

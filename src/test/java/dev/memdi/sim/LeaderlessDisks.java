@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Durability;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.LogHealth;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.PartitionRecovery;
@@ -15,12 +16,18 @@ import dev.memdi.sim.engine.DiskFaultScript;
 import dev.memdi.sim.engine.DiskNemesis;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
+import dev.memdi.table.layered.FlushRules;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 
-/** The storage of simulated partitions, and its faults. */
-record LeaderlessDisks(Durability durability) {
+/**
+ * The storage of simulated partitions, and its faults.
+ *
+ * @param engine the rules of flushes, if the tables are in a storage engine
+ */
+record LeaderlessDisks(Durability durability, Optional<FlushRules> engine) {
   static final LeaderlessDisks NONE = new LeaderlessDisks(Durability.MEMORY);
 
   /** Tiny segments and logs, so that they are often created and deleted. */
@@ -34,11 +41,24 @@ record LeaderlessDisks(Durability durability) {
 
   private static final long LOG_BYTES = 4 << 10;
 
+  LeaderlessDisks(Durability durability) {
+    this(durability, Optional.empty());
+  }
+
+  static LeaderlessDisks inEngine(Durability durability) {
+    return new LeaderlessDisks(durability, Optional.of(FlushRules.SOUND));
+  }
+
   boolean isPresent() {
     return durability != Durability.MEMORY;
   }
 
   Behavior<PartitionCommand> partition(PartitionParts parts) {
+    return partition(parts, new LogHealth(() -> 0), Optional.empty());
+  }
+
+  Behavior<PartitionCommand> partition(
+      PartitionParts parts, LogHealth health, Optional<PartitionStorage.InEngine> inEngine) {
     return isPresent()
         ? PartitionRecovery.create(
             parts,
@@ -46,7 +66,9 @@ record LeaderlessDisks(Durability durability) {
                 parts.self().name(),
                 new DurableLog.Plugins("memdi-journal", "memdi-snapshot-store"),
                 durability == Durability.SYNC,
-                () -> LOG_BYTES))
+                () -> LOG_BYTES,
+                health,
+                inEngine))
         : Partition.create(parts);
   }
 

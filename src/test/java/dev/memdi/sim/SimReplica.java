@@ -8,7 +8,6 @@ import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionParts;
 import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.data.PublishedKeys;
-import dev.memdi.leaderless.data.SharedTable;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.leaderless.read.DigestMessage;
@@ -22,7 +21,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** One incarnation of a simulated node with a replica. */
 record SimReplica(
-    NodeId id, ActorRef<PartitionCommand> partition, ActorRef<DigestReads.Command> reads) {
+    NodeId id,
+    ActorRef<PartitionCommand> partition,
+    ActorRef<DigestReads.Command> reads,
+    SimPartitionTable table) {
   /** The transport drops larger messages. */
   private static final int LARGEST_FRAME = 256 << 10;
 
@@ -41,12 +43,13 @@ record SimReplica(
     ActorLocator locator = new ActorLocator(context.getSystem());
     PublishedKeys published = new PublishedKeys();
     SimClock clock = new SimClock(machine);
+    SimPartitionTable table = new SimPartitionTable(machine, run.disks(), published);
     PartitionParts parts =
         new PartitionParts(
             id,
             plan,
             clock,
-            SharedTable.of(published),
+            table.table(),
             run.rules(),
             () -> Room.FREE,
             1 << 20,
@@ -61,8 +64,7 @@ record SimReplica(
             moves,
             SimSequencer.NONE,
             checks.listener(machine.name(), published));
-    ActorRef<PartitionCommand> partition =
-        context.spawn(run.disks().partition(parts), plan.actorName());
+    ActorRef<PartitionCommand> partition = context.spawn(table.partition(parts), plan.actorName());
     ActorRef<DigestReads.Command> reads =
         context.spawn(
             DigestReads.create(
@@ -76,7 +78,7 @@ record SimReplica(
                         locator.<DigestMessage>actorAt(address, "/user/" + READS).tell(message),
                     read -> partition.tell(new Partition.Submit(read.request(), read.whenDone())))),
             READS);
-    return new SimReplica(id, partition, reads);
+    return new SimReplica(id, partition, reads, table);
   }
 
   void changed(ClusterView view) {

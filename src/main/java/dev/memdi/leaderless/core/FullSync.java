@@ -24,6 +24,7 @@ public final class FullSync {
   private final Map<Key, DotSet> collections = new HashMap<>(); // those with open context
   private Optional<Key> after = Optional.empty();
   private boolean over;
+  private long scanned;
 
   FullSync(DotSet vector, KeyTable.View view, List<Range> ranges, Map<Key, DotSet> open) {
     this.vector = vector;
@@ -56,6 +57,11 @@ public final class FullSync {
     return over;
   }
 
+  /** Ends a sync before its last page. */
+  public void release() {
+    view.release();
+  }
+
   /** The next page, of about {@code most} keys. */
   public Page next(int most) {
     List<Put.Item> items = new ArrayList<>();
@@ -70,10 +76,13 @@ public final class FullSync {
             takeAbsent(open.headMap(key, false), items);
             items.add(item(key, versions, open.remove(key)));
             bytes[0] += items.getLast().bytes();
+            scanned++;
           }
           return !more[0];
         });
     if (!more[0]) {
+      view.checkScanned(scanned); // the receiver deletes all that the last page lacks
+      release();
       takeAbsent(open, items);
     }
     Optional<Key> last = more[0] ? Optional.of(end(items)) : Optional.empty();

@@ -80,6 +80,10 @@ final class KeyContexts {
     return 31 * open.hashCode() + ranges.stream().mapToInt(Range::hashCode).sum();
   }
 
+  int size() {
+    return open.size();
+  }
+
   List<Range> ranges() {
     return ranges;
   }

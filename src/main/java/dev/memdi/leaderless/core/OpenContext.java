@@ -48,6 +48,10 @@ final class OpenContext {
     return all;
   }
 
+  int size() {
+    return byKey.size();
+  }
+
   boolean isEmpty() {
     return byKey.isEmpty();
   }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * All keys of a range, as one step of a full sync.
@@ -53,22 +54,74 @@ public record Page(
    * All keys of the range that are in this page or in {@code table}. A collection's open context
    * comes last, since it does not apply to the elements that the sender has.
    */
-  List<Put.Item> itemsWith(KeyTable table) {
-    Map<Key, Put.Item> all = new TreeMap<>();
-    items.forEach(item -> all.put(item.key(), item));
-    table
-        .view()
-        .scan(
-            after,
-            (key, _) -> {
-              if (holds(key) && !all.containsKey(key)) {
-                all.put(key, new Put.Item(key, absent(key, all), DotSet.NONE));
-              }
-              return holds(key);
-            });
+  List<Put.Item> itemsWith(KeyTable table, LeaderlessRules rules) {
+    Map<Key, Put.Item> all = byKey();
+    scanAbsent(table, rules, all, item -> all.put(item.key(), item) == null);
     List<Put.Item> inOrder = new ArrayList<>(all.values());
     inOrder.sort(Comparator.comparing(item -> TableKeys.isCollection(item.key())));
     return inOrder;
+  }
+
+  /**
+   * The start of this page, if the whole would change more than {@code most} keys that it lacks.
+   */
+  Optional<Page> firstPart(KeyTable table, LeaderlessRules rules, int most) {
+    Map<Key, Put.Item> sent = byKey();
+    List<Key> end = new ArrayList<>(1);
+    long[] changed = {0};
+    scanAbsent(
+        table,
+        rules,
+        sent,
+        item -> {
+          Key key = item.key();
+          boolean isUndivided =
+              TableKeys.isElement(key) && sent.containsKey(TableKeys.collection(key));
+          return ++changed[0] <= most || isUndivided || !end.add(key);
+        });
+    return end.stream()
+        .findFirst()
+        .map(key ->
+            new Page(
+                versionVector,
+                open,
+                after,
+                Optional.of(key),
+                items.stream().filter(item -> item.key().compareTo(key) < 0).toList()));
+  }
+
+  private Map<Key, Put.Item> byKey() {
+    Map<Key, Put.Item> all = new TreeMap<>();
+    items.forEach(item -> all.put(item.key(), item));
+    return all;
+  }
+
+  /**
+   * Visits the table's keys in the range that the page lacks. An engine may have more of them than
+   * fit into the heap, so it skips those that stay as they are: the range gives them their context.
+   */
+  private void scanAbsent(
+      KeyTable table, LeaderlessRules rules, Map<Key, Put.Item> sent, Predicate<Put.Item> visitor) {
+    table
+        .contents()
+        .scan(
+            after,
+            (key, versions) -> {
+              if (!holds(key) || sent.containsKey(key)) {
+                return holds(key);
+              }
+              KeyVersions absent = absent(key, sent);
+              boolean stays =
+                  table.isInEngine()
+                      && versions.equals(
+                          Merge.versions(
+                              versions,
+                              DotSet.NONE,
+                              List.of(),
+                              versionVector.union(absent.open()),
+                              rules));
+              return stays || visitor.test(new Put.Item(key, absent, DotSet.NONE));
+            });
   }
 
   /** The state of a key that the sender does not have. */

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 
 /**
  * The replicated state of a partition: a version vector, and the versions of all keys. It is a
@@ -36,6 +37,11 @@ public final class PartitionState {
 
   private static final long LARGEST_MESSAGE = 33 << 20;
   private static final int ONE_BY_ONE = 100;
+
+  /** The most keys that a page may delete from a storage engine in one step. */
+  private static final int DELETED_BY_PAGE = 2_000;
+
+  private static final int METADATA_KEYS = 1_000;
 
   private final long writer;
   private final LeaderlessRules rules;
@@ -161,6 +167,10 @@ public final class PartitionState {
 
   private void put(Key key, List<Version> versions) {
     table.put(key, versions);
+    index(key, versions);
+  }
+
+  private void index(Key key, List<Version> versions) {
     for (Version version : versions) {
       if (version.isCancelled()) {
         cancellations.add(cancelledBy(version), key);
@@ -211,8 +221,10 @@ public final class PartitionState {
       recent.add(item.brings().without(after), item.key());
       after = after.union(rules.learned(item.brings(), put.versionVector()));
     }
+    // an engine may fail between two keys, and then the vector stays as it is
+    DotSet certain = table.isInEngine() ? versionVector : after;
     for (Put.Item item : states(put)) {
-      merge(item, put.versionVector(), after)
+      merge(item, put.versionVector(), certain)
           .ifPresent(version -> replaced.put(item.key(), version));
     }
     versionVector = after;
@@ -230,7 +242,7 @@ public final class PartitionState {
     }
     return versionVector.containsAll(put.brings())
         ? List.of()
-        : deletions.take(put, rules).itemsWith(table);
+        : deletions.take(put, rules).itemsWith(table, rules);
   }
 
   /** Merges one key. {@code after} is the version vector after the whole message. */
@@ -339,6 +351,49 @@ public final class PartitionState {
     return recent.size();
   }
 
+  /**
+   * All that a restart needs besides the table, in at least one page without versions: the version
+   * vector, the open context, and the keys with tombstones or cancelled entries.
+   */
+  public List<Page> metadata() {
+    Map<Key, DotSet> keys = contexts.byKey();
+    tombstones.forEachKey(key -> keys.putIfAbsent(key, DotSet.NONE));
+    cancellations.forEachKey(key -> keys.putIfAbsent(key, DotSet.NONE));
+    Page empty =
+        new Page(versionVector, contexts.ranges(), Optional.empty(), Optional.empty(), List.of());
+    List<Page> pages = new ArrayList<>(List.of(empty));
+    keys.entrySet().stream()
+        .map(each ->
+            new Put.Item(each.getKey(), new KeyVersions(List.of(), each.getValue()), DotSet.NONE))
+        .gather(Gatherers.windowFixed(METADATA_KEYS))
+        .forEach(items -> pages.add(empty.with(items)));
+    return pages;
+  }
+
+  /** The approximate heap size of the {@link #metadata}. */
+  public long metadataBytes() {
+    return tombstones.bytes() + cancellations.bytes() + openContextBytes();
+  }
+
+  public long openContextBytes() {
+    return 2L * RecentWrites.BYTES_EACH * contexts.size();
+  }
+
+  /** Takes a page of {@link #metadata}, after the table was restored. */
+  public void restore(Page metadata) {
+    versionVector = metadata.versionVector();
+    metadata.open().forEach(range -> contexts.add(range, versionVector));
+    for (Put.Item item : metadata.items()) {
+      contexts.keep(item.key(), item.state().open(), versionVector);
+      index(item.key(), table.get(item.key()));
+    }
+  }
+
+  /** The part of a page to merge first, if the whole would put too many deletions into the heap. */
+  public Optional<Page> firstPart(Page page) {
+    return table.isInEngine() ? page.firstPart(table, rules, DELETED_BY_PAGE) : Optional.empty();
+  }
+
   /** Begins to send all keys, as of now. */
   public FullSync fullSync() {
     return new FullSync(versionVector, table.view(), contexts.ranges(), contexts.byKey());
@@ -352,7 +407,7 @@ public final class PartitionState {
     if (!contexts.precede(page, versionVector)) {
       return false;
     }
-    page.itemsWith(table).forEach(item -> merge(item, page.versionVector(), versionVector));
+    page.itemsWith(table, rules).forEach(item -> merge(item, page.versionVector(), versionVector));
     for (Range range : page.open()) {
       contexts.add(page.last().map(range::upTo).orElse(range), versionVector);
     }

@@ -4,12 +4,14 @@ import dev.memdi.api.Key;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -152,6 +154,14 @@ final class RecentWrites {
 
   long bytes() {
     return bytes;
+  }
+
+  void forEachKey(Consumer<Key> visitor) {
+    byWriter.values().stream()
+        .flatMap(of -> of.blocks.values().stream())
+        .flatMap(block -> Arrays.stream(block.keys))
+        .filter(Objects::nonNull)
+        .forEach(visitor);
   }
 
   int size() {

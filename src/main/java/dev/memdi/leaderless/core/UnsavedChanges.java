@@ -50,6 +50,11 @@ public final class UnsavedChanges {
     }
   }
 
+  /** The number of changes that hold values: pages, and the states before them. */
+  public int size() {
+    return changes.size();
+  }
+
   public boolean isEmpty() {
     return changes.isEmpty() && keys.isEmpty();
   }

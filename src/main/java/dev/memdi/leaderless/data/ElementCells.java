@@ -11,7 +11,7 @@ import dev.memdi.leaderless.core.version.VisibleVersions;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
-import dev.memdi.table.RankedCells;
+import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The elements of one collection in a partition's table, in the form that an {@link ElementReader}
  * knows from shards.
  */
-public final class ElementCells implements RankedCells {
+public final class ElementCells implements OrderedCells {
   /** The only collection that a reader finds here. */
   private static final long NUMBER = 0;
 
@@ -32,26 +32,28 @@ public final class ElementCells implements RankedCells {
 
   private final KeyTable.View table;
   private final Bytes start;
-  private final Bytes end;
+  private final boolean counted; // the table's counts have no cancelled elements
+  private final boolean ranked; // nor have its ranks
 
-  private ElementCells(KeyTable.View table, Key key, CollectionType type) {
+  private ElementCells(
+      KeyTable.View table, Key key, CollectionType type, boolean counted, boolean ranked) {
     this.table = table;
     this.start = TableKeys.elements(key, type.code());
-    this.end = TableKeys.elements(key, type.code() + 1);
+    this.counted = counted;
+    this.ranked = ranked;
   }
 
   /** Reads a collection as it is now. */
   public static ElementReader reader(KeyTable table, Key key, CollectionType type) {
-    ElementCells cells = new ElementCells(table.contents(), key, type);
-    return new ElementReader(table.hasCancelledElements() ? cells.copy() : cells, NUMBER);
+    boolean ranked = !table.isInEngine() && !table.hasCancelledElements();
+    return new ElementReader(
+        new ElementCells(table.contents(), key, type, ranked || table.isInEngine(), ranked),
+        NUMBER);
   }
 
-  /**
-   * Reads a collection in which no element has only {@linkplain Version#isCancelled cancelled}
-   * entries.
-   */
+  /** Reads a collection in a snapshot. Its size takes a scan. */
   static ElementReader reader(KeyTable.View table, Key key, CollectionType type) {
-    return new ElementReader(new ElementCells(table, key, type).copy(), NUMBER);
+    return new ElementReader(new ElementCells(table, key, type, false, false), NUMBER);
   }
 
   /** Any version of any element of a key. */
@@ -87,23 +89,8 @@ public final class ElementCells implements RankedCells {
     return rows;
   }
 
-  /** Copies the visible elements, so that ranks count no others. */
-  private BPlusTree copy() {
-    BPlusTree copy = new BPlusTree();
-    scan(
-        Elements.key(NUMBER, Elements.MAIN, Bytes.EMPTY),
-        true,
-        stored -> {
-          copy.put(stored);
-          return true;
-        });
-    return copy;
-  }
-
   private Bytes row(byte[] key) {
-    return key[NAME_AT - 1] == Elements.MAIN
-        ? start.concat(Bytes.wrap(Arrays.copyOfRange(key, NAME_AT, key.length)))
-        : end;
+    return start.concat(Bytes.wrap(Arrays.copyOfRange(key, NAME_AT, key.length)));
   }
 
   private Optional<StoredValue> element(Key row, List<Version> versions) {
@@ -126,32 +113,31 @@ public final class ElementCells implements RankedCells {
   }
 
   @Override
-  public long count() {
-    return table.rank(end);
+  public long count(byte[] prefix) {
+    return counted ? table.count(start) : OrderedCells.super.count(prefix);
   }
 
   @Override
-  public long rank(byte[] key) {
-    return table.rank(row(key));
+  public long totalWeight(byte[] prefix) {
+    return counted ? table.weight(start) : OrderedCells.super.totalWeight(prefix);
   }
 
   @Override
-  public long weightOf(long rank) {
-    return table.weightOf(rank);
+  public void select(byte[] prefix, long[] ranks, BPlusTree.Visitor visitor) {
+    if (ranked) {
+      table.select(start, ranks, visitor(visitor));
+    } else {
+      OrderedCells.super.select(prefix, ranks, visitor);
+    }
   }
 
+  /** A reader always scans up to the end of the collection. */
   @Override
-  public void scan(byte[] from, boolean inclusive, BPlusTree.Visitor visitor) {
-    table.scan(row(from), inclusive, visitor(visitor));
-  }
-
-  @Override
-  public void scan(long rank, BPlusTree.Visitor visitor) {
-    table.scan(rank, visitor(visitor));
+  public void scan(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
+    table.scanPrefix(start, row(from), visitor(visitor));
   }
 
   private KeyTable.Visitor visitor(BPlusTree.Visitor visitor) {
-    return (row, versions) ->
-        row.bytes().startsWith(start) && element(row, versions).map(visitor::visit).orElse(true);
+    return (row, versions) -> element(row, versions).map(visitor::visit).orElse(true);
   }
 }

@@ -227,7 +227,31 @@ public final class KeyReader {
     return new Result.Page(entries, more[0]);
   }
 
+  /** Corrects the table's count of keys by those that have expired and are still there. */
+  private long countAll(long shownAtZero) {
+    long now = clock.epochMillis();
+    long[] count = {shownAtZero};
+    table.due(
+        now,
+        row -> {
+          count[0] += shows(row, now) - shows(row, WatchedTable.ALWAYS);
+          return false;
+        },
+        1);
+    return count[0];
+  }
+
+  private int shows(Key row, long now) {
+    return visible(table.contents(), TableKeys.owner(row), table.get(row), now, showsSiblings)
+            .isEmpty()
+        ? 0
+        : 1;
+  }
+
   private long count(Bytes prefix) {
+    if (prefix.isEmpty() && table.shownKeys().isPresent()) {
+      return countAll(table.shownKeys().getAsLong());
+    }
     long[] count = {0};
     visit(
         prefix,

@@ -70,6 +70,15 @@ public final class PartitionSnapshot {
     return new Page(entries, ofCollections, over);
   }
 
+  /** Whether its methods wait for a storage engine. */
+  public boolean mayBlock() {
+    return view instanceof VersionTable.Contents rows && rows.pinned() != null;
+  }
+
+  public void release() {
+    view.release();
+  }
+
   private boolean isFull() {
     return bytes >= pageBytes || unfinished.isPresent();
   }

@@ -3,6 +3,8 @@ package dev.memdi.leaderless.data;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.engine.EngineException;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
@@ -11,17 +13,22 @@ import dev.memdi.leaderless.wire.StatesCodec;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Deadlines;
 import dev.memdi.table.HeapUse;
-import dev.memdi.table.RankedCells;
+import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.layered.Delta;
+import dev.memdi.table.layered.LayeredStore;
+import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a partition in the tree that shards use too. A key's value has all its versions. */
+/** The keys of a partition, in the heap or in a storage engine. A row has all versions of a key. */
 public sealed class VersionTable implements KeyTable permits WatchedTable {
   /** Learns by how much the contents of a partition's table have changed. */
   public interface Listener {
@@ -30,18 +37,19 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
      * @param bytes the size of keys and values
      * @param heap what they take in memory
      */
-    void changed(int keys, long bytes, long heap);
+    void changed(long keys, long bytes, long heap);
   }
 
   /** The usual upper bound for the size of a version, without its value. */
   private static final int BYTES_BESIDE = 48;
 
-  private final BPlusTree tree = new BPlusTree();
-  private final Deadlines deadlines = new Deadlines();
+  private final Optional<ReplicaStores> stores;
   private final Listener listener;
   private final PublishedKeys published;
   private final VersionCache cache = new VersionCache();
-  private final View contents = new Contents(tree, this::get);
+  private TableRows rows;
+  private View contents;
+  private long keys;
   private long bytes;
   private long heap;
   private int cancelledElements;
@@ -50,8 +58,58 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
    * @param published for other threads
    */
   public VersionTable(Listener listener, PublishedKeys published) {
+    this(listener, published, Optional.empty());
+  }
+
+  /**
+   * @param published stays empty with an engine, since its readers must not wait for the disk
+   * @param stores empty for a table in the heap
+   */
+  public VersionTable(Listener listener, PublishedKeys published, Optional<ReplicaStores> stores) {
     this.listener = listener;
     this.published = published;
+    this.stores = stores;
+    this.rows = noRows(stores);
+    this.contents = new Contents(rows.cells(), this::get, null);
+  }
+
+  private static TableRows noRows(Optional<ReplicaStores> stores) {
+    return stores.isPresent()
+        ? new EngineRows(stores.get())
+        : new TreeRows(new BPlusTree(), new Deadlines());
+  }
+
+  @Override
+  public boolean isInEngine() {
+    return stores.isPresent();
+  }
+
+  /** The rows of a table in an engine, until it is cleared. */
+  public EngineRows engineRows() {
+    return (EngineRows) rows;
+  }
+
+  /** The present delta of a table in an engine. */
+  public Delta capture(long index) {
+    return engineRows().capture(index, keys, bytes);
+  }
+
+  /** Gives an empty table the contents of a store, overlaid with its delta. */
+  public void restore(Delta delta) {
+    engineRows().restore(delta);
+    cache.clear();
+    change(delta.counters().get(0), delta.counters().get(1), 0);
+  }
+
+  /** Reports the heap that a table in an engine takes. Its rows don't count. */
+  public void setHeap(long now) {
+    listener.changed(0, 0, now - heap);
+    heap = now;
+  }
+
+  @Override
+  public OptionalLong shownKeys() {
+    return isInEngine() ? OptionalLong.of(engineRows().shownKeys()) : OptionalLong.empty();
   }
 
   @Override
@@ -60,28 +118,32 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     if (known != null) {
       return known;
     }
-    List<Version> versions = versions(tree.get(key.bytes().array()));
+    List<Version> versions = versions(rows.cells().get(key.bytes().array()));
     cache.put(key, versions);
     return versions;
   }
 
-  private static List<Version> versions(@Nullable StoredValue stored) {
-    return stored == null ? List.of() : StatesCodec.readVersions(stored.reader());
+  static List<Version> versions(@Nullable StoredValue stored) {
+    try {
+      return stored == null ? List.of() : StatesCodec.readVersions(stored.reader());
+    } catch (MalformedBytesException e) {
+      throw EngineException.damage("the versions of a key are unreadable: " + e.getMessage(), e);
+    }
   }
 
   @Override
   public void put(Key key, List<Version> versions) {
     byte[] raw = key.bytes().array();
     StoredValue after = versions.isEmpty() ? null : stored(key, versions);
-    StoredValue before = after == null ? tree.remove(raw) : tree.put(after);
+    StoredValue before = rows.put(key, versions, after);
     cache.put(key, versions);
     if (before != null && before.hasDeadline()) {
-      deadlines.remove(raw, before.deadline());
+      rows.deadlines().remove(raw, before.deadline());
     }
     if (after != null && after.hasDeadline()) {
-      deadlines.add(raw, after.deadline());
+      rows.deadlines().add(raw, after.deadline());
     }
-    if (TableKeys.isElement(key)) {
+    if (!isInEngine() && TableKeys.isElement(key)) {
       cancelledElements += isCancelled(versions) ? 1 : 0;
       cancelledElements -= cancelledElements > 0 && isCancelled(versions(before)) ? 1 : 0;
     }
@@ -94,28 +156,17 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
 
   @Override
   public void removeElements(Key collection, BiPredicate<Key, Supplier<List<Version>>> which) {
-    byte[] from = collection.bytes().array();
-    List<StoredValue> left = new ArrayList<>();
     long[] less = {0, 0};
-    tree.scan(
-        from,
-        false,
+    rows.removeElements(
+        collection,
+        stored -> which.test(new Key(stored.key()), () -> versions(stored)),
         stored -> {
-          Key key = new Key(stored.key());
-          boolean isIn = key.bytes().startsWith(collection.bytes());
-          if (isIn && which.test(key, () -> versions(stored))) {
-            less[0] += bytesOf(stored);
-            less[1] += heapOf(stored);
-            cancelledElements -= cancelledElements > 0 && isCancelled(versions(stored)) ? 1 : 0;
-          } else if (isIn) {
-            left.add(stored);
-          }
-          return isIn;
+          less[0] += bytesOf(stored);
+          less[1] += heapOf(stored);
+          cancelledElements -= cancelledElements > 0 && isCancelled(versions(stored)) ? 1 : 0;
         });
     if (less[1] > 0) {
       cache.clear();
-      tree.removeRange(from, TableKeys.endOf(collection).bytes().array());
-      left.forEach(tree::put);
       change(0, -less[0], -less[1]);
     }
   }
@@ -136,7 +187,7 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     return StoredValue.of(key.bytes(), out, size, deadline);
   }
 
-  private static boolean isCancelled(List<Version> versions) {
+  static boolean isCancelled(List<Version> versions) {
     return !versions.isEmpty() && versions.stream().allMatch(Version::isCancelled);
   }
 
@@ -153,82 +204,120 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     return stored == null ? 0 : HeapUse.of(stored);
   }
 
-  private void change(int moreKeys, long moreBytes, long moreHeap) {
+  private void change(long moreKeys, long moreBytes, long moreInRows) {
+    long moreHeap = isInEngine() ? 0 : moreInRows;
+    keys += moreKeys;
     bytes += moreBytes;
     heap += moreHeap;
     listener.changed(moreKeys, moreBytes, moreHeap);
-    published.changed(this::view);
+    if (!isInEngine()) {
+      published.changed(this::view);
+    }
   }
 
   @Override
   public long nextDeadline() {
-    return deadlines.next();
+    return rows.deadlines().next();
   }
 
   @Override
   public List<Key> due(long now, Predicate<Key> which, int limit) {
     List<Key> due = new ArrayList<>();
-    deadlines.due(
-        now,
-        bytes -> {
-          Key key = new Key(Bytes.wrap(bytes));
-          if (which.test(key)) {
-            due.add(key);
-          }
-          return due.size() < limit;
-        });
+    rows.deadlines()
+        .due(
+            now,
+            bytes -> {
+              Key key = new Key(Bytes.wrap(bytes));
+              if (which.test(key)) {
+                due.add(key);
+              }
+              return due.size() < limit;
+            });
     return due;
   }
 
+  /** A store stays on disk, since a snapshot may name it. No flush may be under way. */
   @Override
   public void clear() {
-    int keys = Math.toIntExact(tree.rank(TableKeys.ELEMENTS.array()));
-    tree.clear();
+    stores.ifPresent(present -> present.abandon(false));
+    rows = noRows(stores);
+    contents = new Contents(rows.cells(), this::get, null);
     cache.clear();
-    deadlines.clear();
     cancelledElements = 0;
-    change(-keys, -bytes, -heap);
+    setHeap(0);
+    change(-keys, -bytes, 0);
   }
 
   @Override
   public View contents() {
-    published.asked(this::view);
+    if (!isInEngine()) {
+      published.asked(this::view);
+    }
     return contents;
   }
 
   @Override
   public View view() {
-    RankedCells cells = tree.view();
-    return new Contents(cells, key -> versions(cells.get(key.bytes().array())));
+    return rows.view();
   }
 
-  private record Contents(RankedCells cells, Function<Key, List<Version>> reader) implements View {
+  /** A view of a storage engine, and the number of its rows. */
+  record Pinned(LayeredStore.View view, long rows) {}
+
+  record Contents(OrderedCells cells, Function<Key, List<Version>> reader, @Nullable Pinned pinned)
+      implements View {
+    static Contents of(OrderedCells cells, @Nullable Pinned pinned) {
+      return new Contents(cells, key -> versions(cells.get(key.bytes().array())), pinned);
+    }
+
     @Override
     public List<Version> get(Key key) {
       return reader.apply(key);
     }
 
     @Override
-    public long rank(Bytes from) {
-      return cells.rank(from.array());
+    public long count(Bytes elements) {
+      return cells.count(elements.array());
     }
 
     @Override
-    public long weightOf(long rank) {
-      return cells.weightOf(rank);
+    public long weight(Bytes elements) {
+      return cells.totalWeight(elements.array());
     }
 
     @Override
-    public void scan(long rank, Visitor visitor) {
-      cells.scan(rank, stored -> visitor.visit(new Key(stored.key()), versions(stored)));
+    public void select(Bytes elements, long[] ranks, Visitor visitor) {
+      cells.select(elements.array(), ranks, decoding(visitor));
     }
 
     @Override
     public void scan(Bytes from, boolean inclusive, Visitor visitor) {
       cells.scan(
-          from.array(),
-          inclusive,
-          stored -> visitor.visit(new Key(stored.key()), versions(stored)));
+          inclusive ? from.array() : OrderedCells.after(from.array()), null, decoding(visitor));
+    }
+
+    @Override
+    public void scanPrefix(Bytes prefix, Bytes from, Visitor visitor) {
+      cells.scan(from.array(), OrderedCells.behind(prefix.array()), decoding(visitor));
+    }
+
+    private static BPlusTree.Visitor decoding(Visitor visitor) {
+      return stored -> visitor.visit(new Key(stored.key()), versions(stored));
+    }
+
+    @Override
+    public void checkScanned(long keys) {
+      if (pinned != null && keys != pinned.rows()) {
+        throw EngineException.damage(
+            "the store has %d rows instead of %d".formatted(keys, pinned.rows()), null);
+      }
+    }
+
+    @Override
+    public void release() {
+      if (pinned != null) {
+        pinned.view().release();
+      }
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.memdi.api.Step;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.core.version.VisibleVersions;
+import dev.memdi.table.layered.ReplicaStores;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,7 +32,17 @@ public final class WatchedTable extends VersionTable {
       PartitionHistory history,
       Clock clock,
       boolean showsSiblings) {
-    super(listener, published);
+    this(listener, published, Optional.empty(), history, clock, showsSiblings);
+  }
+
+  public WatchedTable(
+      Listener listener,
+      PublishedKeys published,
+      Optional<ReplicaStores> stores,
+      PartitionHistory history,
+      Clock clock,
+      boolean showsSiblings) {
+    super(listener, published, stores);
     this.history = history;
     this.clock = clock;
     this.showsSiblings = showsSiblings;
@@ -77,6 +88,15 @@ public final class WatchedTable extends VersionTable {
           });
     } else {
       super.removeElements(collection, which);
+    }
+  }
+
+  /** After a failure of its engine, the partition may come back without its latest changes. */
+  @Override
+  public void clear() {
+    super.clear();
+    if (isInEngine()) {
+      history.miss();
     }
   }
 

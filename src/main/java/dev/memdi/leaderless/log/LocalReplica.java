@@ -2,6 +2,7 @@ package dev.memdi.leaderless.log;
 
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
+import dev.memdi.engine.EngineException;
 import dev.memdi.leaderless.core.Page;
 import dev.memdi.leaderless.core.PartitionPlan;
 import dev.memdi.leaderless.core.PartitionState;
@@ -119,6 +120,25 @@ public final class LocalReplica {
     return log.isPresent();
   }
 
+  public Optional<PartitionLog> log() {
+    return log;
+  }
+
+  /** Whether changes must wait, because a storage engine or the log is far behind. */
+  public boolean isCongested() {
+    return log.isPresent() && log.get().isCongested();
+  }
+
+  /** Whether these states would add open context to a replica in an engine that has too much. */
+  public boolean lacksRoomFor(Put put) {
+    return log.isPresent() && log.get().lacksRoomFor(put);
+  }
+
+  /** Whether the log needs a {@link PartitionLogMessage.Continue} soon. */
+  public boolean awaitsRetry() {
+    return log.isPresent() && log.get().awaitsRetry();
+  }
+
   /** Whether the partition knows something that may not be on disk. */
   public boolean hasUnsaved() {
     return log.isPresent() && log.get().isBehind();
@@ -182,8 +202,13 @@ public final class LocalReplica {
     }
     return Behaviors.receiveMessage(command -> {
       if (command instanceof PartitionLogMessage about) {
-        on(about);
-        return shutDown(whenDone);
+        try {
+          on(about);
+          return shutDown(whenDone);
+        } catch (EngineException _) { // the next start finds the log as after a crash
+          whenDone.run();
+          return Behaviors.ignore();
+        }
       }
       return Behaviors.same();
     });

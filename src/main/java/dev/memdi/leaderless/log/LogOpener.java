@@ -40,6 +40,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
   private Optional<ActorRef<DurableLog.Command<PartitionEvent>>> log = Optional.empty();
   private Optional<DurableLog.Recovered<StoredPartition>> found = Optional.empty();
   private boolean removing;
+  private boolean storeDamaged; // the log is quarantined without a read
   private boolean removed; // the damaged log, by this actor
   private boolean mayDispose; // an earlier quarantined log was kept on purpose
 
@@ -47,8 +48,10 @@ public final class LogOpener extends AbstractBehavior<Object> {
       ActorContext<Object> context,
       TimerScheduler<Object> timers,
       PartitionStorage storage,
-      ActorRef<PartitionLogMessage> partition) {
+      ActorRef<PartitionLogMessage> partition,
+      boolean storeDamaged) {
     super(context);
+    this.storeDamaged = storeDamaged;
     this.storage = storage;
     this.partition = partition;
     this.timers = timers;
@@ -61,10 +64,14 @@ public final class LogOpener extends AbstractBehavior<Object> {
     }
   }
 
+  /**
+   * @param storeDamaged whether the store that the log names is damaged, so that it is of no use
+   */
   public static Behavior<Object> create(
-      PartitionStorage storage, ActorRef<PartitionLogMessage> partition) {
-    return Behaviors.withTimers(
-        timers -> Behaviors.setup(context -> new LogOpener(context, timers, storage, partition)));
+      PartitionStorage storage, ActorRef<PartitionLogMessage> partition, boolean storeDamaged) {
+    return Behaviors.withTimers(timers ->
+        Behaviors.setup(
+            context -> new LogOpener(context, timers, storage, partition, storeDamaged)));
   }
 
   @Override
@@ -86,6 +93,10 @@ public final class LogOpener extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> open() {
+    if (storeDamaged) {
+      mayDispose |= quarantine().isEmpty();
+      return giveUp();
+    }
     try {
       if (!removed && isBeingGivenUp()) {
         return giveUp();
@@ -148,17 +159,24 @@ public final class LogOpener extends AbstractBehavior<Object> {
 
   private Behavior<Object> opened() {
     storage.health().works();
+    reportQuarantine(); // before the partition deletes unused stores
     DurableLog.Recovered<StoredPartition> read = found.orElseThrow();
     partition.tell(
         new PartitionLogMessage.Opened(
             log.orElseThrow(), read, completeness(read.state()), removed));
     removed = false;
     found = Optional.empty();
-    return reportQuarantine();
+    return this;
   }
 
   private Behavior<Object> reportQuarantine() {
     Optional<String> place = quarantine();
+    storage.engine().ifPresent(engine -> engine.stores().setQuarantined(place.isPresent()));
+    if (storage.engine().isPresent()
+        && place.isEmpty()
+        && storage.health().quarantine().isPresent()) {
+      partition.tell(new PartitionLogMessage.Continue()); // it deletes the damaged store
+    }
     storage.health().quarantined(place);
     if (place.isPresent()) {
       timers.startSingleTimer(CheckQuarantine.class, new CheckQuarantine(), PAUSE);
@@ -197,6 +215,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
       return failed(result.failure().get());
     }
     removed = true;
+    storeDamaged = false;
     getContext()
         .getLog()
         .warn(

@@ -5,6 +5,7 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
 import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.core.UnsavedChanges;
 import dev.memdi.leaderless.core.version.DotSet;
@@ -32,12 +33,16 @@ public final class PartitionLog {
    */
   private record Saving(Batch with, long replaces) {}
 
+  /** The most pages of a full sync that wait for the log of a partition in an engine. */
+  private static final int MOST_UNSAVED = 64;
+
   private final PartitionStorage storage;
   private final PartitionState state;
   private final UnsavedChanges unsaved;
   private final RetainedSegments retained;
   private final ActorRef<DurableLog.Reply> replyTo;
   private final ActorRef<Object> opener;
+  private final Optional<PartitionFlusher> flusher;
   private final List<StoredChange> unwritten = new ArrayList<>(); // of a batch that has failed
   private Optional<ActorRef<DurableLog.Command<PartitionEvent>>> log = Optional.empty();
   private Optional<Batch> writing = Optional.empty();
@@ -50,16 +55,20 @@ public final class PartitionLog {
   private boolean maySave = true;
   private boolean hasSnapshot;
   private boolean ending;
+  private boolean salvaging;
 
   /**
    * @param opener reopens the log if it fails
+   * @param flusher empty if the table is in the heap
    */
   public PartitionLog(
       PartitionStorage storage,
       PartitionState state,
       RetainedSegments retained,
       ActorRef<DurableLog.Reply> replyTo,
-      ActorRef<Object> opener) {
+      ActorRef<Object> opener,
+      Optional<PartitionFlusher> flusher) {
+    this.flusher = flusher;
     this.storage = storage;
     this.state = state;
     this.unsaved = new UnsavedChanges(state);
@@ -67,6 +76,10 @@ public final class PartitionLog {
     this.replyTo = replyTo;
     this.opener = opener;
     this.onDisk = state.versionVector();
+  }
+
+  public PartitionStorage storage() {
+    return storage;
   }
 
   Durability durability() {
@@ -85,7 +98,7 @@ public final class PartitionLog {
    * @param empty the state of the partition
    */
   PartitionLog reset(PartitionState empty) {
-    PartitionLog next = new PartitionLog(storage, empty, retained, replyTo, opener);
+    PartitionLog next = new PartitionLog(storage, empty, retained, replyTo, opener, flusher);
     next.log = log;
     next.ticket = ticket;
     next.complete = complete;
@@ -96,7 +109,27 @@ public final class PartitionLog {
 
   /** Whether the log can be written, and nothing is under way. */
   boolean isIdle() {
-    return log.isPresent() && writing.isEmpty() && saving.isEmpty();
+    return log.isPresent() && writing.isEmpty() && saving.isEmpty() && !isFlushing();
+  }
+
+  /** No flush follows a snapshot at the end, so that need not wait for the one before. */
+  private boolean isFlushing() {
+    return !ending && flusher.isPresent() && flusher.get().isBusy();
+  }
+
+  /** Whether the heap has too much that waits for a storage engine. */
+  boolean isCongested() {
+    return flusher.isPresent()
+        && (flusher.get().isFarBehind() || unsaved.size() + unwritten.size() > MOST_UNSAVED);
+  }
+
+  boolean lacksRoomFor(Put put) {
+    return flusher.isPresent() && flusher.get().lacksRoomFor(put, state);
+  }
+
+  /** Whether a snapshot has failed that a storage engine waits for. */
+  boolean awaitsRetry() {
+    return flusher.isPresent() && !maySave;
   }
 
   /** Starts to write to a log whose contents the state already has. */
@@ -114,8 +147,13 @@ public final class PartitionLog {
       case PartitionLogMessage.Opened opened -> openedAgain(opened);
       case PartitionLogMessage.Lost lost -> lost();
       case PartitionLogMessage.Replied replied -> replied(replied.reply());
-      case PartitionLogMessage.Continue review -> maySave = true;
-      case PartitionLogMessage.Shutdown settle -> {}
+      case PartitionLogMessage.Continue review -> {
+        maySave = true;
+        flusher.filter(_ -> !ending).ifPresent(present -> present.stores().deleteUnused());
+      }
+      case PartitionLogMessage.Flushed flushed ->
+          flusher.filter(_ -> !ending).ifPresent(present -> present.flushed(flushed.delta()));
+      case PartitionLogMessage.Shutdown _, PartitionLogMessage.EngineFailed _ -> {}
     }
     return !onDisk.equals(before);
   }
@@ -162,6 +200,7 @@ public final class PartitionLog {
    * @param force whether a client or a replica waits for the fsync
    */
   void write(StoredChange.Complete known, boolean force) {
+    flusher.ifPresent(present -> present.reportHeap(state));
     if (log.isEmpty() || writing.isPresent()) {
       return;
     }
@@ -170,8 +209,8 @@ public final class PartitionLog {
     unwritten.clear();
     changes.addAll(unsaved.take());
     boolean isOld = retained.bytes() > storage.logBytes().getAsLong();
-    boolean isDue = mayLack || isOld || bytes > storage.logBytes().getAsLong();
-    boolean saves = isDue && maySave && saving.isEmpty();
+    boolean isDue = mayLack || isOld || bytes > storage.logBytes().getAsLong() || isFlushDue();
+    boolean saves = isDue && maySave && saving.isEmpty() && !isFlushing();
     StoredChange.Complete toRecord = toRecord(known);
     if (!toRecord.equals(complete)
         || (changes.isEmpty() && (saves || (forced && !onDisk.equals(state.versionVector()))))) {
@@ -183,13 +222,16 @@ public final class PartitionLog {
     }
   }
 
+  private boolean isFlushDue() {
+    return !ending && flusher.isPresent() && flusher.get().isDue(bytes);
+  }
+
   /** With {@code async}, the log may lack something until the node stops in order. */
   private StoredChange.Complete toRecord(StoredChange.Complete known) {
     return !mayLack && (ending || storage.isSync()) ? known : known.not();
   }
 
   private void write(Batch batch, boolean saves) {
-    writing = Optional.of(batch);
     List<PartitionEvent> events = new ArrayList<>();
     long size = 0;
     for (StoredChange change : batch.changes()) {
@@ -199,25 +241,28 @@ public final class PartitionLog {
     }
     if (!saves) {
       bytes += size;
-      send(new DurableLog.Append<>(events, batch.ticket(), replyTo));
+      send(new DurableLog.Append<>(events, batch.ticket(), replyTo), batch);
       return;
     }
     retained.settled();
-    if (bytes + size == 0 && !mayLack) { // the log is not large, but old
+    if (bytes + size == 0 && !mayLack && !isFlushDue()) { // the log is not large, but old
       if (!hasSnapshot) {
         events.addFirst(new PartitionEvent.Forced(new StoredChange.Begun()));
       }
-      send(new DurableLog.Rewrite<>(events, batch.ticket(), replyTo));
+      send(new DurableLog.Rewrite<>(events, batch.ticket(), replyTo), batch);
       return;
     }
+    Chunked.Chunks chunks =
+        flusher.isPresent() ? flusher.get().snapshot(state) : new PartitionChunks(state);
     saving = Optional.of(new Saving(batch, bytes + size));
     bytes = 0;
     PartitionEvent head = new PartitionEvent.Forced(complete);
-    Chunked snapshot = new Chunked(head, new PartitionChunks(state));
-    send(new DurableLog.SaveSnapshot<>(events, snapshot, batch.ticket(), replyTo));
+    Chunked snapshot = new Chunked(head, chunks);
+    send(new DurableLog.SaveSnapshot<>(events, snapshot, batch.ticket(), replyTo), batch);
   }
 
-  private void send(DurableLog.Command<PartitionEvent> command) {
+  private void send(DurableLog.Command<PartitionEvent> command, Batch batch) {
+    writing = Optional.of(batch);
     storage.health().writeBegun();
     log.orElseThrow().tell(command);
   }
@@ -237,6 +282,7 @@ public final class PartitionLog {
       case DurableLog.SnapshotSaved _ when saved.isPresent() -> {
         saving = Optional.empty();
         hasSnapshot = true;
+        flusher.filter(_ -> !ending).ifPresent(PartitionFlusher::saved);
         if (mayLack) {
           mayLack = false;
           onDisk = saved.get().with().versionVector();
@@ -256,5 +302,25 @@ public final class PartitionLog {
     ending = true;
     write(known, true);
     return log.isEmpty() || (writing.isEmpty() && !isBehind());
+  }
+
+  /**
+   * Saves the state after a failure of the engine: with {@code async}, the log may lack
+   * acknowledged writes. Only a snapshot can do that without reads of the store. Returns whether it
+   * is on disk.
+   */
+  public boolean salvage(PartitionLogMessage about) {
+    ending = true;
+    on(about);
+    if (salvaging && !mayLack) {
+      return true;
+    }
+    if (log.isPresent() && writing.isEmpty() && saving.isEmpty() && maySave) {
+      salvaging = true;
+      mayLack = true;
+      complete = complete.not();
+      write(new Batch(++ticket, List.of(complete), state.versionVector(), true), true);
+    }
+    return false;
   }
 }

@@ -1,8 +1,10 @@
 package dev.memdi.leaderless.log;
 
 import dev.memdi.durable.DurableLog;
+import dev.memdi.engine.EngineException;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.message.PartitionCommand;
+import dev.memdi.table.layered.Delta;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** A message about a partition's log, for its actor. */
@@ -30,6 +32,12 @@ public sealed interface PartitionLogMessage extends PartitionCommand {
   record Shutdown(Runnable whenDone) implements PartitionLogMessage {}
 
   record Replied(DurableLog.Reply reply) implements PartitionLogMessage {}
+
+  /** The store has that delta, and has synced it. */
+  record Flushed(Delta delta) implements PartitionLogMessage {}
+
+  /** The storage engine has failed on another thread. */
+  record EngineFailed(EngineException cause) implements PartitionLogMessage {}
 
   /** Time to read more of the log, or to see whether it is too large. */
   record Continue() implements PartitionLogMessage {}

@@ -2,6 +2,10 @@ package dev.memdi.leaderless.log;
 
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.LogHealth;
+import dev.memdi.leaderless.data.VersionTable;
+import dev.memdi.table.layered.ReplicaStores;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,11 +20,23 @@ public record PartitionStorage(
     DurableLog.Plugins plugins,
     boolean isSync,
     LongSupplier logBytes,
-    LogHealth health) {
+    LogHealth health,
+    Optional<InEngine> engine) {
+  /**
+   * The table of a partition in a storage engine.
+   *
+   * @param deltaBytes the size of the delta or of the log at which a snapshot is due
+   */
+  public record InEngine(
+      VersionTable table,
+      ReplicaStores stores,
+      LongSupplier deltaBytes,
+      BooleanSupplier isDiskFull) {}
+
   /** For a log whose health is not reported. */
   public PartitionStorage(
       String name, DurableLog.Plugins plugins, boolean isSync, LongSupplier logBytes) {
-    this(name, plugins, isSync, logBytes, new LogHealth(() -> 0));
+    this(name, plugins, isSync, logBytes, new LogHealth(() -> 0), Optional.empty());
   }
 
   /** The name of a partition's log on a node. */

@@ -18,7 +18,7 @@ public final class StaleLog {
     // opening a log with async durability writes this note, as its tail may get lost
     PartitionStorage async = new PartitionStorage(name, plugins, false, () -> Long.MAX_VALUE);
     return Behaviors.setup(context -> {
-      context.spawn(LogOpener.create(async, context.getSelf()), "log-opener");
+      context.spawn(LogOpener.create(async, context.getSelf(), false), "log-opener");
       return Behaviors.receiveMessage(message -> {
         if (message instanceof PartitionLogMessage.Opened opened) {
           opened.found().chunks().ifPresent(Chunked.Chunks::release);

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Sends other replicas the writes that they lack, as their version vectors show. Hinted handoff
@@ -62,8 +63,22 @@ public final class AntiEntropy {
 
   /** Ends the full syncs with all other nodes. */
   public void retain(Set<String> reachable) {
-    sending.keySet().retainAll(reachable);
+    endSyncs(node -> !reachable.contains(node));
     receiving.keySet().retainAll(reachable);
+  }
+
+  /** Ends the full syncs that no round would continue. In an engine, each retains old data. */
+  public void endNeedless() {
+    if (state.table().isInEngine()) {
+      endSyncs(node -> !nodes.others().contains(node) || others.isInSync(node));
+    }
+  }
+
+  private void endSyncs(Predicate<String> which) {
+    List.copyOf(sending.keySet()).stream()
+        .filter(which)
+        .map(sending::remove)
+        .forEach(ended -> ended.sync().release());
   }
 
   /** Runs one round: asks replicas that differ for their status, and resends what they lack. */
@@ -126,8 +141,9 @@ public final class AntiEntropy {
    * ends the sync.
    */
   public void onAck(PartitionMessage.SyncAck ack) {
+    endSyncs(node -> !ack.follows() && node.equals(ack.from()));
     Optional.ofNullable(sending.remove(ack.from()))
-        .filter(before -> ack.follows() && !before.sync().isOver())
+        .filter(before -> !before.sync().isOver())
         .ifPresent(before -> {
           before.backoff().answered();
           next(ack.from(), before.sync(), before.isWhole(), before.backoff());
@@ -164,7 +180,13 @@ public final class AntiEntropy {
   }
 
   private void merge(String from, Page page) {
-    boolean follows = replica.merge(page);
+    Optional<Page> part = state.firstPart(page);
+    boolean follows = replica.merge(part.orElse(page));
+    if (follows && part.isPresent()) { // the answer to a request for nothing continues the page
+      receiving.put(from, new Receiving(PageDigest.ofAny(page), page.items()));
+      nodes.send(from, new PartitionMessage.SyncRequest(self, List.of()));
+      return;
+    }
     others.checkComplete(); // this page may have been the last that was missing
     nodes.send(from, new PartitionMessage.SyncAck(self, others.ownStatus(), follows));
   }

@@ -35,6 +35,8 @@ public final class Coordinator {
           "no node that has all of these keys can be reached: some have restarted, or do not have"
               + " the keyspace yet");
 
+  private static final Refusal CONGESTED = new Refusal.Busy("the queue of the storage engine");
+
   private final LocalReplica replica;
   private final PartitionNodes nodes;
   private final OtherReplicas others;
@@ -45,9 +47,11 @@ public final class Coordinator {
   private final Clock clock;
   private final long answerBytes;
   private final ForwardedRequests forwarded;
-  private final List<CoordinatedRequest> queued = new ArrayList<>(); // for a complete replica
+  private final List<CoordinatedRequest> queued =
+      new ArrayList<>(); // for a complete replica, or a flush
   private long queuedBytes;
   private boolean ended;
+  private boolean holdsBack; // some queued writes wait for a flush
 
   public Coordinator(
       LocalReplica replica,
@@ -81,6 +85,9 @@ public final class Coordinator {
 
   /** Accepts a request from a client of this node. */
   public void submit(Request request, Consumer<Outcome> whenDone) {
+    if (holdsBack && !replica.isCongested()) {
+      review(); // earlier writes go first
+    }
     CoordinatedRequest pending = classify(request, whenDone);
     if (pending.kind() == RequestKind.MIXED_STEPS) {
       new MixedSteps(request, clock, this::submit, whenDone).next();
@@ -121,12 +128,17 @@ public final class Coordinator {
       long number = forwarded.add(node.get(), pending);
       nodes.send(
           node.get(), new PartitionMessage.Forwarded(replica.name(), number, pending.request()));
-    } else if (canExecute(pending.request())) {
+    } else if (canExecute(pending.request()) && !isHeldBack(pending)) {
       execute(pending);
     } else {
       queued.add(pending);
       queuedBytes += pending.bytes();
+      holdsBack |= isHeldBack(pending);
     }
+  }
+
+  private boolean isHeldBack(CoordinatedRequest pending) {
+    return !pending.isRead() && replica.isCongested();
   }
 
   private Optional<String> betterNode(RequestKind kind) {
@@ -219,6 +231,9 @@ public final class Coordinator {
     if (pending.kind() == RequestKind.LINEARIZABLE_SCAN) {
       return Optional.of(Refusal.Invalid.needsLeader("a linearizable list or count"));
     }
+    if (isHeldBack(pending)) {
+      return Optional.of(CONGESTED);
+    }
     boolean isHint = request.ack() == Ack.ONE && !others.isAssigned();
     int needed = pending.isRead() ? 1 : isHint ? 0 : writes.needed(request.ack());
     String advice = pending.isRead() ? ": read=one needs one" : ": ack=one needs one";
@@ -297,10 +312,11 @@ public final class Coordinator {
     List<CoordinatedRequest> again = new ArrayList<>(queued);
     queued.clear();
     queuedBytes = 0;
+    holdsBack = false;
     again.addAll(forwarded.lost(nodes.reachable()));
     for (CoordinatedRequest pending : again) {
       if (now - pending.deadline() >= 0) {
-        pending.refuse(INCOMPLETE);
+        pending.refuse(isHeldBack(pending) ? CONGESTED : INCOMPLETE);
       } else {
         route(pending);
       }

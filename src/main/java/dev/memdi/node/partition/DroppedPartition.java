@@ -1,17 +1,21 @@
 package dev.memdi.node.partition;
 
+import dev.memdi.durable.BlockingWorker;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.leaderless.log.PartitionStorage;
 import dev.memdi.leaderless.message.PartitionCommand;
+import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Waits for the end of a partition whose keyspace was dropped, and deletes its log. */
+/** Waits for the end of a partition whose keyspace was dropped, and deletes its data. */
 final class DroppedPartition {
   private record Ended() {}
 
@@ -42,7 +46,7 @@ final class DroppedPartition {
               disposed ->
                   disposed.failure().isPresent()
                       ? tryAgain(log.orElseThrow(), disposed.failure().get(), context)
-                      : Behaviors.stopped())
+                      : deleteStores(log.orElseThrow(), context))
           .build();
     });
   }
@@ -57,11 +61,27 @@ final class DroppedPartition {
   /** A quarantined log goes with its keyspace. */
   private static Behavior<Object> dispose(PartitionStorage log, ActorContext<Object> context) {
     if (DamagedLog.place(context.getSystem(), log.name(), log.plugins()).isEmpty()) {
-      return Behaviors.stopped();
+      return deleteStores(log, context);
     }
     context.spawnAnonymous(
         DamagedLog.dispose(log.name(), log.plugins(), context.getSelf().narrow()));
     return Behaviors.same();
+  }
+
+  /** Comes last: a log whose store is missing would count as damaged. */
+  private static Behavior<Object> deleteStores(PartitionStorage log, ActorContext<Object> context) {
+    if (log.engine().isEmpty()) {
+      return Behaviors.stopped();
+    }
+    ReplicaStores stores = log.engine().get().stores();
+    stores.setQuarantined(false);
+    stores.abandon(true);
+    context.watch(
+        context.spawnAnonymous(
+            BlockingWorker.once(stores::deleteUnused), DispatcherSelector.blocking()));
+    return Behaviors.receive(Object.class)
+        .onSignal(Terminated.class, _ -> Behaviors.stopped())
+        .build();
   }
 
   private static void delete(PartitionStorage log, ActorContext<Object> context) {

@@ -10,6 +10,7 @@ import dev.memdi.api.Status;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.NodeSettings;
+import dev.memdi.config.Settings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.PartitionParts;
@@ -40,6 +41,7 @@ import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.partition.LeaderlessRouter;
 import dev.memdi.routing.partition.PartitionSession;
+import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -121,13 +123,20 @@ public final class KeyspacePartitions {
           sizes.changed(keys, bytes);
           part.heapChanged(heap);
         };
+    boolean holdsData = parts.settings().node().holdsData();
+    Optional<ReplicaStores> stores =
+        holdsData && keyspace.isOnDisk()
+            ? parts.engines().storesOf(keyspace.id(), keyspace.view().first() + plan.partition())
+            : Optional.empty();
+    VersionTable table =
+        new WatchedTable(
+            sizeListener, published, stores, history, parts.clock(), plan.siblings().shown());
     PartitionParts of =
         new PartitionParts(
             parts.self().id(),
             plan,
             parts.clock(),
-            new WatchedTable(
-                sizeListener, published, history, parts.clock(), plan.siblings().shown()),
+            table,
             LeaderlessRules.SOUND,
             part::room,
             parts.settings().limits().sessionPendingBytes(),
@@ -136,18 +145,22 @@ public final class KeyspacePartitions {
             (now, next) -> move(plan.partition(), now, next),
             sequencer,
             listener(plan, history, published));
-    boolean holdsData = parts.settings().node().holdsData();
     Behavior<PartitionCommand> behavior;
     if (!holdsData) {
       behavior = RemotePartition.create(of);
     } else if (keyspace.isOnDisk()) {
-      logs.add(storage(plan));
+      logs.add(storage(plan, table, stores));
       behavior = PartitionRecovery.create(of, logs.getLast());
     } else {
       behavior = Partition.create(of);
     }
     ActorRef<PartitionCommand> partition =
-        context.spawn(behavior, plan.actorName(), DispatcherSelector.sameAsParent());
+        context.spawn(
+            behavior,
+            plan.actorName(),
+            stores.isPresent()
+                ? DispatcherSelector.fromConfig(Settings.ENGINE_READS)
+                : DispatcherSelector.sameAsParent());
     partitions.add(partition);
     sessions.add(
         context.spawn(
@@ -247,14 +260,18 @@ public final class KeyspacePartitions {
     return (address, message) -> transport.send(address, message, message.sizeEstimate());
   }
 
-  private PartitionStorage storage(PartitionPlan plan) {
+  private PartitionStorage storage(
+      PartitionPlan plan, VersionTable table, Optional<ReplicaStores> stores) {
     NodeSettings.Storage storage = parts.settings().node().storage();
     return new PartitionStorage(
         PartitionStorage.logName(parts.self().id().name(), keyspace.id(), plan.partition()),
         new DurableLog.Plugins(storage.journal(), storage.snapshotStore()),
         keyspace.durability() == Durability.SYNC,
         share::logBytes,
-        report.part(plan.partition()).log());
+        report.part(plan.partition()).log(),
+        stores.map(present ->
+            new PartitionStorage.InEngine(
+                table, present, share::deltaBytes, parts.memory()::isDiskFullHere)));
   }
 
   private PartitionListener listener(

@@ -2,6 +2,7 @@ package dev.memdi.node.partition;
 
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.config.Settings;
+import dev.memdi.raft.storage.Flusher;
 import java.util.function.Supplier;
 
 /**
@@ -13,7 +14,10 @@ final class PartitionBudget {
   /** Up to this many created keyspaces, a new one does not shrink the shares of the others. */
   private static final int RESERVED = 4;
 
-  private record Amounts(long recentBytes, long historyBytes, long logBytes) {}
+  /** Smaller deltas would cost more in snapshots than they save. */
+  private static final long LEAST_DELTA = 128 << 10;
+
+  private record Amounts(long recentBytes, long historyBytes, long logBytes, long deltaBytes) {}
 
   /** The memory that each partition of a keyspace may use now. Thread-safe. */
   static final class Share {
@@ -36,6 +40,11 @@ final class PartitionBudget {
     /** The log on disk, which a restart reads into memory. */
     long logBytes() {
       return amounts.get().logBytes();
+    }
+
+    /** The size of the delta at which it is flushed to a storage engine. */
+    long deltaBytes() {
+      return amounts.get().deltaBytes();
     }
   }
 
@@ -77,9 +86,11 @@ final class PartitionBudget {
   /** The share of one of these keyspaces, which have half of all. */
   private Amounts half(int keyspaces) {
     int partitions = 2 * keyspaces * LeaderlessKeyspace.PARTITIONS;
+    long delta = Flusher.limit(settings.raft().snapshot());
     return new Amounts(
         settings.limits().beside(settings.raft().snapshot().memoryLogBytes(), partitions, 8),
         settings.limits().beside(settings.store().historyBytes(), partitions, 8),
-        settings.raft().within(settings.limits(), partitions).snapshot().logBytes());
+        settings.raft().within(settings.limits(), partitions).snapshot().logBytes(),
+        Math.clamp(LEAST_DELTA, settings.limits().beside(delta, partitions, 4), delta));
   }
 }

@@ -12,7 +12,7 @@ final class PartitionSizes {
   private final LongAdder bytes = new LongAdder();
   private final Set<Integer> elsewhere = ConcurrentHashMap.newKeySet();
 
-  void changed(int moreKeys, long moreBytes) {
+  void changed(long moreKeys, long moreBytes) {
     keys.add(moreKeys);
     bytes.add(moreBytes);
   }

@@ -1,12 +1,16 @@
 package dev.memdi.routing.partition;
 
+import dev.memdi.config.Settings;
+import dev.memdi.engine.EngineException;
 import dev.memdi.leaderless.data.PartitionSnapshot;
 import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
  * A snapshot of a partition on this node. It is released when it is closed, after {@link #IDLE}
@@ -18,9 +22,12 @@ final class LocalSnapshot implements ShardCopy {
 
   private static final Duration IDLE = Duration.ofSeconds(30);
   private static final Duration LONGEST = Duration.ofHours(1);
+  private static final Duration LONGEST_IN_ENGINE = Duration.ofDays(1);
 
   private final ActorSystem<?> system;
   private final Runnable whenClosed;
+  private final Consumer<EngineException> whenDamaged;
+  private final Executor reader;
   private final Cancellable longest;
   private Optional<PartitionSnapshot> copy;
   private Cancellable idle;
@@ -28,11 +35,20 @@ final class LocalSnapshot implements ShardCopy {
   /**
    * @param whenClosed runs once
    */
-  LocalSnapshot(PartitionSnapshot copy, ActorSystem<?> system, Runnable whenClosed) {
+  LocalSnapshot(
+      PartitionSnapshot copy,
+      ActorSystem<?> system,
+      Runnable whenClosed,
+      Consumer<EngineException> whenDamaged) {
+    this.whenDamaged = whenDamaged;
+    this.reader =
+        copy.mayBlock()
+            ? system.dispatchers().lookup(DispatcherSelector.fromConfig(Settings.ENGINE_TRANSFERS))
+            : Runnable::run;
     this.copy = Optional.of(copy);
     this.system = system;
     this.whenClosed = whenClosed;
-    this.longest = closeAfter(LONGEST);
+    this.longest = closeAfter(copy.mayBlock() ? LONGEST_IN_ENGINE : LONGEST);
     this.idle = closeAfter(IDLE);
   }
 
@@ -48,7 +64,7 @@ final class LocalSnapshot implements ShardCopy {
 
   @Override
   public void next(Consumer<Next> whenDone) {
-    whenDone.accept(next());
+    reader.execute(() -> whenDone.accept(next()));
   }
 
   private synchronized Next next() {
@@ -57,13 +73,26 @@ final class LocalSnapshot implements ShardCopy {
     }
     idle.cancel();
     idle = closeAfter(IDLE);
-    PartitionSnapshot.Page page = copy.get().next();
-    return new Next.Page(page.entries(), page.collections(), page.last());
+    try {
+      PartitionSnapshot.Page page = copy.get().next();
+      return new Next.Page(page.entries(), page.collections(), page.last());
+    } catch (EngineException e) {
+      release();
+      if (e.isDamage()) {
+        whenDamaged.accept(e);
+      }
+      return new Next.Lost("the storage engine has failed: " + e.getMessage());
+    }
   }
 
   @Override
-  public synchronized void close() {
+  public void close() {
+    reader.execute(this::release);
+  }
+
+  private synchronized void release() {
     if (copy.isPresent()) {
+      copy.get().release();
       copy = Optional.empty();
       idle.cancel();
       longest.cancel();

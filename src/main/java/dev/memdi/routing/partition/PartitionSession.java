@@ -8,6 +8,7 @@ import dev.memdi.api.Request;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PartitionSnapshot;
+import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
@@ -98,9 +99,14 @@ public final class PartitionSession {
     }
     if (openSnapshots.incrementAndGet() > LocalSnapshot.MOST) {
       openSnapshots.decrementAndGet();
+      copy.get().release();
       return new ShardCopy.Opening.Refused(new Refusal.Busy("the list of open snapshots"));
     }
     return new ShardCopy.Opening.Opened(
-        new LocalSnapshot(copy.get(), context.getSystem(), openSnapshots::decrementAndGet));
+        new LocalSnapshot(
+            copy.get(),
+            context.getSystem(),
+            openSnapshots::decrementAndGet,
+            damage -> partition.tell(new PartitionLogMessage.EngineFailed(damage))));
   }
 }

@@ -136,7 +136,7 @@ public final class LayeredStore {
   }
 
   /** Removes all elements of a collection, without reading them. */
-  void removeCollection(long number) {
+  public void removeCollection(long number) {
     byte[] prefix = Elements.prefix(number);
     delta(RowKind.ELEMENT).removeRange(prefix, Elements.prefix(number + 1));
     delta(RowKind.REMOVED_COLLECTION).put(StoredValue.removal(Bytes.wrap(prefix), 0));

@@ -115,10 +115,10 @@ public final class ReplicaStores {
   }
 
   /**
-   * A snapshot that names an open store was saved. One that recovery has found does not count: its
-   * name may not be durable, so a loss of power could bring back the one before.
+   * A snapshot that names no unused store was saved. One that recovery has found does not count:
+   * its name may not be durable, so a loss of power could bring back the one before.
    */
-  synchronized void saved() {
+  public synchronized void saved() {
     unusedAreObsolete = true;
     deleteUnused();
   }

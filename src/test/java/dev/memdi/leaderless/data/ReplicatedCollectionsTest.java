@@ -42,7 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplicatedCollectionsTest {
   private static final int SEEDS = TestProfile.count(20, 200);
   private static final int COUNT = 3;
-  private static final Bytes AFTER_ALL = Bytes.wrap(new byte[] {-1, -1, -1});
   private static final Key KEY = Key.utf8("k");
   private static final List<String> MEMBERS = List.of("a", "b", "c", "d");
 
@@ -292,7 +291,7 @@ class ReplicatedCollectionsTest {
     assertThat(one.members()).isEmpty();
     assertThat(other.members()).as("has not heard of the TTL").hasSize(3);
     one.operations.expiry().expire(10);
-    assertThat(one.table.contents().rank(AFTER_ALL)).isZero();
+    assertThat(one.table.contents().count(Bytes.EMPTY)).isZero();
     repairAll();
     assertThat(other.members()).isEmpty();
     assertThat(other.add("d")).isEqualTo(1);
@@ -317,7 +316,7 @@ class ReplicatedCollectionsTest {
     now += 10_000;
     other.operations.expiry().expire(10);
     assertThat(other.state.versionVector()).isNotEqualTo(before);
-    assertThat(other.table.contents().rank(AFTER_ALL)).isZero();
+    assertThat(other.table.contents().count(Bytes.EMPTY)).isZero();
   }
 
   @Test

@@ -32,7 +32,7 @@ class StaleLogTest {
   private static StoredChange.Complete run(ActorTestKit kit) {
     TestProbe<PartitionLogMessage> partition = kit.createTestProbe();
     TestProbe<DurableLog.Reply> replies = kit.createTestProbe();
-    ActorRef<Object> opener = kit.spawn(LogOpener.create(LOG, partition.getRef()));
+    ActorRef<Object> opener = kit.spawn(LogOpener.create(LOG, partition.getRef(), false));
     var opened = partition.expectMessageClass(PartitionLogMessage.Opened.class, PATIENCE);
     PartitionEvent event = new PartitionEvent.Forced(COMPLETE);
     opened.log().tell(new DurableLog.Append<>(List.of(event), 1, replies.getRef()));
@@ -63,7 +63,7 @@ class StaleLogTest {
 
       Path kept = Files.createDirectory(data.resolve("damaged-carts"));
       TestProbe<PartitionLogMessage> partition = kit.createTestProbe();
-      kit.spawn(LogOpener.create(LOG, partition.getRef()));
+      kit.spawn(LogOpener.create(LOG, partition.getRef(), false));
       partition.awaitAssert(PATIENCE, () -> assertThat(LOG.health().quarantine()).isPresent());
       Files.delete(kept);
       partition.awaitAssert(PATIENCE, () -> assertThat(LOG.health().quarantine()).isEmpty());

@@ -28,11 +28,13 @@ public record PageDigest(Page page, List<Long> hashes) {
     boolean isPlain =
         page.open().isEmpty()
             && page.items().stream().allMatch(item -> item.state().open().isEmpty());
-    return isPlain
-        ? Optional.of(
-            new PageDigest(
-                page.with(List.of()), page.items().stream().map(PageDigest::hash).toList()))
-        : Optional.empty();
+    return isPlain ? Optional.of(ofAny(page)) : Optional.empty();
+  }
+
+  /** For a replica that has all items already. */
+  public static PageDigest ofAny(Page page) {
+    return new PageDigest(
+        page.with(List.of()), page.items().stream().map(PageDigest::hash).toList());
   }
 
   private static long hash(Put.Item item) {

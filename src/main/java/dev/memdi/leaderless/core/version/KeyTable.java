@@ -5,6 +5,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Step;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -16,14 +17,14 @@ public interface KeyTable {
     /** Empty if there is no such key. */
     List<Version> get(Key key);
 
-    /** The number of keys before {@code from}. */
-    long rank(Bytes from);
+    /** The number of a key's {@linkplain TableKeys#elements(Key, int) elements of one type}. */
+    long count(Bytes elements);
 
-    /** At least the size of the first {@code rank} keys and their versions. */
-    long weightOf(long rank);
+    /** At least the size of these elements and their versions. */
+    long weight(Bytes elements);
 
-    /** Visits the keys from the one with that rank on, until the visitor has enough. */
-    void scan(long rank, Visitor visitor);
+    /** Visits those of these elements that have the ascending {@code ranks} among them. */
+    void select(Bytes elements, long[] ranks, Visitor visitor);
 
     /** Visits the keys from {@code from} on, until the visitor has enough. */
     void scan(Bytes from, boolean inclusive, Visitor visitor);
@@ -35,11 +36,22 @@ public interface KeyTable {
 
     /** Visits the keys with this prefix, until the visitor returns false. */
     default void scanPrefix(Bytes prefix, Visitor visitor) {
+      scanPrefix(prefix, prefix, visitor);
+    }
+
+    /** Visits the keys with this prefix from {@code from} on, which has it too. */
+    default void scanPrefix(Bytes prefix, Bytes from, Visitor visitor) {
       scan(
-          prefix,
+          from,
           true,
           (key, versions) -> key.bytes().startsWith(prefix) && visitor.visit(key, versions));
     }
+
+    /** Throws if a scan of all keys has lost some in a storage engine. */
+    default void checkScanned(long keys) {}
+
+    /** Lets a storage engine free what this view holds. It may wait for the disk. */
+    default void release() {}
   }
 
   /** Receives one key after the other; returns whether to continue. */
@@ -71,14 +83,27 @@ public interface KeyTable {
   /** At most {@code limit} of these keys with versions that have expired at {@code now}. */
   List<Key> due(long now, Predicate<Key> which, int limit);
 
-  /** Whether any element has only cancelled counter entries. */
+  /** Whether any element has only cancelled counter entries. Not for a table in an engine. */
   boolean hasCancelledElements();
+
+  /**
+   * Whether the table is in a storage engine. Then each read may wait for the disk or fail, and the
+   * counts of elements leave out cancelled ones.
+   */
+  default boolean isInEngine() {
+    return false;
+  }
+
+  /** The number of keys that show at the time 0, if that is known without a scan. */
+  default OptionalLong shownKeys() {
+    return OptionalLong.empty();
+  }
 
   void clear();
 
   /** The contents at any time. Don't change them during a scan. */
   View contents();
 
-  /** The contents as of now. Later changes of the table don't show. */
+  /** The contents as of now. Later changes of the table don't show. Release it after use. */
   View view();
 }

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** The simplest possible table. */
@@ -94,22 +95,32 @@ public final class TreeKeyTable implements KeyTable {
       return keys.getOrDefault(key, List.of());
     }
 
-    @Override
-    public long rank(Bytes from) {
-      return keys.headMap(new Key(from)).size();
+    private List<Map.Entry<Key, List<Version>>> with(Bytes prefix) {
+      return keys.entrySet().stream()
+          .filter(each -> each.getKey().bytes().startsWith(prefix))
+          .toList();
     }
 
     @Override
-    public long weightOf(long rank) {
-      return keys.entrySet().stream()
-          .limit(rank)
+    public long count(Bytes elements) {
+      return with(elements).size();
+    }
+
+    @Override
+    public long weight(Bytes elements) {
+      return with(elements).stream()
           .mapToLong(each -> 32L + each.getKey().bytes().length() + 64L * each.getValue().size())
           .sum();
     }
 
     @Override
-    public void scan(long rank, Visitor visitor) {
-      scan(keys.entrySet().stream().skip(rank), visitor);
+    public void select(Bytes elements, long[] ranks, Visitor visitor) {
+      List<Map.Entry<Key, List<Version>>> all = with(elements);
+      scan(
+          LongStream.of(ranks)
+              .filter(rank -> rank < all.size())
+              .mapToObj(rank -> all.get((int) rank)),
+          visitor);
     }
 
     @Override

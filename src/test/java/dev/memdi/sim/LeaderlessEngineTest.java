@@ -1,0 +1,294 @@
+package dev.memdi.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.engine.EngineException;
+import dev.memdi.engine.SimEngine;
+import dev.memdi.engine.SimEngine.Call;
+import dev.memdi.leaderless.Partition;
+import dev.memdi.sim.engine.SimNode;
+import dev.memdi.sim.engine.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Arranged events in the life of a leaderless partition in a storage engine. */
+@Tag("long")
+class LeaderlessEngineTest {
+  private static final Bytes VALUE = Bytes.utf8("v".repeat(100));
+  private static final LeaderlessDisks SYNC = LeaderlessDisks.inEngine(Durability.SYNC);
+
+  private LeaderlessCluster cluster;
+  private World world;
+  private SimNode first;
+  private SimNode last;
+
+  private void start(LeaderlessDisks disks) {
+    cluster = new LeaderlessCluster(LeaderlessRun.of(2).checkedAtItsEnd().on(disks));
+    world = cluster.world();
+    first = world.nodes().getFirst();
+    last = world.nodes().getLast();
+    world.run(Duration.ofSeconds(2));
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private static Key key(int number) {
+    return Key.utf8("key %05d".formatted(number));
+  }
+
+  private Outcome outcome(SimNode node, Operation operation, Ack ack) {
+    List<Outcome> outcomes = new ArrayList<>();
+    Request request = new Request(operation, ack, Consistency.ONE, Duration.ofSeconds(5));
+    cluster.replica(node).submit(new Partition.Submit(request, outcomes::add));
+    assertThat(world.runUntil(() -> !outcomes.isEmpty(), Duration.ofSeconds(10))).isTrue();
+    return outcomes.getFirst();
+  }
+
+  private void inBatches(int count, IntFunction<Operation> hundredFrom) {
+    for (int from = 0; from < count; from += 100) {
+      assertThat(outcome(first, hundredFrom.apply(from), Ack.QUORUM))
+          .isInstanceOf(Outcome.Done.class);
+    }
+    world.run(Duration.ofSeconds(5));
+  }
+
+  private void fill(int count) {
+    inBatches(count, LeaderlessEngineTest::setHundred);
+  }
+
+  private static Operation setHundred(int from) {
+    return new Operation.SetMany(
+        IntStream.range(from, from + 100).mapToObj(i -> Operation.Set.of(key(i), VALUE)).toList());
+  }
+
+  private void restart(SimNode node) {
+    cluster.restart(node);
+    world.run(Duration.ofSeconds(10));
+  }
+
+  /** Looks at the node's own table. */
+  private void assertHas(SimNode node, int count) {
+    SimPartitionTable table = cluster.replica(node).table();
+    assertThat(table.keys()).isEqualTo(count);
+    assertThat(IntStream.range(0, count))
+        .allMatch(i -> table.table().get(key(i)).getFirst().value().equals(VALUE));
+  }
+
+  private static SimEngine engine(SimNode node) {
+    return SimPartitionTable.engine(node);
+  }
+
+  private static void fail(SimNode node, Call failing, EngineException how) {
+    engine(node)
+        .setFaults((call, _) -> {
+          if (call == failing) {
+            throw how;
+          }
+        });
+  }
+
+  private void cutOffLast() {
+    cluster.split(Set.of(last));
+    world.run(Duration.ofSeconds(4));
+  }
+
+  @Test
+  void neitherRestartNorCountReadsTheData() {
+    start(SYNC);
+    fill(1_000);
+    int[] reads = {0};
+    engine(first).setFaults((call, _) -> reads[0] += call == Call.READ ? 1 : 0);
+
+    restart(first);
+
+    assertThat(cluster.ask(first, new Operation.Count(Bytes.EMPTY), Ack.ONE))
+        .isEqualTo(new Result.Counted(1_000));
+    assertThat(reads[0]).isLessThan(50);
+    assertHas(first, 1_000);
+  }
+
+  @Test
+  void partitionChangesToAnEngineInBoundedMemoryAndIsKeptWithoutIt() {
+    start(new LeaderlessDisks(Durability.SYNC));
+    fill(4_000);
+    long inHeap = cluster.replica(last).table().mostHeap();
+    cutOffLast();
+    cluster.useDisks(SYNC);
+    restart(last);
+    assertHas(last, 4_000);
+    assertThat(cluster.replica(last).table().mostHeap()).isLessThan(inHeap / 3);
+    List<String> stores = engine(last).names();
+
+    cluster.useDisks(new LeaderlessDisks(Durability.SYNC));
+    restart(last);
+    assertThat(cluster.replica(last).table().failure()).contains("set its engine to sim again");
+
+    cluster.useDisks(SYNC);
+    restart(last);
+    assertHas(last, 4_000);
+    assertThat(engine(last).names()).isEqualTo(stores).hasSize(1);
+  }
+
+  /** After their restarts, the others have no recent writes, so each change needs a full sync. */
+  @Test
+  void fullSyncsAddAndDeleteManyKeysInBoundedMemory() {
+    start(SYNC);
+    last.kill();
+    fill(8_000);
+    catchUpLast();
+    assertHas(last, 8_000);
+    assertThat(cluster.replica(last).table().mostHeap()).isLessThan(8_000 * VALUE.length() / 4);
+
+    last.kill();
+    inBatches(
+        7_900,
+        from ->
+            new Operation.Steps(
+                List.of(),
+                IntStream.range(100 + from, 200 + from)
+                    .<Step>mapToObj(i -> new Step.Make(Operation.Delete.of(key(i))))
+                    .toList()));
+    catchUpLast();
+    assertHas(last, 100);
+    assertThat(cluster.replica(last).table().mostHeap()).isLessThan(8_000 * VALUE.length() / 4);
+    assertThat(world.nodes()).allMatch(node -> engine(node).openViews() == 0);
+  }
+
+  @Test
+  void writesDuringAFullSyncLeaveBoundedOpenContext() {
+    start(SYNC);
+    last.kill();
+    fill(1_000);
+    world.nodes().subList(0, 2).forEach(this::restart);
+    cluster.start(last);
+    long[] most = {0};
+    for (int from = 1_000; from < 2_000; from += 100) {
+      assertThat(outcome(first, setHundred(from), Ack.QUORUM)).isInstanceOf(Outcome.Done.class);
+      world.run(Duration.ofMillis(60));
+      Optional.ofNullable(cluster.checks().states().get(last.name()))
+          .ifPresent(state -> most[0] = Math.max(most[0], state.openContextBytes()));
+    }
+
+    assertThat(most[0]).as("that of one message").isBetween(1L, 15_000L);
+    world.run(Duration.ofSeconds(30));
+    assertHas(last, 2_000);
+  }
+
+  private void catchUpLast() {
+    world.nodes().subList(0, 2).forEach(this::restart);
+    cluster.start(last);
+    world.run(Duration.ofMinutes(1));
+  }
+
+  @Test
+  void failedReadIsRefusedAndThePartitionRecovers() {
+    start(SYNC);
+    fill(300);
+    restart(first);
+    long writer = cluster.checks().states().get(first.name()).writer();
+    fail(first, Call.READ, EngineException.failure("no answer of the disk", null));
+
+    assertThat(outcome(first, new Operation.Get(key(7)), Ack.ONE))
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class,
+            refused -> assertThat(refused.refusal().message()).contains("no answer of the disk"));
+
+    engine(first).setFaults(SimEngine.Faults.NONE);
+    assertThat(cluster.ask(first, new Operation.Get(key(7)), Ack.ONE))
+        .isInstanceOf(Result.Found.class);
+    assertThat(cluster.checks().states().get(first.name()).writer()).isNotEqualTo(writer);
+  }
+
+  /** The read fails before the partition has passed the write to its log or to another node. */
+  @Test
+  void asyncWriteThatOnlyTheHeapHasSurvivesAFailure() {
+    start(LeaderlessDisks.inEngine(Durability.ASYNC));
+    fill(300);
+    cutOffLast();
+    List<Outcome> outcomes = new ArrayList<>();
+    for (Operation operation :
+        List.of(Operation.Set.of(key(300), VALUE), new Operation.Get(key(7)))) {
+      Request request = new Request(operation, Ack.ONE, Consistency.ONE, Duration.ofSeconds(5));
+      cluster
+          .replica(last)
+          .submit(
+              new Partition.Submit(
+                  request,
+                  outcome -> {
+                    outcomes.add(outcome);
+                    fail(last, Call.READ, EngineException.failure("no answer of the disk", null));
+                  }));
+    }
+    assertThat(world.runUntil(() -> outcomes.size() == 2, Duration.ofSeconds(1))).isTrue();
+    assertThat(outcomes).hasExactlyElementsOfTypes(Outcome.Done.class, Outcome.Refused.class);
+
+    engine(last).setFaults(SimEngine.Faults.NONE);
+    cluster.heal();
+    world.run(Duration.ofSeconds(15));
+    world.nodes().forEach(node -> assertHas(node, 301));
+  }
+
+  @Test
+  void damagedStoreStaysUntilTheOthersHaveFilledANewOne() {
+    start(SYNC);
+    fill(300);
+    restart(last);
+    cutOffLast();
+    String damaged = engine(last).names().getFirst();
+    engine(last)
+        .setFaults((call, store) -> {
+          if (call == Call.READ && store.equals(damaged)) {
+            throw EngineException.damage("a wrong checksum", null);
+          }
+        });
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(outcome(last, new Operation.Get(key(7)), Ack.ONE))
+          .isInstanceOf(Outcome.Refused.class);
+    }
+    assertThat(engine(last).names()).contains(damaged);
+
+    cluster.heal();
+    world.run(Duration.ofSeconds(15));
+    assertHas(last, 300);
+    assertThat(engine(last).names()).hasSize(1).doesNotContain(damaged);
+  }
+
+  @Test
+  void writesWaitWhileTheFlushIsFarBehindAndReadsGoOn() {
+    start(SYNC);
+    fill(100);
+    first.delayActors(name -> name.startsWith("flush") ? Duration.ofSeconds(8).toNanos() : 0);
+    Operation large = Operation.Set.of(key(100), Bytes.utf8("x".repeat(5_000)));
+    assertThat(outcome(first, large, Ack.QUORUM)).isInstanceOf(Outcome.Done.class);
+
+    assertThat(outcome(first, new Operation.Get(key(7)), Ack.ONE)).isInstanceOf(Outcome.Done.class);
+    assertThat(outcome(first, large, Ack.QUORUM))
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class,
+            refused -> assertThat(refused.refusal()).isInstanceOf(Refusal.Busy.class));
+    assertThat(outcome(first, large, Ack.QUORUM)).isInstanceOf(Outcome.Done.class);
+  }
+}
