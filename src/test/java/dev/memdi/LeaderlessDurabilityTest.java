@@ -1,6 +1,7 @@
 package dev.memdi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
@@ -9,12 +10,15 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.StoredData;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +102,35 @@ class LeaderlessDurabilityTest {
     try (MemdiTestKit cluster = start(2, "memory", carts)) {
       assertThat(get(carts(cluster).with(Consistency.ALL).get(KEY))).isEmpty();
     }
+  }
+
+  @Test
+  void storesOfAnEngineAreLimitedByTheDiskAndDeletedOnlyByADrop() throws Exception {
+    try (MemdiTestKit cluster = start("durability = sync, engine = rocksdb")) {
+      get(carts(cluster).set(KEY, Bytes.utf8("v")));
+      Administration administration = cluster.node(0).administration();
+      get(administration.changeSetting("memdi.engine.disk-reserve", Optional.of("100%")));
+      Await.success(
+          "a refusal",
+          () ->
+              assertThatThrownBy(() -> get(carts(cluster).set(KEY, Bytes.utf8("longer"))))
+                  .hasMessageContaining("the disk of a node"));
+      Await.that("a flush", () -> !stores().isEmpty());
+    }
+    List<String> stores = stores();
+    try (MemdiTestKit cluster = start(1, "sync", "")) {
+      assertThat(stores()).isEqualTo(stores);
+      assertThat(get(cluster.node(0).administration().dropKeyspace("carts")))
+          .isInstanceOf(Administration.Verdict.Accepted.class);
+      assertThat(stores()).isEmpty();
+    }
+  }
+
+  private List<String> stores() {
+    return Stream.of(data.resolve("n0/engine-rocksdb").toFile().list())
+        .filter(name -> name.startsWith("partition-carts-"))
+        .sorted()
+        .toList();
   }
 
   /** Until now, each node had all keys. Then each key has one replica. */
