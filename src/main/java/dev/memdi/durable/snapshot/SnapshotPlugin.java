@@ -35,7 +35,8 @@ public final class SnapshotPlugin extends SnapshotStore {
   private static final long WORTH_A_LINE = 1 << 20;
 
   /** A task, the promise for its result, and the function that makes the one from the other. */
-  private record Job<T, R>(SnapshotWork<T> work, Function<T, R> result, Promise<R> promise) {}
+  private record Job<T, R>(
+      String persistenceId, SnapshotWork<T> work, Function<T, R> result, Promise<R> promise) {}
 
   private record Again(Job<?, ?> job) {}
 
@@ -46,6 +47,10 @@ public final class SnapshotPlugin extends SnapshotStore {
       new SnapshotCodec(
           SerializationExtension.get(context().system()), DiskSetup.stamps(context().system()));
   private final Set<Job<?, ?>> underWay = new LinkedHashSet<>();
+
+  /** They wait for a save of their log: a replica that restarts must find what it began to save. */
+  private final Set<Job<?, ?>> heldLoads = new LinkedHashSet<>();
+
   private final SnapshotListener listener = new Announcer();
   private @Nullable SnapshotFiles files;
 
@@ -76,6 +81,7 @@ public final class SnapshotPlugin extends SnapshotStore {
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
     return begin(
+        persistenceId,
         open -> new SnapshotLoad(open, persistenceId, range(criteria), settings, listener),
         found -> found.map(codec::decode));
   }
@@ -83,6 +89,7 @@ public final class SnapshotPlugin extends SnapshotStore {
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
     return begin(
+        metadata.persistenceId(),
         open ->
             new SnapshotSave(
                 open.disk(),
@@ -97,6 +104,7 @@ public final class SnapshotPlugin extends SnapshotStore {
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
     SnapshotFiles.Range range = SnapshotFiles.Range.of(metadata.sequenceNr(), metadata.timestamp());
     return begin(
+        metadata.persistenceId(),
         open -> new SnapshotDeletion(open, metadata.persistenceId(), range),
         SnapshotPlugin::nothing);
   }
@@ -104,6 +112,7 @@ public final class SnapshotPlugin extends SnapshotStore {
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
     return begin(
+        persistenceId,
         open -> new SnapshotDeletion(open, persistenceId, range(criteria)),
         SnapshotPlugin::nothing);
   }
@@ -128,12 +137,17 @@ public final class SnapshotPlugin extends SnapshotStore {
     SnapshotWork<T> with(SnapshotFiles files);
   }
 
-  private <T, R> Future<R> begin(Beginning<T> beginning, Function<T, R> result) {
+  private <T, R> Future<R> begin(
+      String persistenceId, Beginning<T> beginning, Function<T, R> result) {
     Promise<R> promise = Futures.promise();
     try {
-      Job<T, R> job = new Job<>(beginning.with(files()), result, promise);
+      Job<T, R> job = new Job<>(persistenceId, beginning.with(files()), result, promise);
       underWay.add(job);
-      step(job);
+      if (job.work instanceof SnapshotLoad && isSaving(persistenceId)) {
+        heldLoads.add(job);
+      } else {
+        step(job);
+      }
     } catch (Exception e) {
       promise.failure(e);
     }
@@ -156,6 +170,7 @@ public final class SnapshotPlugin extends SnapshotStore {
           R result = job.result.apply(value);
           underWay.remove(job);
           job.promise.success(result);
+          resumeLoads();
         }
       }
     } catch (Exception e) {
@@ -167,6 +182,22 @@ public final class SnapshotPlugin extends SnapshotStore {
     if (underWay.remove(job)) {
       job.work.abandon(reason);
       job.promise.failure(reason);
+      resumeLoads();
+    }
+  }
+
+  private boolean isSaving(String persistenceId) {
+    return underWay.stream()
+        .anyMatch(
+            job -> job.work instanceof SnapshotSave && job.persistenceId.equals(persistenceId));
+  }
+
+  private void resumeLoads() {
+    for (Job<?, ?> load : List.copyOf(heldLoads)) {
+      if (!isSaving(load.persistenceId)) {
+        heldLoads.remove(load);
+        self().tell(new Again(load), self());
+      }
     }
   }
 

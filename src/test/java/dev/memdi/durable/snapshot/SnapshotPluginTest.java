@@ -128,6 +128,16 @@ class SnapshotPluginTest {
   }
 
   @Test
+  void aLoadWaitsForTheSaveOfItsOwnLog() {
+    save("a", 7, new Chunked("head", new Sample(1, 400, 500)));
+    load("a");
+    run();
+
+    assertThat(answers.removeFirst()).isInstanceOf(SaveSnapshotSuccess.class);
+    assertThat(loaded().metadata().sequenceNr()).isEqualTo(7);
+  }
+
+  @Test
   void failureIsReportedAndTheOlderSnapshotStays() {
     save("a", 1, "older");
     run();
