@@ -51,7 +51,7 @@ record ColdKeys(String prefix, int count) {
     Map<Key, Bytes> found = ManyKeys.read(node, keys);
     assertThat(IntStream.range(0, count))
         .as("the numbers of the keys that are missing or wrong")
-        .filteredOn(i -> !Bytes.utf8(value(i)).equals(found.get(keys.get(i))))
+        .filteredOn(i -> !Bytes.utf8(value(i)).equals(found.getOrDefault(keys.get(i), Bytes.EMPTY)))
         .isEmpty();
   }
 

@@ -131,7 +131,8 @@ class EngineFeaturesTest {
           return Await.unless(
               now.size() == 3
                   && now.keySet().stream()
-                      .allMatch(store -> now.get(store) >= before.getOrDefault(store, 0L) + 3),
+                      .allMatch(store ->
+                          now.getOrDefault(store, 0L) >= before.getOrDefault(store, 0L) + 3),
               now.toString());
         });
   }

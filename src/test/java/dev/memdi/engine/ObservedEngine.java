@@ -37,7 +37,8 @@ public final class ObservedEngine implements Engine {
     }
 
     private void call(String method) {
-      calls.computeIfAbsent(method + " on " + Thread.currentThread().getName(), Throwable::new);
+      calls.computeIfAbsent(
+          method + " on " + Thread.currentThread().getName(), _ -> new Throwable());
     }
   }
 
