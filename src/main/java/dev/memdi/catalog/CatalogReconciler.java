@@ -5,6 +5,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Revision;
@@ -33,8 +34,6 @@ final class CatalogReconciler {
 
   /** The number of old operations that one write deletes. */
   static final int DELETED_TOGETHER = 100;
-
-  private static final int LONGEST_NAME = 64;
 
   private CatalogReconciler() {}
 
@@ -153,7 +152,8 @@ final class CatalogReconciler {
 
   /**
    * Lists a keyspace again that this node has and a rebuilt catalog lacks. If its name is taken by
-   * now, it gets one that ends with the number of its first shard.
+   * now, it gets one that ends with the number of its first shard. A name is never cut short, since
+   * replicas find their logs by it: if it gets too long, the keyspace waits until its own is free.
    *
    * @param held the keyspaces that this node has
    * @param recorder the name of this node
@@ -162,7 +162,7 @@ final class CatalogReconciler {
       ClusterCatalog catalog, List<CreatedKeyspace> held, String recorder, long epochMillis) {
     CreatedKeyspaces listed = catalog.keyspaces();
     return held.stream()
-        .filter(found -> listed.mayLack(found.number()))
+        .filter(found -> listed.mayLack(found.number()) && Keyspace.isName(freeName(listed, found)))
         .findFirst()
         .map(found -> {
           String name = freeName(listed, found);
@@ -182,13 +182,9 @@ final class CatalogReconciler {
     return Stream.concat(
             Stream.of(found.name()),
             Stream.iterate(found.number(), number -> number + 1)
-                .map(number -> withNumber(found.name(), "-" + number)))
+                .map(number -> found.name() + "-" + number))
         .filter(name -> listed.named(name).isEmpty())
         .findFirst()
         .orElseThrow();
-  }
-
-  private static String withNumber(String name, String number) {
-    return name.substring(0, Math.min(name.length(), LONGEST_NAME - number.length())) + number;
   }
 }

@@ -79,6 +79,9 @@ final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
 
   /** Comes last: a log whose store is missing would count as damaged. */
   private Behavior<ShardReplica.Command> deleteStores() {
+    if (replica.tryOtherLog()) {
+      return this;
+    }
     Optional<ActorRef<Runnable>> deleting = replica.deleteAllStores();
     if (deleting.isEmpty()) {
       return Behaviors.stopped();

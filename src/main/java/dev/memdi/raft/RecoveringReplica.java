@@ -293,6 +293,10 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
       return discard(replica, log.orElseThrow());
     }
     if (state.created().isEmpty()) {
+      if (!state.discarded() && replica.starts == 0 && replica.tryOtherLog()) {
+        replica.stopActors(child -> false);
+        return new RecoveringReplica(replica);
+      }
       return withoutData(!state.discarded());
     }
     if (found.chunks().isEmpty()) {

@@ -61,6 +61,9 @@ final class ReplicaContext {
 
   private boolean disposing;
 
+  private final List<String> logNames;
+  private int logsPassed;
+
   /** Whether the node is stopping, so that this replica must not become leader. */
   boolean steppingAside;
 
@@ -79,6 +82,7 @@ final class ReplicaContext {
     this.timers = timers;
     this.environment = environment;
     this.shard = shard;
+    this.logNames = environment.logNames(shard);
     this.stores = stores;
     this.reads = reads;
     this.edge = edge;
@@ -92,7 +96,17 @@ final class ReplicaContext {
 
   /** The name of this replica's log, if there are logs. */
   String logName() {
-    return environment.logName(shard);
+    return logNames.get(logsPassed % logNames.size());
+  }
+
+  /** Turns to the next name that the log may have, and after the last to the first, for good. */
+  boolean tryOtherLog() {
+    if (logNames.size() == 1 || logsPassed == logNames.size()) {
+      return false;
+    }
+    logsPassed++;
+    tryAgainIn(Duration.ZERO);
+    return true;
   }
 
   void tryAgainIn(Duration time) {
@@ -232,7 +246,8 @@ final class ReplicaContext {
   /** The actors that other nodes send messages to. They outlive restarts of the replica. */
   ActorRef<Replicator.Command> replicator() {
     if (replicator.isEmpty()) {
-      replicator = Optional.of(spawn(Replicator.create(environment, shard, refs), "replicator"));
+      replicator =
+          Optional.of(spawn(Replicator.create(environment, shard, logName(), refs), "replicator"));
     }
     return replicator.get();
   }

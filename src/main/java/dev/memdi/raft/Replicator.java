@@ -6,6 +6,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.journal.RetainedSegments;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
@@ -163,11 +164,12 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       ActorContext<Command> context,
       ReplicaEnvironment environment,
       int shard,
+      String logName,
       ReplicaRefs refs,
       Start start) {
     super(context);
     InitialState initialState = start.initialState();
-    this.idle = create(environment, shard, refs);
+    this.idle = create(environment, shard, logName, refs);
     this.shard = shard;
     this.admission = AdmissionStatus.of(context.getSystem());
     this.lineage = initialState.initialVoters().lineage();
@@ -190,7 +192,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
                 new LogWriter(
                     ref,
                     context.messageAdapter(DurableLog.Reply.class, Logged::new),
-                    environment.retainedSegments(shard, context.getSystem()),
+                    RetainedSegments.by(logName, context.getSystem().classicSystem()),
                     environment,
                     shard,
                     initialState,
@@ -243,10 +245,11 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
    * restart of the replica. Other nodes know it by its path, and their transport would not find a
    * new actor with that path.
    */
-  static Behavior<Command> create(ReplicaEnvironment environment, int shard, ReplicaRefs refs) {
+  static Behavior<Command> create(
+      ReplicaEnvironment environment, int shard, String logName, ReplicaRefs refs) {
     return Behaviors.receive((context, message) ->
         message instanceof Start start
-            ? new Replicator(context, environment, shard, refs, start)
+            ? new Replicator(context, environment, shard, logName, refs, start)
             : Behaviors.same());
   }
 

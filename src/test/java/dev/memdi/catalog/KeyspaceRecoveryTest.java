@@ -123,14 +123,8 @@ class KeyspaceRecoveryTest {
 
     String longest = "x".repeat(64);
     ClusterCatalog full = rebuilt(keyspace(longest, FIRST));
-    assertThat(
-            after(full, List.of(next(full, keyspace(longest, FIRST + 2)).orElseThrow()))
-                .keyspaces()
-                .inOrder()
-                .getLast()
-                .keyspace()
-                .name())
-        .isEqualTo("x".repeat(59) + "-" + (FIRST + 2));
+    assertThat(next(full, keyspace(longest, FIRST + 2))).as("its logs need the name").isEmpty();
+    assertThat(next(full, keyspace(longest, FIRST + 2), keyspace("carts", FIRST + 4))).isPresent();
   }
 
   @Test

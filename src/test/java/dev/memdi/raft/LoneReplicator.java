@@ -55,7 +55,7 @@ final class LoneReplicator {
         Stage.environment(kit.system(), new Stage.HandClock(), 1, raft, listener, Optional.empty());
     memory = environment.memory();
     caches = environment.caches();
-    ref = kit.spawn(Replicator.create(environment, 0, new ReplicaRefs(kit.system(), 0)));
+    ref = kit.spawn(Replicator.create(environment, 0, "log", new ReplicaRefs(kit.system(), 0)));
     Optional<ActorRef<DurableLog.Command<LogEvent>>> log =
         withLog ? Optional.of(all.getRef().narrow()) : Optional.empty();
     ref.tell(

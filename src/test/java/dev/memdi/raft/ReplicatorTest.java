@@ -161,7 +161,8 @@ class ReplicatorTest {
     LoneReplicator replicator = replicator(ALONE);
     ReplicaEnvironment environment = Stage.environment(KIT.system(), new Stage.HandClock(), 1);
     BehaviorTestKit<Replicator.Command> early =
-        BehaviorTestKit.create(Replicator.create(environment, 0, new ReplicaRefs(KIT.system(), 0)));
+        BehaviorTestKit.create(
+            Replicator.create(environment, 0, "log", new ReplicaRefs(KIT.system(), 0)));
 
     early.run(replicator.write(1, 10));
 

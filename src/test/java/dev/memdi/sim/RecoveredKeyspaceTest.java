@@ -19,6 +19,7 @@ import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.routing.Router;
 import dev.memdi.sim.engine.RunTrace;
+import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,7 @@ class RecoveredKeyspaceTest {
   private static final Map<Integer, Integer> UNSURE = Map.of(OLD, NEW);
 
   private final World world = new World(1, RunTrace.ofHash());
-  private final Scenario scenario = Scenario.threeNodes().ofOneShard().withoutClients();
+  private final Scenario scenario = Scenario.threeNodes().ofOneShard().onDisk().withoutClients();
   private final Cluster cluster =
       new Cluster(world, scenario, new Watchers(world, new Coverage(), scenario.bug().lossRules()));
 
@@ -71,13 +72,37 @@ class RecoveredKeyspaceTest {
     assertThat(anyRouters()).containsExactly("default", "carts-1024");
   }
 
+  @Test
+  void itsLogIsFoundAfterARestartUnderTheOtherName() {
+    cluster.remind();
+    assertThat(world.runUntil(() -> cluster.lives().size() == 3, WITHIN)).isTrue();
+    CreatedKeyspace renamed = carts("carts-1024", OLD);
+    CreatedKeyspace named = carts("orders-2030", OLD + 1);
+    catalogHas(new CreatedKeyspaces("a", OLD + 2, List.of(carts("carts", OLD), named)));
+    write("carts", "old");
+    write("orders-2030", "own");
+    CreatedKeyspaces rebuilt = new CreatedKeyspaces("a", NEW, List.of(renamed, named));
+    catalogHas(rebuilt);
+
+    for (String expected : List.of("old", "later")) {
+      world.nodes().forEach(SimNode::kill);
+      world.nodes().forEach(cluster::start);
+      assertThat(world.runUntil(() -> cluster.lives().size() == 3, WITHIN)).isTrue();
+      catalogHas(rebuilt);
+      assertThat(read("carts-1024")).isInstanceOf(Result.Found.class);
+      assertThat(value(read("carts-1024"))).isEqualTo(expected);
+      assertThat(value(read("orders-2030"))).isEqualTo("own");
+      write("carts-1024", "later");
+    }
+  }
+
   private CreatedKeyspace carts(String name, int first) {
     return new CreatedKeyspace(
         new Keyspace(
             name,
             first,
             1,
-            Durability.MEMORY,
+            Durability.SYNC,
             OnMajorityLoss.WAIT,
             Ack.QUORUM,
             Consistency.LINEARIZABLE),

@@ -9,7 +9,6 @@ import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.durable.DurableLog;
-import dev.memdi.durable.journal.RetainedSegments;
 import dev.memdi.raft.core.Parameters;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.ShardBootstrap;
@@ -18,10 +17,10 @@ import dev.memdi.store.DataMemory;
 import dev.memdi.store.KeyspaceUse;
 import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 
 /**
  * The node's services for its replicas: identity, time, randomness, settings and the safety rules.
@@ -78,19 +77,27 @@ public record ReplicaEnvironment(
         settings.keyspace(keyspace).onMajorityLoss() == OnMajorityLoss.CONTINUE);
   }
 
-  /** The name of the log of a shard's replica, if there are logs. */
-  public String logName(int shard) {
-    return logName(self.id(), keyspace, shard);
+  /**
+   * The names that the log of a shard's replica may have; a new log gets the first. A rebuilt
+   * catalog may have appended a number to the keyspace's name, while the log has kept its own.
+   */
+  public List<String> logNames(int shard) {
+    List<String> names = new ArrayList<>(List.of(logName(self.id(), keyspace, shard)));
+    String name = keyspace.name();
+    while (keyspace.isCreated() && name.matches(".+-\\d{4,}")) {
+      name = name.substring(0, name.lastIndexOf('-'));
+      names.add(logName(self.id(), name, shard));
+    }
+    return names;
   }
 
-  /** The name of the log of a shard's replica on any node. */
+  /** The name of the log of a shard's replica on any node, unless the keyspace was renamed. */
   public static String logName(NodeId node, Keyspace keyspace, int shard) {
-    return "memdi/%s/%s/%d".formatted(node.name(), keyspace.name(), shard);
+    return logName(node, keyspace.name(), shard);
   }
 
-  /** The journal segments that the log of a shard's replica still needs. */
-  public RetainedSegments retainedSegments(int shard, ActorSystem<?> system) {
-    return RetainedSegments.by(logName(shard), Adapter.toClassic(system));
+  private static String logName(NodeId node, String keyspace, int shard) {
+    return "memdi/%s/%s/%d".formatted(node.name(), keyspace, shard);
   }
 
   /** A uniformly distributed random time from {@code min} to {@code max}. */
