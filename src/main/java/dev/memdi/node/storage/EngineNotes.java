@@ -121,6 +121,15 @@ public final class EngineNotes {
                   + " plugins again, or another data directory")
               .formatted(settings.node().storage().data(), plugins));
     }
+    noted.entrySet().stream()
+        .filter(note -> cluster.areOnDisk() && !note.getKey().equals(PLUGINS))
+        .map(note -> folder(settings, note.getValue()))
+        .distinct()
+        .filter(Files::notExists) // each replica would count as damaged
+        .map(
+            "memdi.node.data: %s is missing. Put it back, or start with an empty data directory"
+                ::formatted)
+        .forEach(problems::add);
     var keyspaces = new ArrayList<>(cluster.keyspaces().inOrder());
     cluster.leaderless().forEach(keyspace -> keyspaces.add(keyspace.view()));
     for (var keyspace : keyspaces) {
@@ -152,8 +161,12 @@ public final class EngineNotes {
   /** Creates the folder of an engine, if it is missing. */
   public synchronized Path folder(String engine) throws IOException {
     directory();
-    Path data = Path.of(storage.settings().node().storage().data());
-    return Files.createDirectories(data.resolve("engine-" + engine)); // durable with the next note
+    return Files.createDirectories(
+        folder(storage.settings(), engine)); // durable with the next note
+  }
+
+  private static Path folder(Settings settings, String engine) {
+    return Path.of(settings.node().storage().data(), "engine-" + engine);
   }
 
   /** Call it before a keyspace's first store is created. The note is durable when it returns. */

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -109,6 +110,7 @@ public final class StorageCheck {
           .problem(Note.inFile(disk, PLACES).read())
           .ifPresent(StorageCheck::refuseData);
       if (storage.hasEmbeddedJournal()) {
+        checkStores(settings, PluginPlaces.of(storage, config).hasJournalFiles());
         new SnapshotOrigin(Note.inFile(disk, ORIGIN))
             .checkOwnPlugins()
             .ifPresent(StorageCheck::refuseJournal);
@@ -143,6 +145,7 @@ public final class StorageCheck {
     if (!storage.hasEmbeddedJournal()) {
       return await(storage.journal(), this::openJournal);
     }
+    checkStores(settings, PluginPlaces.of(storage, system.settings().config()).hasJournalFiles());
     if (storage.hasEmbeddedSnapshots()) {
       origin().checkOwnPlugins().ifPresent(StorageCheck::refuseJournal);
     } else {
@@ -216,6 +219,17 @@ public final class StorageCheck {
     return false;
   }
 
+  /** A replica that finds no log deletes its store, which the right journal would still need. */
+  private static void checkStores(Settings settings, boolean journalWasUsed) {
+    if (!journalWasUsed
+        && !DataClaim.peek(settings, DataDirectory::engines).orElse(Map.of()).isEmpty()) {
+      refuseJournal(
+          ("%s has data in a storage engine, but the journal is empty. Check the journal's"
+                  + " directory or database. If its data is lost, start with an empty data directory")
+              .formatted(settings.node().storage().data()));
+    }
+  }
+
   private static void refuseData(String why) {
     throw DataClaim.refusal(why);
   }
@@ -228,6 +242,7 @@ public final class StorageCheck {
   private void checkLayout() throws IOException {
     Note note = places.inJournal("layout");
     String noted = note.read();
+    checkStores(settings, !noted.isEmpty());
     layoutConflict(noted).ifPresent(StorageCheck::refuseJournal);
     String now = layout + "\n" + storage.hasEmbeddedSnapshots();
     if (!noted.equals(now)) { // only in the cluster: a list that the others lack must not stay

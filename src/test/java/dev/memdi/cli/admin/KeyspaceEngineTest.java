@@ -132,6 +132,38 @@ class KeyspaceEngineTest {
   }
 
   @Test
+  void aStoreOutlivesANewNameAndAMissingJournal() throws Exception {
+    outputOf(new KeyspaceCommand.Create(), "carts", "--engine", "rocksdb");
+    set("carts");
+    cluster.stop(0);
+    Path data = folder.resolve("data");
+    Path away = Files.createDirectory(folder.resolve("away"));
+    move("{journal,snapshot}-*", data, away);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> cluster.restart(0)).hasMessageContaining("the journal is empty");
+    }
+    move("*", away, data);
+
+    // the node starts it under the name in its list, until the catalog says otherwise
+    String renamed = properties().replace("1024/carts", "1024/carts-1024");
+    assertThat(renamed).contains("carts-1024");
+    Files.writeString(data.resolve("memdi.properties"), renamed);
+    cluster.restart(0);
+    Await.success("the key is back", () -> assertThat(hasKey("carts")).isTrue());
+    url = HttpOf.url(cluster.node(0));
+    outputOf(new KeyspaceCommand.Drop(), "carts", "--yes");
+    Await.success("the drop ends", () -> assertThat(properties()).doesNotContain("engine."));
+  }
+
+  private static void move(String glob, Path from, Path to) throws Exception {
+    try (var files = Files.newDirectoryStream(from, glob)) {
+      for (Path file : files) {
+        Files.move(file, to.resolve(file.getFileName()));
+      }
+    }
+  }
+
+  @Test
   void aBackupKeepsTheEngineUnlessTheRestoreNamesAnother() throws Exception {
     String file = folder.resolve("backup").toString();
     assertThat(run(new KeyspaceCommand.Create(), "archive", "--engine", "a.Missing").err())

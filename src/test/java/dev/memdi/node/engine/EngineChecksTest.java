@@ -175,6 +175,9 @@ class EngineChecksTest {
   @Test
   void dataInAnEngineNeedsThatEngineAndItsJournal() throws IOException {
     note(Map.of("shard-default", "rocksdb", "plugins", "memdi-journal and memdi-snapshot-store"));
+    assertThatThrownBy(() -> NodeEngines.check(settings("cluster.engine = rocksdb")))
+        .hasMessageContaining("engine-rocksdb is missing");
+    Files.createDirectory(data.resolve("engine-rocksdb"));
 
     assertThat(EngineNotes.needed(settings("cluster.engine = rocksdb"))).containsExactly("rocksdb");
     for (String other : List.of("memory", "a.Other")) {
@@ -199,6 +202,7 @@ class EngineChecksTest {
     assertThat(EngineNotes.needed(settings(""))).containsExactly("a.Listed");
 
     note(Map.of(EngineNotes.id(created), "a.Used"));
+    Files.createDirectory(data.resolve("engine-a.Used"));
     assertThat(EngineNotes.needed(settings(""))).containsExactly("a.Used");
   }
 
