@@ -108,6 +108,9 @@ class JdbcJournalTest {
       assertThat(join(node.node(0).administration().health(1)).toString())
           .doesNotContain("holds data");
     }
+    Config elsewhere = postgres.create("elsewhere").config().withFallback(config);
+    assertThatThrownBy(() -> MemdiTestKit.start(1, elsewhere).close())
+        .hasMessageContaining("the journal is empty");
   }
 
   @Test
