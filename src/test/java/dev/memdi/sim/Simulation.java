@@ -120,23 +120,7 @@ final class Simulation implements AutoCloseable {
     await(() -> cluster.isWhole(voters()), BOOTSTRAP_WITHIN, "the shards do not bootstrap");
     Workload workload = new Workload(world, cluster, scenario, recorder, coverage);
     fieldWriters.ifPresent(FieldWriters::play);
-    FaultPlan plan =
-        FaultPlan.of(scenario.trouble())
-            .clockRateBound(Scenario.DRIFT)
-            .lasting(Duration.ofMillis(10), Duration.ofMillis(300 + world.random().nextInt(4_000)));
-    nemesis.play(
-        FaultScript.draw(
-            // after all are down at once, the wall clocks alone know for how long
-            scenario.isOnDisk() ? plan.without(FaultKind.CLOCK_STEP) : plan,
-            world.nodes().stream().map(SimNode::name).toList(),
-            world.random().split()));
-    if (scenario.isOnDisk()) {
-      disks.play(
-          DiskFaultScript.draw(
-              diskFaults(),
-              world.nodes().stream().map(SimNode::name).toList(),
-              world.random().split()));
-    }
+    playFaults();
     disturbLeadership();
     new Removals(world, cluster, scenario, coverage).play();
     Balancers balancers = new Balancers(world, cluster, watchers, scenario, coverage);
@@ -192,6 +176,26 @@ final class Simulation implements AutoCloseable {
         statistics,
         workload.done(),
         workload.unknown());
+  }
+
+  private void playFaults() {
+    FaultPlan plan =
+        FaultPlan.of(scenario.trouble())
+            .clockRateBound(Scenario.DRIFT)
+            .lasting(Duration.ofMillis(10), Duration.ofMillis(300 + world.random().nextInt(4_000)));
+    nemesis.play(
+        FaultScript.draw(
+            // after all are down at once, the wall clocks alone know for how long
+            scenario.isOnDisk() ? plan.without(FaultKind.CLOCK_STEP) : plan,
+            world.nodes().stream().map(SimNode::name).toList(),
+            world.random().split()));
+    if (scenario.isOnDisk()) {
+      disks.play(
+          DiskFaultScript.draw(
+              diskFaults(),
+              world.nodes().stream().map(SimNode::name).toList(),
+              world.random().split()));
+    }
   }
 
   /** A failed log restarts from its disk, which is equivalent to a crash. */
