@@ -106,6 +106,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     PartitionRecovery recovery = new PartitionRecovery(context, timers, parts, storage, writer);
     recovery.unsaved = failed.log().filter(_ -> !failed.isSync() && !cause.isDamage());
     recovery.engineFailed(cause);
+    context.getSelf().tell(new PartitionLogMessage.Continue());
     return recovery;
   }
 

@@ -5,6 +5,7 @@ import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Writes that have deleted the elements of a collection. Each is sent as the whole state of the
@@ -60,17 +62,21 @@ final class CollectionDeletions {
   Page take(Put deletion, LeaderlessRules rules) {
     add(deletion);
     Page page = Page.of(deletion);
-    DotSet seen = deletion.versionVector().union(deletion.items().getFirst().state().open());
+    Predicate<List<Version>> areReplaced = replacedBy(deletion, rules);
     Set<Key> left = new HashSet<>();
     page.items().forEach(item -> left.add(item.key()));
     table.removeElements(
         page.after().orElseThrow(),
-        (key, versions) ->
-            !left.contains(key)
-                && versions.get().stream()
-                    .allMatch(
-                        each -> rules.isReplaced(each, seen.contains(each.dot()), List.of())));
+        (key, versions) -> !left.contains(key) && areReplaced.test(versions.get()));
     return page;
+  }
+
+  /** Tests whether a deletion has replaced all versions of an element. */
+  static Predicate<List<Version>> replacedBy(Put deletion, LeaderlessRules rules) {
+    DotSet seen = deletion.versionVector().union(deletion.items().getFirst().state().open());
+    return versions ->
+        versions.stream()
+            .allMatch(each -> rules.isReplaced(each, seen.contains(each.dot()), List.of()));
   }
 
   void add(Put deletion) {

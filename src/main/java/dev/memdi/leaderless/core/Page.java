@@ -5,12 +5,14 @@ import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.KeyVersions;
 import dev.memdi.leaderless.core.version.TableKeys;
+import dev.memdi.leaderless.core.version.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -55,8 +57,18 @@ public record Page(
    * comes last, since it does not apply to the elements that the sender has.
    */
   List<Put.Item> itemsWith(KeyTable table, LeaderlessRules rules) {
+    return itemsWith(table, rules, _ -> false);
+  }
+
+  /** Leaves out the keys of the table whose versions are {@code skipped}. */
+  List<Put.Item> itemsWith(
+      KeyTable table, LeaderlessRules rules, Predicate<List<Version>> skipped) {
     Map<Key, Put.Item> all = byKey();
-    scanAbsent(table, rules, all, item -> all.put(item.key(), item) == null);
+    scanAbsent(
+        table,
+        rules,
+        all,
+        (item, versions) -> skipped.test(versions) || all.put(item.key(), item) == null);
     List<Put.Item> inOrder = new ArrayList<>(all.values());
     inOrder.sort(Comparator.comparing(item -> TableKeys.isCollection(item.key())));
     return inOrder;
@@ -73,7 +85,7 @@ public record Page(
         table,
         rules,
         sent,
-        item -> {
+        (item, _) -> {
           Key key = item.key();
           boolean isUndivided =
               TableKeys.isElement(key) && sent.containsKey(TableKeys.collection(key));
@@ -101,7 +113,10 @@ public record Page(
    * fit into the heap, so it skips those that stay as they are: the range gives them their context.
    */
   private void scanAbsent(
-      KeyTable table, LeaderlessRules rules, Map<Key, Put.Item> sent, Predicate<Put.Item> visitor) {
+      KeyTable table,
+      LeaderlessRules rules,
+      Map<Key, Put.Item> sent,
+      BiPredicate<Put.Item, List<Version>> visitor) {
     table
         .contents()
         .scan(
@@ -120,7 +135,7 @@ public record Page(
                               List.of(),
                               versionVector.union(absent.open()),
                               rules));
-              return stays || visitor.test(new Put.Item(key, absent, DotSet.NONE));
+              return stays || visitor.test(new Put.Item(key, absent, DotSet.NONE), versions);
             });
   }
 

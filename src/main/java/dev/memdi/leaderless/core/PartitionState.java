@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -151,8 +152,9 @@ public final class PartitionState {
    * that has to stay.
    *
    * @param others those that stay
+   * @param whenDone learns of the write before any further read, which may fail
    */
-  public Optional<Dot> deleteElements(Key owner, Set<Key> others) {
+  public Optional<Dot> deleteElements(Key owner, Set<Key> others, Consumer<Dot> whenDone) {
     Dot dot = new Dot(writer, count + 1);
     Key row = TableKeys.deletion(owner, dot);
     if (!deletions.delete(row, others)) {
@@ -161,6 +163,7 @@ public final class PartitionState {
     count++;
     versionVector = versionVector.union(dot);
     recent.add(dot, row);
+    whenDone.accept(dot);
     deletions.add(deletions.present(row, DotSet.of(dot)));
     return Optional.of(dot);
   }
@@ -240,9 +243,21 @@ public final class PartitionState {
     if (!put.isDeletion()) {
       return put.items();
     }
-    return versionVector.containsAll(put.brings())
-        ? List.of()
-        : deletions.take(put, rules).itemsWith(table, rules);
+    if (versionVector.containsAll(put.brings())) {
+      return List.of();
+    }
+    if (!table.isInEngine()) {
+      return deletions.take(put, rules).itemsWith(table, rules);
+    }
+    // A read may fail, so none comes between the removal and the collection's context, which is
+    // last.
+    List<Put.Item> items =
+        Page.of(put).itemsWith(table, rules, CollectionDeletions.replacedBy(put, rules));
+    items
+        .subList(0, items.size() - 1)
+        .forEach(item -> merge(item, put.versionVector(), versionVector));
+    deletions.take(put, rules);
+    return List.of(items.getLast());
   }
 
   /** Merges one key. {@code after} is the version vector after the whole message. */

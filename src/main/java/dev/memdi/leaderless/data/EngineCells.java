@@ -28,7 +28,7 @@ record EngineCells(OrderedCells keys, OrderedCells sizes, OrderedCells elements)
       return keys.get(key);
     }
     Bytes collection = TableKeys.collection(row).bytes();
-    StoredValue size = sizes.get(collection.array());
+    StoredValue size = TableKeys.isCollection(row) ? null : sizes.get(collection.array());
     StoredValue found = size == null ? null : elements.get(inner(size.revision(), collection, key));
     return found == null ? null : found.as(row.bytes(), found.revision(), found.deadline());
   }

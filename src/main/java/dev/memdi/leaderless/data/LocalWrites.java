@@ -100,11 +100,14 @@ public final class LocalWrites {
    * @param others those that stay
    */
   boolean deleteElements(Key owner, Set<Key> others) {
-    Optional<Dot> dot = state.deleteElements(owner, others);
-    dot.ifPresent(write -> {
-      note(TableKeys.deletion(owner, write), write);
-      listener.deletedElements(write, owner, others, state);
-    });
+    Optional<Dot> dot =
+        state.deleteElements(
+            owner,
+            others,
+            write -> {
+              note(TableKeys.deletion(owner, write), write);
+              listener.deletedElements(write, owner, others, state);
+            });
     return dot.isPresent();
   }
 

@@ -156,7 +156,7 @@ final class Replicas {
         others.add(field);
       }
     }
-    Optional<Dot> dot = replica.deleteElements(HASH, others);
+    Optional<Dot> dot = replica.deleteElements(HASH, others, _ -> {});
     if (dot.isPresent()) {
       FIELDS.stream()
           .filter(field -> !others.contains(field))

@@ -2,6 +2,7 @@ package dev.memdi.leaderless.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
@@ -17,8 +18,11 @@ import dev.memdi.engine.SimEngine;
 import dev.memdi.leaderless.core.FullSync;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
+import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.Replaced;
 import dev.memdi.leaderless.core.version.CounterEntry;
 import dev.memdi.leaderless.core.version.Dot;
+import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.Header;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
@@ -31,8 +35,11 @@ import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -216,6 +223,47 @@ class EngineTableTest implements Clock {
     assertThat(inEngine.engineRows().deltaBytes()).isLessThan(1_000);
     flush();
     assertThat(engine.image().values()).singleElement().matches(rows -> rows.size() < 5);
+  }
+
+  /** After a failure, an async partition saves its state as it is. */
+  @Test
+  void failedReadLeavesNoElementDeletedWithoutTheContextOfItsDeletion() {
+    Key gone = TableKeys.element(HASH, CollectionType.HASH, Bytes.utf8("gone"));
+    Key stays = TableKeys.element(HASH, CollectionType.HASH, Bytes.utf8("stays"));
+    PartitionState sender = new PartitionState(1, () -> 1 << 20, inHeap, LeaderlessRules.SOUND);
+    Map<Key, DotSet> writes = new TreeMap<>();
+    for (Key row : List.of(gone, stays)) {
+      writes.put(
+          row,
+          DotSet.of(
+              sender.set(row, Replaced.of(DotSet.NONE), 1, Version.NO_DEADLINE, Bytes.EMPTY)));
+    }
+    Put both = sender.statesOf(writes).getFirst();
+    Dot dot = sender.deleteElements(HASH, Set.of(stays), _ -> {}).orElseThrow();
+    Put deletion =
+        sender.statesOf(Map.of(TableKeys.deletion(HASH, dot), DotSet.of(dot))).getFirst();
+
+    boolean merged = false;
+    for (int failing = 1; !merged; failing++) {
+      inEngine.clear();
+      PartitionState receiver = new PartitionState(2, () -> 0, inEngine, LeaderlessRules.SOUND);
+      receiver.merge(both);
+      flush();
+      int[] left = {failing};
+      engine.setFaults((_, _) -> {
+        if (--left[0] == 0) {
+          throw EngineException.failure("a failed read", null);
+        }
+      });
+      merged = catchThrowableOfType(EngineException.class, () -> receiver.merge(deletion)) == null;
+      engine.setFaults(SimEngine.Faults.NONE);
+
+      assertThat(inEngine.get(gone).isEmpty())
+          .as("read %d", failing)
+          .isEqualTo(receiver.seen(gone).contains(dot))
+          .isEqualTo(merged);
+      assertThat(inEngine.get(stays)).hasSize(1);
+    }
   }
 
   /** The receiver of a full sync would delete all that is missing. */
