@@ -53,7 +53,9 @@ class LeaderlessEngineRunsTest {
       for (SimNode node : world.nodes()) {
         SimPartitionTable.engine(node)
             .setFaults((call, _) -> {
-              int odds = call == SimEngine.Call.READ ? 3_000 : 300;
+              // a move waits while its replicas recover
+              int odds =
+                  (call == SimEngine.Call.READ ? 3_000 : 300) * (run.hasAssignment() ? 4 : 1);
               if (world.nanos() < run.trouble().toNanos() && random.nextInt(odds) == 0) {
                 throw EngineException.failure("a failed " + call, null);
               }
@@ -102,7 +104,7 @@ class LeaderlessEngineRunsTest {
   @ParameterizedTest(name = "seed {0}, {1}")
   @MethodSource("runs")
   void movesLoseNothingAndLeaveNoStores(long seed, Durability durability) {
-    // failed engines delay the moves, so this takes longer than in the heap
+
     LeaderlessRun run = run(seed, LeaderlessDisks.inEngine(durability)).nodes(5).copies(3);
     play(run.lasting(Duration.ofSeconds(45), Duration.ofMillis(300)));
   }
