@@ -150,6 +150,9 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     switch (command) {
       case Captured(ShardSnapshot captured) -> {
         snapshot = Optional.of(captured); // only now may it end, or nobody would release this
+        if (captured.delta().isEmpty()) {
+          getContext().unwatch(store); // a snapshot in the heap outlives its replica
+        }
         getContext().setReceiveTimeout(IDLE, new Over("no request for " + IDLE));
         openedTo.tell(new Opened(captured.index(), getContext().getSelf()));
       }

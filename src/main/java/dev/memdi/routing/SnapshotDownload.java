@@ -139,7 +139,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
     return switch (command) {
       case Reply(SnapshotExporter.Opened opened) -> opened(opened);
       case Reply(SnapshotExporter.Page piece) -> arrived(piece);
-      case Rejected(RejectedBurst rejected) -> rejected(rejected.reason());
+      case Rejected(RejectedBurst rejected) -> rejected(rejected);
       case NextPage() -> {
         timers.cancel(Idle.class);
         timers.startTimerWithFixedDelay(Retry.class, new Retry(), RETRY, RETRY);
@@ -217,11 +217,12 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
     };
   }
 
-  private Behavior<Command> rejected(RejectedBurst.Reason reason) {
+  private Behavior<Command> rejected(RejectedBurst rejected) {
     if (opening.isEmpty()) {
       return this;
     }
-    switch (reason) {
+    switch (rejected.reason()) {
+      case RejectedBurst.Reason.Busy _ when rejected.burst() > 0 -> {} // perhaps by our retries
       case RejectedBurst.Reason.Busy _, RejectedBurst.Reason.OverRate _ -> {
         opening
             .get()

@@ -32,8 +32,8 @@ final class SnapshotPages {
   private static final byte[] ALL = {};
   private static final int MOST_CURSORS = 8;
 
-  /** The most keys that one page looks at, so that it does not take long. */
-  private static final int MOST_KEYS = 100_000;
+  /** The weight of the keys that one page looks at. An engine reads their values too. */
+  private static final int MOST_SCANNED = 4 << 20;
 
   /** The key at which a page begins, and the last of its elements that was read. */
   private record Cursor(Bytes key, Optional<Bytes> after) {}
@@ -105,6 +105,7 @@ final class SnapshotPages {
     long rank;
     long offset;
     long bytes;
+    long scanned;
     Optional<Bytes> after = Optional.empty();
     @Nullable Bytes next; // the key at which the next page begins
 
@@ -129,9 +130,10 @@ final class SnapshotPages {
     }
 
     boolean collection(StoredValue stored) {
-      if (bytes >= maxBytes || rank - firstRank >= MOST_KEYS) {
+      if (bytes >= maxBytes || scanned >= MOST_SCANNED) {
         return endAt(stored);
       }
+      scanned += BPlusTree.weight(stored.cell());
       if (stored.isCollection() && !stored.isDue(shardTime)) {
         ElementReader reader = reader(stored);
         var query = new ElementQuery.Page(after, Integer.MAX_VALUE);

@@ -98,6 +98,20 @@ class SnapshotExporterTest {
     edge.expectMessage(first);
   }
 
+  /** The balancer may move the replica away during a backup. */
+  @Test
+  void snapshotInTheHeapOutlivesItsReplica() {
+    ActorRef<SnapshotExporter.Command> reader = start();
+    capture().tell(state.capture(1 << 20));
+    edge.expectMessageClass(SnapshotExporter.Opened.class);
+    store.stop();
+    edge.expectTerminated(store.getRef());
+    for (int i = 0; i < 20; i++) { // the notice of the end may still be on its way
+      reader.tell(new SnapshotExporter.Pull(0, edge.getRef()));
+      edge.expectMessageClass(SnapshotExporter.Page.class);
+    }
+  }
+
   @Test
   void beyondTheEndThereIsNothing() {
     ActorRef<SnapshotExporter.Command> reader = start();

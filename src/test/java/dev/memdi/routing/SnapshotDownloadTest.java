@@ -113,6 +113,16 @@ class SnapshotDownloadTest {
   }
 
   @Test
+  void slowLeaderWhoseListIsFullOfRetriesIsAwaited() {
+    pull(THERE.peer);
+    Replicator.OpenSnapshot first = asked(THERE);
+    Replicator.OpenSnapshot again = asked(THERE);
+    again.rejectTo().tell(no(again, new RejectedBurst.Reason.Busy()));
+    first.replyTo().tell(new SnapshotExporter.Opened(41, reader.getRef()));
+    openings.expectMessageClass(ShardCopy.Opening.Opened.class).copy().close();
+  }
+
+  @Test
   void pagesComeOneByOneAndTheReaderIsClosedAtTheEnd() {
     ShardCopy copy = opened();
     copy.next(pages.getRef()::tell);

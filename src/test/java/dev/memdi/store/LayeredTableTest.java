@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -156,6 +157,45 @@ class LayeredTableTest {
     assertDamage(() -> TwinShards.chunks(snapshot), "the rows of the store differ");
     assertDamage(
         () -> snapshot.page(snapshot.page(0, 1000, 0).next(), 1000, 0), "has other keys than");
+  }
+
+  @Test
+  void pageOfCollectionsPassesOnlyFewLargeValues() {
+    for (int i = 0; i < 40; i++) {
+      twins.apply(set("k" + i, "v".repeat(300_000)));
+    }
+    twins.apply(put("z", 0, 1));
+    twins.flush();
+    ShardSnapshot snapshot = twins.layered.capture(1000);
+    AtomicInteger reads = new AtomicInteger();
+    twins.engine.setFaults((_, _) -> reads.incrementAndGet());
+
+    ShardSnapshot.Page page = null;
+    do {
+      reads.set(0);
+      page = snapshot.page(page == null ? 0 : page.next(), 1000, 0);
+      assertThat(reads).hasValueLessThan(20);
+    } while (!page.last());
+
+    assertThat(page.entries()).singleElement().matches(it -> it.key().equals(key("z")));
+  }
+
+  @Test
+  void fastFollowerDoesNotMakeASlowOneScanFromTheStart() {
+    for (int i = 0; i < 400; i++) {
+      twins.apply(set("k" + i, "v".repeat(100)));
+    }
+    twins.flush();
+    ShardSnapshot snapshot = twins.layered.capture(100);
+    IntStream.range(0, 200).forEach(snapshot::chunk);
+    IntStream.range(300, 500).forEach(snapshot::chunk);
+    AtomicInteger reads = new AtomicInteger();
+    twins.engine.setFaults((_, _) -> reads.incrementAndGet());
+
+    snapshot.chunk(196);
+    snapshot.chunk(200);
+
+    assertThat(reads).hasValueLessThan(5);
   }
 
   @Test

@@ -16,7 +16,8 @@ import java.util.function.Consumer;
  * read a short time ago.
  */
 final class ScannedPieces implements Pieces {
-  private static final int MOST_CURSORS = 64;
+  private static final int CURSORS_PER_READER = 16;
+  private static final int MOST_CURSORS = 8 * CURSORS_PER_READER;
 
   /** A key to scan from, and the weight of all rows before it. */
   private static final class Cursor {
@@ -72,6 +73,7 @@ final class ScannedPieces implements Pieces {
           null);
     }
     cursors.putLast(piece + 1, at);
+    cursors.remove(piece + 1 - CURSORS_PER_READER); // so that those of a slower reader stay
     if (cursors.size() > MOST_CURSORS) {
       cursors.pollFirstEntry();
     }
