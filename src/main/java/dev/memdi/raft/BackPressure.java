@@ -64,6 +64,7 @@ final class BackPressure {
   private final Executor thread;
   private final boolean hasEngine;
   private Input.@Nullable Received reminder; // a heartbeat that follows an ignored entry
+  private long leaderCommit; // from the first ignored entry until the follower has caught up
 
   /**
    * @param thread runs tasks on the thread that calls this object
@@ -94,6 +95,9 @@ final class BackPressure {
     }
     if (reminder != null && reminder.message().term() != append.term()) {
       reminder = null;
+    }
+    if (reminder != null || isBehind(core)) {
+      leaderCommit = append.commit();
     }
     if (reminder == null && !entries.isFull() && !isDeltaFull()) {
       return received;
@@ -127,6 +131,11 @@ final class BackPressure {
     Optional<Input.Received> due = Optional.of(reminder);
     reminder = null;
     return due;
+  }
+
+  /** Whether a follower lacks committed entries because it has ignored some. */
+  boolean isBehind(RaftCore core) {
+    return core.commit() < leaderCommit;
   }
 
   boolean isDeltaFull() {

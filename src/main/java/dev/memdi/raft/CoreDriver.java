@@ -57,6 +57,7 @@ final class CoreDriver {
   private final Logger logger;
   private RaftCore core;
   private long passedToStore;
+  private long currentAt = RaftCore.NEVER; // when it last heard its leader and kept up with it
   private long historyBytes;
   private Optional<ShardSnapshot> installed = Optional.empty(); // by the current step
   private boolean established;
@@ -131,7 +132,7 @@ final class CoreDriver {
   }
 
   DirectReads.Permit readPermit() {
-    return DirectReads.Permit.of(core, notifier.heardAt(), environment.clock().nanos());
+    return DirectReads.Permit.of(core, currentAt, environment.clock().nanos());
   }
 
   /** Called when the replica has ended: its log and its history take no memory any more. */
@@ -245,7 +246,7 @@ final class CoreDriver {
   /** Passes a snapshot of the applied state to the followers that lack it, or to the log. */
   void captured(ShardSnapshot snapshot) {
     if (!Compaction.isOfThisRun(snapshot, core.log())) {
-      snapshots.release(snapshot);
+      release(snapshot);
       return;
     }
     log.ifPresent(writer -> {
@@ -256,20 +257,25 @@ final class CoreDriver {
         && leader.snapshot() instanceof Role.SnapshotState.Capturing) {
       capturedForFollowers(snapshot);
     } else {
-      snapshots.release(snapshot);
+      release(snapshot);
     }
   }
 
   private void capturedForFollowers(ShardSnapshot snapshot) {
     if (snapshot.index() < core.log().baseIndex()) {
       logger.debug("shard {}: snapshot at {} is too old", shard, snapshot.index());
-      snapshots.release(snapshot);
+      release(snapshot);
       execute(new Effect.TakeSnapshot());
       return;
     }
     Log.Base base = core.log().baseAt(snapshot.index());
     snapshots.offer(base, snapshot);
     step(new Input.SnapshotTaken(base, snapshot.chunkCount()));
+  }
+
+  /** Not by the worker for transfers: no back pressure bounds the deltas in its mailbox. */
+  private void release(ShardSnapshot unused) {
+    unused.delta().ifPresent(_ -> actors.store().tell(new Store.Run(unused::release)));
   }
 
   /** Compacts the log in memory and on disk when it is large, and the history too. */
@@ -319,7 +325,10 @@ final class CoreDriver {
         actors.heartbeats().tell(new HeartbeatMonitor.Follow());
         writes.dropRequesters();
       }
-      case Effect.HeardLeader heard -> notifier.heard(heard.leader(), environment.clock().nanos());
+      case Effect.HeardLeader heard -> {
+        notifier.heard(heard.leader(), environment.clock().nanos());
+        currentAt = pressure.isBehind(core) ? currentAt : notifier.heardAt();
+      }
       case Effect.Answer answer -> answer(answer);
       case Effect.TermBegun begun ->
           actors

@@ -340,6 +340,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   private Behavior<Command> whileSettling(Command command) {
     if (command instanceof Suspend) {
       reportSettled(); // the log or the engine has failed: this stop is like a crash
+      reportSettled(); // the log or the engine has failed: this stop is like a crash
       return end();
     }
     if (command instanceof Captured captured && log.isPresent()) {

@@ -69,11 +69,6 @@ final class SnapshotTransfer {
     offered = new Offered(base, snapshot);
   }
 
-  /** Releases a snapshot after the reads that have begun. */
-  void release(ShardSnapshot snapshot) {
-    worker.execute(snapshot::release);
-  }
-
   /**
    * Sends the chunk with its bytes, unless it has to wait.
    *
@@ -167,7 +162,7 @@ final class SnapshotTransfer {
 
   private void withdraw() {
     if (offered != null) {
-      release(offered.snapshot());
+      worker.execute(offered.snapshot()::release); // after the reads that have begun
       offered = null;
     }
   }

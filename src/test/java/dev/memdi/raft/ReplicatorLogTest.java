@@ -365,6 +365,17 @@ class ReplicatorLogTest {
   }
 
   @Test
+  void stopDoesNotWaitForAReplicaThatHasFailed() {
+    TestProbe<ShardReplica.Settled> stop = KIT.createTestProbe();
+    assertThat(appends(replicator.tell(append(1)))).as("unconfirmed").hasSize(1);
+    replicator.ref.tell(new ShardReplica.Settle(stop.getRef()));
+
+    replicator.ref.tell(new Replicator.Suspend());
+
+    stop.expectMessageClass(ShardReplica.Settled.class);
+  }
+
+  @Test
   void aDamagedChunkIsAsGoodAsLost() {
     byte[] damaged = CHUNK.array().clone();
     damaged[damaged.length - 1]++;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
@@ -24,6 +25,7 @@ import dev.memdi.sim.invariant.Invariant;
 import dev.memdi.store.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -138,6 +140,34 @@ class BackPressureSimulationTest {
 
     await(() -> !read.isEmpty());
     assertThat(read.getFirst()).isInstanceOf(Outcome.Done.class);
+  }
+
+  /** Each snapshot with an open view keeps its delta in the heap. */
+  @Test
+  void snapshotsDoNotPileUpBehindSlowTransfers() {
+    cluster.engines().slow(leader, "transfers", FOR_EVER);
+
+    write(3 * MEMORY);
+
+    assertThat(cluster.engines().of(leader).openViews()).isLessThan(2);
+  }
+
+  @Test
+  void followerThatIgnoresEntriesReportsTheAgeOfItsState() {
+    cluster.engines().slow(follower, "flushes", FOR_EVER);
+    var get = new Operation.Get(Key.utf8("k0"));
+    var request = new Request(get, Ack.QUORUM, Consistency.LOCAL, Duration.ofSeconds(5));
+    List<Duration> ages = new ArrayList<>();
+    Consumer<Outcome> note =
+        outcome -> ages.add(((Assurance.Stale) ((Outcome.Done) outcome).assurance()).staleness());
+
+    for (int i = 0; i < 40; i++) {
+      world.run(Duration.ofMillis(50));
+      cluster.life(follower).orElseThrow().router(get.key()).submit(request, note);
+    }
+
+    assertThat(ages.getFirst()).isLessThan(Duration.ofMillis(100));
+    assertThat(Collections.max(ages)).isGreaterThan(Duration.ofMillis(250));
   }
 
   private void replaceFollower(Duration forEachChunk) {
