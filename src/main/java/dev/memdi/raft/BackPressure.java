@@ -74,6 +74,10 @@ final class BackPressure {
     this.actors = actors;
     this.thread = thread;
     this.hasEngine = environment.stores().isPresent();
+    if (hasEngine) {
+      // above what admitted entries usually add, since a pause delays reads; any task wakes us
+      actors.publishedTable().limitDelta(() -> mostDelta() / 4 * 7, () -> thread.execute(() -> {}));
+    }
   }
 
   /** The bytes that a leader may append, if that many are not committed or not on its disk yet. */

@@ -275,7 +275,7 @@ final class CoreDriver {
 
   /** Not by the worker for transfers: no back pressure bounds the deltas in its mailbox. */
   private void release(ShardSnapshot unused) {
-    unused.delta().ifPresent(_ -> actors.store().tell(new Store.Run(unused::release)));
+    unused.delta().ifPresent(_ -> actors.store().tell(new Store.Release(unused)));
   }
 
   /** Compacts the log in memory and on disk when it is large, and the history too. */
@@ -289,7 +289,10 @@ final class CoreDriver {
     log.ifPresent(writer ->
         compactOnDisk(writer, environment.stores().isPresent() ? share.engineLog() : share.log()));
     if (log.isEmpty() || !log.get().pinsEntries()) {
-      long unneeded = Math.min(passedToStore, retention.needsAfter());
+      // a store with an engine may pause, and its snapshot needs the entries that follow it
+      long applied =
+          environment.stores().isPresent() ? actors.publishedTable().appliedIndex() : passedToStore;
+      long unneeded = Math.min(applied, retention.needsAfter());
       compaction.due(core.log(), unneeded, share.log()).ifPresent(this::step);
     }
   }
@@ -340,7 +343,7 @@ final class CoreDriver {
                       addresses.locate(core.configuration())));
       case Effect.Campaign campaign ->
           actors.elections().tell(new ElectionCoordinator.CampaignNow(campaign.term()));
-      case Effect.TakeSnapshot capture -> actors.store().tell(new Store.Capture(capturedTo));
+      case Effect.TakeSnapshot capture -> actors.store().tell(new Store.Capture(capturedTo, false));
       case Effect.KeepChunk keep -> {} // was written before the step
       case Effect.InstallSnapshot install -> {
         ShardSnapshot snapshot = snapshots.assembled();

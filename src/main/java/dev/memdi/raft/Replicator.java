@@ -340,7 +340,6 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   private Behavior<Command> whileSettling(Command command) {
     if (command instanceof Suspend) {
       reportSettled(); // the log or the engine has failed: this stop is like a crash
-      reportSettled(); // the log or the engine has failed: this stop is like a crash
       return end();
     }
     if (command instanceof Captured captured && log.isPresent()) {
@@ -360,7 +359,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   private void writeRest() {
     if (log.isPresent() && log.get().wantsLastSnapshot()) {
-      actors.store().tell(new Store.Capture(capturedTo));
+      actors.store().tell(new Store.Capture(capturedTo, false));
     }
     while (log.flatMap(LogWriter::writeNext).isPresent()) {
       // a batch without changes; the effects that waited for it are dropped

@@ -111,7 +111,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     this.store = store;
     context.watchWith(store, new Over("the replica has stopped"));
     timers.startSingleTimer(new Over("open for " + longest), longest);
-    store.tell(new Store.Capture(context.messageAdapter(ShardSnapshot.class, Captured::new)));
+    store.tell(new Store.Capture(context.messageAdapter(ShardSnapshot.class, Captured::new), true));
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,10 @@ public final class PublishedTable {
   private volatile @Nullable View view;
   private volatile boolean wanted;
   private volatile long footprint;
+  private volatile long appliedIndex;
   private volatile long replaysFrom = NO_REPLAY;
+  private volatile @Nullable LongSupplier mostDelta;
+  private volatile Runnable whenFull = () -> {};
 
   /** The state after everything up to {@code appliedIndex} was applied. */
   public static final class View {
@@ -123,7 +127,9 @@ public final class PublishedTable {
     return view;
   }
 
-  /** Whether the store is in a {@link LogReplay} that has begun at or before that index. */
+  /**
+   * Whether the store is in a {@link LogReplay} or a pause that has begun at or before that index.
+   */
   public boolean isReplayingFrom(long index) {
     return replaysFrom <= index;
   }
@@ -133,6 +139,25 @@ public final class PublishedTable {
     return footprint;
   }
 
+  public long appliedIndex() {
+    return appliedIndex;
+  }
+
+  /** Makes the store pause while its delta is larger. Both arguments must be thread-safe. */
+  public void limitDelta(LongSupplier bytes, Runnable whenFull) {
+    this.whenFull = whenFull;
+    this.mostDelta = bytes;
+  }
+
+  boolean isFull(StateMachine state) {
+    LongSupplier most = mostDelta;
+    return most != null && state.footprint() > most.getAsLong();
+  }
+
+  void askForFlush() {
+    whenFull.run();
+  }
+
   void replays(long firstIndex) {
     replaysFrom = firstIndex;
   }
@@ -140,6 +165,7 @@ public final class PublishedTable {
   /** The state has changed, and no answer was sent yet. */
   void changed(StateMachine state, StoreBounds bounds) {
     footprint = state.footprint();
+    appliedIndex = state.appliedIndex();
     if (wanted) {
       show(state, bounds);
     } else {

@@ -14,6 +14,8 @@ import dev.memdi.table.layered.Delta;
 import dev.memdi.table.layered.LayeredTable;
 import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -29,6 +31,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * The actor around a shard's {@link StateMachine}. Applies committed entries in order, answers
  * their requesters, and answers reads. On the leader, it also has expired keys removed through the
  * log.
+ *
+ * <p>With a storage engine, a small entry can copy large values into the delta. So the store pauses
+ * between two entries while its delta is full. Most commands then wait, in their order.
  */
 public final class Store extends AbstractBehavior<Store.Command> {
   public sealed interface Command {}
@@ -65,8 +70,11 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   public record Follow() implements Command {}
 
-  /** Asks for a snapshot of the current state. */
-  public record Capture(ActorRef<ShardSnapshot> replyTo) implements Command {}
+  /** Asks for a snapshot. Unless {@code inOrder}, it lacks the entries that wait in a pause. */
+  public record Capture(ActorRef<ShardSnapshot> replyTo, boolean inOrder) implements Command {}
+
+  /** Releases a snapshot that nobody reads. */
+  public record Release(ShardSnapshot snapshot) implements Command {}
 
   /** Replaces the state, unless it is newer than the snapshot. */
   public record Install(ShardSnapshot snapshot) implements Command {}
@@ -95,6 +103,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private record WatchTimer() implements Command {}
 
+  private record PauseTimer() implements Command {}
+
   /** The size of a shard's state; {@code bytes} counts keys and values. */
   public record Description(int shard, long appliedIndex, long keys, long bytes) {}
 
@@ -111,6 +121,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final PendingWatches watches;
   private final ExpiryScheduler expiry;
   private final Outcomes outcomes = new Outcomes();
+  private final List<CommittedEntry> unapplied = new ArrayList<>(); // of the current Apply
+  private final ArrayDeque<Command> held = new ArrayDeque<>();
+  private boolean paused;
   private Optional<Long> leadingSince = Optional.empty();
 
   /**
@@ -175,7 +188,38 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   @Override
   public Receive<Command> createReceive() {
-    return newReceiveBuilder().onMessage(Command.class, this::on).build();
+    return newReceiveBuilder().onMessage(Command.class, this::receive).build();
+  }
+
+  private Behavior<Command> receive(Command command) {
+    if (!paused) {
+      return on(command);
+    }
+    switch (command) {
+      case Capture capture when !capture.inOrder -> on(command);
+      // after an Install, no snapshot of the old state can be saved: its log is gone
+      case Install _, Flushed _, Release _, Damaged _, PauseTimer _ -> on(command);
+      default -> held.add(command);
+    }
+    paused = publishedTable.isFull(state);
+    return runHeld();
+  }
+
+  /** Executes the commands that have waited, until the next pause or replay. */
+  private Behavior<Command> runHeld() {
+    Behavior<Command> next = this;
+    while (next instanceof Store && !paused && !held.isEmpty()) {
+      next = on(held.remove());
+    }
+    return next;
+  }
+
+  /** Repeats itself, because a snapshot may fail, and an idle replicator would not try again. */
+  private void askForFlush() {
+    if (paused) {
+      publishedTable.askForFlush();
+      timers.startSingleTimer(PauseTimer.class, new PauseTimer(), Duration.ofSeconds(1));
+    }
   }
 
   private Behavior<Command> on(Command command) {
@@ -195,8 +239,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
       }
       case Lead(long offsetMillis) -> lead(offsetMillis);
       case Follow() -> follow();
-      case Capture(ActorRef<ShardSnapshot> replyTo) ->
-          replyTo.tell(state.capture(bounds.chunkBytes()));
+      case Capture capture -> capture.replyTo.tell(state.capture(bounds.chunkBytes()));
+      case Release(ShardSnapshot snapshot) -> snapshot.release();
+      case PauseTimer() -> askForFlush();
       case Install(ShardSnapshot snapshot) -> install(snapshot);
       case Flushed(Delta delta, Runnable then) -> {
         state.flushed(delta);
@@ -236,17 +281,23 @@ public final class Store extends AbstractBehavior<Store.Command> {
           this::applyEntry,
           this::tryDuringReplay,
           () -> {
-            publishedTable.replays(PublishedTable.NO_REPLAY);
-            return applied(before);
+            applied(before);
+            return runHeld();
           });
     }
     for (CommittedEntry entry : entries) {
       applyEntry(entry);
     }
-    return applied(before);
+    applied(before);
+    return this;
   }
 
   private void applyEntry(CommittedEntry entry) {
+    // a new leader's first entry is empty, and its reads need no flush
+    if (!unapplied.isEmpty() || (publishedTable.isFull(state) && !entry.bursts().isEmpty())) {
+      unapplied.add(entry);
+      return;
+    }
     outcomes.requesters = entry.requesters();
     if (state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), outcomes)
         && entry.skipped() > 0) {
@@ -280,7 +331,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
     return false;
   }
 
-  private Behavior<Command> applied(long before) {
+  private void applied(long before) {
+    paused = !unapplied.isEmpty();
+    publishedTable.replays(paused ? state.appliedIndex() + 1 : PublishedTable.NO_REPLAY);
     if (rules.showsEveryChange()) {
       publishedTable.changed(state, bounds); // before any answer is sent
     }
@@ -289,7 +342,11 @@ public final class Store extends AbstractBehavior<Store.Command> {
       listener.applied(before + 1, state.appliedIndex(), state);
       changed();
     }
-    return this;
+    if (paused) {
+      held.addFirst(new Apply(unapplied));
+      unapplied.clear();
+      askForFlush();
+    }
   }
 
   private void install(ShardSnapshot snapshot) {

@@ -94,7 +94,7 @@ class ReplicatorLogTest {
     }
     TestProbe<ShardSnapshot> snapshot = KIT.createTestProbe();
     store.tell(new Store.Apply(entries));
-    store.tell(new Store.Capture(snapshot.getRef()));
+    store.tell(new Store.Capture(snapshot.getRef(), true));
     return snapshot.receiveMessage();
   }
 
@@ -290,8 +290,7 @@ class ReplicatorLogTest {
   }
 
   private static void logIsOld() {
-    String name = "memdi/%s/default/0".formatted(Stage.SELF.id().name());
-    RetainedSegments.tell(Map.of(name, Long.MAX_VALUE), KIT.system().classicSystem());
+    RetainedSegments.tell(Map.of("log", Long.MAX_VALUE), KIT.system().classicSystem());
   }
 
   @Test

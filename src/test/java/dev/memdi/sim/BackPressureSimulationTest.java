@@ -26,7 +26,9 @@ import dev.memdi.store.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -42,9 +44,12 @@ class BackPressureSimulationTest {
 
   private final World world = new World(1, RunTrace.ofHash());
   private final List<Outcome> errors = new ArrayList<>();
+  private final Map<String, Long> applied = new HashMap<>(); // by node
   private Cluster cluster;
   private SimNode leader;
   private SimNode follower;
+  private boolean appends; // a little to each key, in place of new keys
+  private int appended;
   private int started;
   private int written;
   private long largestDelta;
@@ -170,6 +175,67 @@ class BackPressureSimulationTest {
     assertThat(Collections.max(ages)).isGreaterThan(Duration.ofMillis(250));
   }
 
+  @Test
+  void followerCatchesUpOnSmallCommandsForLargeValues() {
+    writeColdKeys();
+    follower.pause();
+    appendToAll();
+    cluster.engines().slow(follower, "flushes", Duration.ofMillis(500));
+
+    follower.resume();
+
+    awaitApplied(follower);
+    assertBoundedWithoutErrors();
+    assertThat(snapshots).isZero();
+  }
+
+  @Test
+  void storeThatWaitsForAFlushStopsInOrderAndReplaysInSlices() {
+    writeColdKeys();
+    pauseStoreOfFollower();
+    List<Boolean> down = new ArrayList<>();
+    cluster.stop(follower, () -> down.add(true));
+    await(() -> !down.isEmpty());
+
+    cluster.engines().heal(follower);
+    cluster.start(follower);
+
+    awaitApplied(follower);
+    assertBoundedWithoutErrors();
+    assertThat(snapshots).isZero();
+  }
+
+  private void writeColdKeys() {
+    write(3 * MEMORY);
+    appends = true;
+    appended = Integer.MAX_VALUE;
+    await(() -> written == started);
+    awaitApplied(follower);
+    world.run(Duration.ofMillis(100));
+  }
+
+  private void appendToAll() {
+    appended = 0;
+    for (int i = 0; i < IN_FLIGHT; i++) {
+      writeNext();
+    }
+    await(() -> written == 2 * started);
+  }
+
+  private void pauseStoreOfFollower() {
+    follower.pause();
+    appendToAll();
+    cluster.engines().slow(follower, "flushes", FOR_EVER);
+    follower.resume();
+    world.run(Duration.ofSeconds(1));
+    assertThat(applied.get(follower.name())).isLessThan(applied.get(leader.name()));
+  }
+
+  private void awaitApplied(SimNode node) {
+    long committed = applied.get(leader.name());
+    await(() -> applied.getOrDefault(node.name(), 0L) >= committed);
+  }
+
   private void replaceFollower(Duration forEachChunk) {
     follower.kill();
     var _ = cluster.takeOut(follower);
@@ -194,9 +260,14 @@ class BackPressureSimulationTest {
   }
 
   private void writeNext() {
+    if (appends && appended >= started) {
+      return;
+    }
     submit(
         leader,
-        Operation.Set.of(Key.utf8("k" + started++), Bytes.wrap(new byte[VALUE])),
+        appends
+            ? new Operation.Append(Key.utf8("k" + appended++), Bytes.wrap(new byte[8]))
+            : Operation.Set.of(Key.utf8("k" + started++), Bytes.wrap(new byte[VALUE])),
         outcome -> {
           if (outcome instanceof Outcome.Done) {
             written++;
@@ -228,6 +299,7 @@ class BackPressureSimulationTest {
     @Override
     public void applied(int shard, String node, long index, StateMachine state) {
       largestDelta = Math.max(largestDelta, state.footprint());
+      applied.put(node, index);
     }
   }
 }

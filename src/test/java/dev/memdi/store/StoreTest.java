@@ -353,7 +353,7 @@ class StoreTest {
   void snapshotGoesFromStoreToStore() {
     store.apply(1000, set("a", "1", 50));
     store.apply(1000, set("b", "2"));
-    ShardSnapshot snapshot = store.<ShardSnapshot>ask(Store.Capture::new);
+    ShardSnapshot snapshot = store.<ShardSnapshot>ask(replyTo -> new Store.Capture(replyTo, true));
     assertThat(snapshot.index()).isEqualTo(2);
     store.apply(1000, set("b", "3"));
 

@@ -10,6 +10,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,6 +49,10 @@ final class TestStore {
   }
 
   TestStore(StoreRules rules, StoreBounds settings) {
+    this(rules, settings, Optional.empty());
+  }
+
+  TestStore(StoreRules rules, StoreBounds settings, Optional<ReplicaStores> engine) {
     Clock clock =
         new Clock() {
           @Override
@@ -79,7 +84,7 @@ final class TestStore {
                 clock,
                 rules,
                 settings,
-                Optional.empty(),
+                engine,
                 this::propose,
                 AnswerDelivery.DIRECT,
                 publishedTable,
