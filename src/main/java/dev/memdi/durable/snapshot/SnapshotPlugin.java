@@ -32,7 +32,9 @@ import scala.runtime.BoxedUnit;
  */
 public final class SnapshotPlugin extends SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotPlugin.class);
-  private static final long WORTH_A_LINE = 1 << 20;
+
+  /** Less takes under a second. A storage engine saves such snapshots all the time. */
+  private static final long WORTH_A_LINE = 64 << 20;
 
   /** A task, the promise for its result, and the function that makes the one from the other. */
   private record Job<T, R>(
