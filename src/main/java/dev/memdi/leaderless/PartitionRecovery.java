@@ -250,10 +250,6 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     }
     timers.startTimerWithFixedDelay(
         PartitionLogMessage.Continue.class, new PartitionLogMessage.Continue(), REVIEW);
-    assignment.ifPresent(getContext().getSelf()::tell);
-    view.ifPresent(getContext().getSelf()::tell);
-    members.ifPresent(getContext().getSelf()::tell);
-    waiting.forEach(each -> getContext().getSelf().tell(each.submit()));
     AdmissionStatus admission = AdmissionStatus.of(getContext().getSystem());
     PartitionLog written =
         new PartitionLog(
@@ -274,7 +270,18 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     StoredChange.Complete found =
         isFirst ? parts.plan().initialCompleteness() : log.found().state().complete();
     LocalReplica replica = parts.replica(state, Optional.of(written), found);
-    return new Partition(getContext(), timers, parts, replica, true);
+    return handOver(new Partition(getContext(), timers, parts, replica, true));
+  }
+
+  /** What has waited comes before the mailbox, which may have later writes and newer views. */
+  private Behavior<PartitionCommand> handOver(Partition partition) {
+    return Behaviors.withStash(
+        Integer.MAX_VALUE,
+        stash -> {
+          List.of(assignment, view, members).forEach(latest -> latest.ifPresent(stash::stash));
+          waiting.forEach(each -> stash.stash(each.submit()));
+          return stash.unstashAll(partition);
+        });
   }
 
   /** Returns whether that was all. */
