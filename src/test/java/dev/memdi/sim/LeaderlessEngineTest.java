@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
@@ -17,6 +18,7 @@ import dev.memdi.engine.EngineException;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.engine.SimEngine.Call;
 import dev.memdi.leaderless.Partition;
+import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
@@ -219,6 +221,63 @@ class LeaderlessEngineTest {
     assertThat(cluster.ask(first, new Operation.Get(key(7)), Ack.ONE))
         .isInstanceOf(Result.Found.class);
     assertThat(cluster.checks().states().get(first.name()).writer()).isNotEqualTo(writer);
+  }
+
+  private static void watch(PartitionHistory history, long from, List<String> heard) {
+    history.ask(
+        new PartitionHistory.Question(
+            Bytes.EMPTY,
+            from,
+            changes -> {
+              if (changes.gap()) {
+                heard.add("gap");
+              }
+              for (Changes.Event event : changes.events()) {
+                heard.add(event.causes().toString());
+              }
+              watch(history, changes.next(), heard);
+            }));
+  }
+
+  @Test
+  void watchGetsAGapAtAFailureAndNothingFromTheReplay() {
+    start(SYNC);
+    fill(100);
+    List<String> heard = new ArrayList<>();
+    watch(cluster.replica(first).table().history(), 0, heard);
+    outcome(first, Operation.Delete.of(key(1)), Ack.QUORUM);
+    fail(first, Call.READ, EngineException.failure("no answer of the disk", null));
+    outcome(first, new Operation.Get(key(7)), Ack.ONE);
+    engine(first).setFaults(SimEngine.Faults.NONE);
+    world.run(Duration.ofSeconds(5));
+
+    outcome(first, Operation.Set.of(key(1), VALUE), Ack.QUORUM);
+
+    assertThat(heard).containsExactly("[DELETE]", "gap", "[SET]");
+  }
+
+  /** A store may take long to open. Views of the cluster wait in the same way as writes. */
+  @Test
+  void writeThatArrivesWhileTheStoreOpensFollowsThoseThatWait() {
+    start(SYNC);
+    fill(100);
+    fail(first, Call.READ, EngineException.failure("no answer of the disk", null));
+    outcome(first, new Operation.Get(key(7)), Ack.ONE);
+    List<Operation> later = new ArrayList<>(List.of(Operation.Set.of(key(1), VALUE)));
+    engine(first)
+        .setFaults((call, _) -> {
+          if (call == Call.READ && !later.isEmpty()) {
+            Request request =
+                new Request(later.removeFirst(), Ack.ONE, Consistency.ONE, Duration.ofSeconds(5));
+            cluster.replica(first).submit(new Partition.Submit(request, _ -> {}));
+          }
+        });
+
+    assertThat(outcome(first, Operation.Delete.of(key(1)), Ack.ONE))
+        .isInstanceOf(Outcome.Done.class);
+
+    world.run(Duration.ofSeconds(5));
+    assertHas(first, 100);
   }
 
   /** The read fails before the partition has passed the write to its log or to another node. */

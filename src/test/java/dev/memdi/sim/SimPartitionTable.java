@@ -4,8 +4,10 @@ import dev.memdi.api.Finding;
 import dev.memdi.durable.LogHealth;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.leaderless.PartitionParts;
+import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PublishedKeys;
 import dev.memdi.leaderless.data.VersionTable;
+import dev.memdi.leaderless.data.WatchedTable;
 import dev.memdi.leaderless.log.PartitionStorage;
 import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.sim.engine.SimNode;
@@ -23,6 +25,7 @@ final class SimPartitionTable {
   private final LeaderlessDisks disks;
   private final Optional<ReplicaStores> stores;
   private final VersionTable table;
+  private final PartitionHistory history;
   private final LogHealth health;
   private long keys;
   private long heap;
@@ -36,8 +39,10 @@ final class SimPartitionTable {
             .engine()
             .map(rules ->
                 new ReplicaStores("sim", engine(machine), "p", machine.random()::nextLong, rules));
+    SimClock clock = new SimClock(machine);
+    this.history = new PartitionHistory(1, () -> 1 << 20, clock);
     this.table =
-        new VersionTable(
+        new WatchedTable(
             (moreKeys, _, moreHeap) -> {
               keys += moreKeys;
               heap += moreHeap;
@@ -46,7 +51,10 @@ final class SimPartitionTable {
               }
             },
             published,
-            stores);
+            stores,
+            history,
+            clock,
+            false);
   }
 
   static SimEngine engine(SimNode machine) {
@@ -67,6 +75,10 @@ final class SimPartitionTable {
         health,
         stores.map(present ->
             new PartitionStorage.InEngine(table, present, () -> DELTA_BYTES, () -> false)));
+  }
+
+  PartitionHistory history() {
+    return history;
   }
 
   long keys() {

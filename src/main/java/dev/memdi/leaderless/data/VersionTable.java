@@ -101,6 +101,9 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     change(delta.counters().get(0), delta.counters().get(1), 0);
   }
 
+  /** Sets whether the changes come from the log, so that they are no news for watches. */
+  public void setReplaying(boolean now) {}
+
   /** Reports the heap that a table in an engine takes. Its rows don't count. */
   public void setHeap(long now) {
     listener.changed(0, 0, now - heap);

@@ -24,16 +24,8 @@ public final class WatchedTable extends VersionTable {
   private final PartitionHistory history;
   private final Clock clock;
   private final boolean showsSiblings;
-  private final CollectionEvents collections;
-
-  public WatchedTable(
-      Listener listener,
-      PublishedKeys published,
-      PartitionHistory history,
-      Clock clock,
-      boolean showsSiblings) {
-    this(listener, published, Optional.empty(), history, clock, showsSiblings);
-  }
+  private CollectionEvents collections;
+  private boolean isReplaying;
 
   public WatchedTable(
       Listener listener,
@@ -51,9 +43,9 @@ public final class WatchedTable extends VersionTable {
 
   @Override
   public void put(Key key, List<Version> versions) {
-    if (!history.isKept()) {
+    if (isReplaying || !history.isKept()) {
       super.put(key, versions);
-      if (history.isKept()) { // since a moment ago
+      if (!isReplaying && history.isKept()) { // since a moment ago
         history.miss();
       }
       return;
@@ -75,7 +67,7 @@ public final class WatchedTable extends VersionTable {
 
   @Override
   public void removeElements(Key collection, BiPredicate<Key, Supplier<List<Version>>> which) {
-    if (history.isKept()) {
+    if (!isReplaying && history.isKept()) {
       Set<Cause> causes = collections.changes(TableKeys.owner(collection));
       super.removeElements(
           collection,
@@ -96,8 +88,14 @@ public final class WatchedTable extends VersionTable {
   public void clear() {
     super.clear();
     if (isInEngine()) {
+      collections = new CollectionEvents(this, showsSiblings);
       history.miss();
     }
+  }
+
+  @Override
+  public void setReplaying(boolean now) {
+    isReplaying = now;
   }
 
   private static boolean hasHeader(List<Version> versions) {

@@ -69,8 +69,13 @@ public final class PartitionFlusher {
     index = delta.index();
   }
 
+  void recovering() {
+    engine.table().setReplaying(true);
+  }
+
   /** A snapshot follows at once. It completes a change of the engine, and frees unused stores. */
   void recovered() {
+    engine.table().setReplaying(false);
     owed = !rows().isBlank();
   }
 

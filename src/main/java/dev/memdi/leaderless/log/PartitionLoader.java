@@ -35,6 +35,7 @@ public final class PartitionLoader {
     boolean hasChunk = read < found.chunks().map(Chunked.Chunks::count).orElse(0);
     Bytes chunk = hasChunk ? found.chunks().orElseThrow().chunk(read) : Bytes.EMPTY;
     if (read++ == 0) {
+      flusher.ifPresent(PartitionFlusher::recovering);
       hasDelta = chunk.equals(DeltaChunks.FORMAT);
       if (hasDelta) {
         return true;

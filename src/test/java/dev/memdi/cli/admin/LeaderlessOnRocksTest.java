@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.KeyValues;
+import dev.memdi.Watch;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.Changes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
 import dev.memdi.cli.backup.BackupCommand;
@@ -18,7 +21,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +90,21 @@ class LeaderlessOnRocksTest {
     assertThat(get(carts.ttl(MORTAL))).isPresent();
   }
 
+  private void assertWatchWorks(KeyValues carts) throws Exception {
+    BlockingQueue<Changes.Event> heard = new LinkedBlockingQueue<>();
+    Watch watch = get(carts.watch(HASH.bytes(), heard::add, _ -> {}));
+    try {
+      get(carts.delete(HASH));
+      assertThat(heard.poll(30, TimeUnit.SECONDS).causes()).containsExactly(Cause.DELETE);
+      get(carts.set(HASH, VALUE));
+      assertThat(heard.poll(30, TimeUnit.SECONDS).value()).contains(VALUE);
+      get(carts.delete(HASH));
+      get(carts.hashes().setAll(HASH, fields));
+    } finally {
+      watch.close();
+    }
+  }
+
   @Test
   void dataSurviveARestartAndABackupAndADropDeletesTheStores() throws Exception {
     String settings =
@@ -102,6 +122,7 @@ class LeaderlessOnRocksTest {
       cluster.stop(0);
       cluster.restart(0);
       assertFilled(carts(cluster));
+      assertWatchWorks(carts(cluster));
 
       String file = folder.resolve("backup").toString();
       run(cluster, new BackupCommand(), file);

@@ -27,6 +27,7 @@ import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.RetiredWriters;
+import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ class CollectionEventsTest {
   private final class Node implements Clock {
     private final PartitionHistory history = new PartitionHistory(1, () -> 1 << 20, this);
     private final WatchedTable table =
-        new WatchedTable((_, _, _) -> {}, new PublishedKeys(), history, this, false);
+        new WatchedTable((_, _, _) -> {}, new PublishedKeys(), stores(), history, this, false);
     private final PartitionState state;
     private final KeyOperations operations;
     private long position;
@@ -97,6 +98,12 @@ class CollectionEventsTest {
     }
   }
 
+  Optional<ReplicaStores> stores() {
+    return Optional.empty();
+  }
+
+  void replicated(WatchedTable table) {}
+
   private void execute(Step... steps) {
     here.operations.execute(new Operation.Steps(List.of(), List.of(steps)));
     replicate();
@@ -105,6 +112,8 @@ class CollectionEventsTest {
   private void replicate() {
     here.state.statesOf(here.operations.takeWritten()).forEach(there.state::merge);
     there.table.endChanges();
+    replicated(here.table);
+    replicated(there.table);
   }
 
   private void assertEvents(Cause... causes) {

@@ -25,7 +25,8 @@ class PartitionHistoryTest {
   private final TestClock clock = new TestClock();
   private final PartitionHistory history = new PartitionHistory(1, () -> 1_000, clock);
   private final WatchedTable table =
-      new WatchedTable((keys, bytes, heap) -> {}, new PublishedKeys(), history, clock, false);
+      new WatchedTable(
+          (keys, bytes, heap) -> {}, new PublishedKeys(), Optional.empty(), history, clock, false);
   private final List<Changes> answers = new ArrayList<>();
   private long count;
 
