@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,11 @@ public abstract class ForwardingRouter implements Router {
   @Override
   public Room room(int shard) {
     return delegate().room(shard);
+  }
+
+  @Override
+  public Optional<Refusal.Busy> lackOfRoom(IntStream shards) {
+    return delegate().lackOfRoom(shards);
   }
 
   @Override
