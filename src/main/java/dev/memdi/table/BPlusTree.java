@@ -63,6 +63,11 @@ public final class BPlusTree implements RankedCells {
     }
 
     @Override
+    public void scan(byte[] from, byte @Nullable [] to, Visitor visitor) {
+      root.scan(from, true, before(to, visitor));
+    }
+
+    @Override
     public void scan(long rank, Visitor visitor) {
       root.scan(rank, visitor);
     }
@@ -162,6 +167,17 @@ public final class BPlusTree implements RankedCells {
   @Override
   public void scan(byte[] from, boolean inclusive, Visitor visitor) {
     root.scan(from, inclusive, visitor);
+  }
+
+  @Override
+  public void scan(byte[] from, byte @Nullable [] to, Visitor visitor) {
+    root.scan(from, true, before(to, visitor));
+  }
+
+  private static Visitor before(byte @Nullable [] end, Visitor visitor) {
+    return end == null
+        ? visitor
+        : stored -> Cell.compare(stored.cell(), end) < 0 && visitor.visit(stored);
   }
 
   @Override

@@ -1,7 +1,5 @@
 package dev.memdi.table;
 
-import org.jspecify.annotations.Nullable;
-
 /** Entries that are also found by rank, so that counts and weights need no scan. */
 public interface RankedCells extends OrderedCells {
   /** The number of all entries. */
@@ -18,15 +16,6 @@ public interface RankedCells extends OrderedCells {
 
   /** Visits the entries from the one with that rank on. */
   void scan(long rank, BPlusTree.Visitor visitor);
-
-  @Override
-  default void scan(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
-    if (to == null) {
-      scan(from, true, visitor);
-    } else {
-      scan(from, true, stored -> Cell.compare(stored.cell(), to) < 0 && visitor.visit(stored));
-    }
-  }
 
   @Override
   default long count(byte[] prefix) {
