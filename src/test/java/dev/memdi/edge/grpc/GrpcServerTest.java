@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -53,7 +54,7 @@ class GrpcServerTest extends GrpcEdgeFixture {
   private static final byte[] EMPTY = {};
   private static final ByteString PIECE = ByteString.copyFrom(new byte[100_000]);
 
-  private record Write(Duration timeout, CompletableFuture<SetResponse> answer) {}
+  private record Write(Duration timeout, CompletableFuture<SetResponse> answer, Executor loop) {}
 
   private final List<Write> writes = new CopyOnWriteArrayList<>();
   private final AtomicInteger pieces = new AtomicInteger();
@@ -91,7 +92,8 @@ class GrpcServerTest extends GrpcEdgeFixture {
                     KeyValueGrpc.getSetMethod(),
                     Need.WRITE,
                     (call, _) -> {
-                      Write write = new Write(call.timeout(), new CompletableFuture<>());
+                      Write write =
+                          new Write(call.timeout(), new CompletableFuture<>(), call.loop());
                       writes.add(write);
                       return write.answer;
                     }),
@@ -225,6 +227,8 @@ class GrpcServerTest extends GrpcEdgeFixture {
     }
     new RawCall(client, SET, EMPTY).isRefused(Code.RESOURCE_EXHAUSTED, "cancelled calls");
     writes.forEach(write -> write.answer.complete(SetResponse.getDefaultInstance()));
+    // The answers are tasks of the loop, which would read a new call first.
+    CompletableFuture.runAsync(() -> {}, writes.getLast().loop).join();
     write(CallOptions.DEFAULT, EMPTY);
   }
 
