@@ -16,7 +16,8 @@ shards too. "memdi, gRPC" and etcd get the same calls from the same client, benc
 works: disk      writes on the disks of a majority: memdi by the Redis protocol, HTTP and gRPC, etcd by gRPC
        reads     linearizable reads of the same clusters
        etcd      writes in memory: memdi (quorum) by the Redis protocol and gRPC, etcd on tmpfs by gRPC, a bare replication
-       wait      the same beside a Redis primary with two replicas, each SET followed by WAIT 1
+       grpc      only gRPC beside etcd, in less time: writes on disk, then reads; grpc-memory: writes in memory
+       wait      writes in memory beside a Redis primary with two replicas, each SET followed by WAIT 1
        hazelcast the same beside three Hazelcast members with one synchronous backup
        one       one node of memdi, one Redis: GET and SET, 50 connections, pipelines of 1, 16, 64
        loops     one node with 2, 4, 8 ... event loops, as far as there are cores, beside one with a single loop
@@ -179,6 +180,21 @@ def disk(run, folder, tmpfs):
                       *by_grpc(run, memdi, peer, "put")], run.levels)
 
 
+def grpc(run, folder, tmpfs):
+    memdi, peer = run.memdi(folder, True), Etcd(folder)
+    yield memdi, peer
+    for system in (memdi, peer):
+        run.grpc.run(system, "put", 16, 0)
+    run.work("grpc, disk", by_grpc(run, memdi, peer, "put"), run.levels)
+    run.work("grpc, reads", by_grpc(run, memdi, peer, "get"), run.levels)
+
+
+def grpc_memory(run, folder, tmpfs):
+    memdi, peer = run.memdi(folder, False), Etcd(tmpfs)
+    yield memdi, peer
+    run.work("grpc, memory", by_grpc(run, memdi, peer, "put"), run.levels)
+
+
 def wait(run, folder, tmpfs):
     peer = Redis(folder, replicas=2, append_only=False)
     yield from by_loader(run, folder, "wait", peer, "resp", peer.resp, "set-wait", run.levels + [(50, 16)])
@@ -251,7 +267,7 @@ def http(run, folder, tmpfs):
 
 
 WORKS = {"disk": disk, "reads": reads, "etcd": etcd, "wait": wait, "hazelcast": hazelcast, "http": http,
-         "one": one, "loops": loops}
+         "one": one, "loops": loops, "grpc": grpc, "grpc-memory": grpc_memory}
 
 
 def measured(run, work, folder, tmpfs):
