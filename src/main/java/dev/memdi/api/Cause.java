@@ -4,50 +4,108 @@ import java.util.Optional;
 
 /** The kind of change that a key went through. Nodes exchange the codes, so they never change. */
 public enum Cause {
-  SET(1),
+  SET(1, "set", '$'),
   /** The key got a TTL, or another one. */
-  EXPIRE(2),
+  EXPIRE(2, "expire", 'g'),
   /** The TTL was removed. */
-  PERSIST(3),
-  DELETE(4),
+  PERSIST(3, "persist", 'g'),
+  DELETE(4, "del", 'g'),
   /** The TTL ended, and the key was removed. */
-  EXPIRED(5),
-  INCREMENT(6),
-  ADD_DECIMAL(7),
-  APPEND(8),
+  EXPIRED(5, "expired", 'x'),
+  INCREMENT(6, "incrby", '$'),
+  ADD_DECIMAL(7, "incrbyfloat", '$'),
+  APPEND(8, "append", '$'),
   /** Part of the value was overwritten. */
-  OVERWRITE(9),
-  RENAME_FROM(10),
-  RENAME_TO(11),
-  COPY_TO(12),
-  HSET(13),
-  HINCRBY(14),
-  HINCRBYFLOAT(15),
-  HDEL(16),
-  SADD(17),
-  SREM(18),
-  SPOP(19);
+  OVERWRITE(9, "setrange", '$'),
+  RENAME_FROM(10, "rename_from", 'g'),
+  RENAME_TO(11, "rename_to", 'g'),
+  COPY_TO(12, "copy_to", 'g'),
+  HSET(13, "hset", 'h'),
+  HINCRBY(14, "hincrby", 'h'),
+  HINCRBYFLOAT(15, "hincrbyfloat", 'h'),
+  HDEL(16, "hdel", 'h'),
+  SADD(17, "sadd", 's'),
+  SREM(18, "srem", 's'),
+  SPOP(19, "spop", 's'),
+  MOVE_FROM(20, "move_from", 'g'),
+  MOVE_TO(21, "move_to", 'g'),
+  SETBIT(22, "setbit", '$'),
+  PFADD(23, "pfadd", '$'),
+  HEXPIRE(24, "hexpire", 'h'),
+  HPERSIST(25, "hpersist", 'h'),
+  HEXPIRED(26, "hexpired", 'h'),
+  SINTERSTORE(27, "sinterstore", 's'),
+  SUNIONSTORE(28, "sunionstore", 's'),
+  SDIFFSTORE(29, "sdiffstore", 's'),
+  LPUSH(30, "lpush", 'l'),
+  RPUSH(31, "rpush", 'l'),
+  LPOP(32, "lpop", 'l'),
+  RPOP(33, "rpop", 'l'),
+  LINSERT(34, "linsert", 'l'),
+  LSET(35, "lset", 'l'),
+  LREM(36, "lrem", 'l'),
+  LTRIM(37, "ltrim", 'l'),
+  SORTSTORE(38, "sortstore", 'l'),
+  ZADD(39, "zadd", 'z'),
+  ZINCR(40, "zincr", 'z'),
+  ZREM(41, "zrem", 'z'),
+  ZREMRANGEBYSCORE(42, "zremrangebyscore", 'z'),
+  ZREMRANGEBYRANK(43, "zremrangebyrank", 'z'),
+  ZREMRANGEBYLEX(44, "zremrangebylex", 'z'),
+  ZPOPMIN(45, "zpopmin", 'z'),
+  ZPOPMAX(46, "zpopmax", 'z'),
+  ZRANGESTORE(47, "zrangestore", 'z'),
+  ZINTERSTORE(48, "zinterstore", 'z'),
+  ZUNIONSTORE(49, "zunionstore", 'z'),
+  ZDIFFSTORE(50, "zdiffstore", 'z'),
+  GEORADIUSSTORE(51, "georadiusstore", 'z'),
+  GEOSEARCHSTORE(52, "geosearchstore", 'z'),
+  XADD(53, "xadd", 't'),
+  XTRIM(54, "xtrim", 't'),
+  XDEL(55, "xdel", 't'),
+  XSETID(56, "xsetid", 't'),
+  XGROUP_CREATE(57, "xgroup-create", 't'),
+  XGROUP_SETID(58, "xgroup-setid", 't'),
+  XGROUP_DESTROY(59, "xgroup-destroy", 't'),
+  XGROUP_CREATECONSUMER(60, "xgroup-createconsumer", 't'),
+  XGROUP_DELCONSUMER(61, "xgroup-delconsumer", 't'),
+  /** A consumer group has read, claimed or acknowledged entries. Redis has no event for that. */
+  XGROUP_PROGRESS(62, "", 't');
 
   private static final Cause[] ALL = values();
 
   private final int code;
+  private final String event;
+  private final char eventClass;
 
-  Cause(int code) {
+  Cause(int code, String event, char eventClass) {
     this.code = code;
+    this.event = event;
+    this.eventClass = eventClass;
   }
 
   /** Whether only collections can go through it. */
   public boolean isOfCollection() {
-    return compareTo(HSET) >= 0;
+    return "hslzt".indexOf(eventClass) >= 0;
   }
 
   /** Whether the key does not exist afterwards. */
   public boolean removes() {
-    return this == DELETE || this == EXPIRED || this == RENAME_FROM;
+    return this == DELETE || this == EXPIRED || this == RENAME_FROM || this == MOVE_FROM;
   }
 
   public int code() {
     return code;
+  }
+
+  /** The name of Redis' keyspace notification; empty if there is none. */
+  public String event() {
+    return event;
+  }
+
+  /** The letter in {@code notify-keyspace-events} that turns the notification on. */
+  public char eventClass() {
+    return eventClass;
   }
 
   /** The cause with that code; empty if there is none. */

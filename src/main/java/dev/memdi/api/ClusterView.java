@@ -76,8 +76,11 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that knows the storage engines of created keyspaces. */
     public static final int ENGINES = 4;
 
+    /** The lowest level of a node that can run a {@link CommandCall}, and hold all types. */
+    public static final int COMMANDS = 5;
+
     /** The level of this version. */
-    public static final int LATEST = ENGINES;
+    public static final int LATEST = COMMANDS;
 
     /** A node that holds data. */
     public Node(

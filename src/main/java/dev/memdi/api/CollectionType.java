@@ -10,7 +10,13 @@ public enum CollectionType {
   /** Fields with a value each. */
   HASH(1, "hash", "HGETALL"),
   /** Members without a value. */
-  SET(2, "set", "SMEMBERS");
+  SET(2, "set", "SMEMBERS"),
+  /** Values in an order that the client chooses. */
+  LIST(3, "list", "LRANGE"),
+  /** Members in the order of their scores. */
+  SORTED_SET(4, "zset", "ZRANGE"),
+  /** Entries in the order of their IDs, and consumer groups. */
+  STREAM(5, "stream", "XRANGE");
 
   private static final CollectionType[] ALL = values();
 
@@ -26,6 +32,11 @@ public enum CollectionType {
 
   public int code() {
     return code;
+  }
+
+  /** Whether it has a layout that only its Redis commands understand, unlike hashes and sets. */
+  public boolean needsCommands() {
+    return this != HASH && this != SET;
   }
 
   /** The name that Redis gives to the type. */

@@ -23,7 +23,8 @@ public sealed interface Operation {
           Count,
           Elements,
           ReadEach,
-          UnchangedSince {}
+          UnchangedSince,
+          Call {}
 
   /** An operation that may change keys, and is replicated in the log. */
   sealed interface Write extends Operation permits Change, SetMany, Batch, Steps {}
@@ -135,6 +136,17 @@ public sealed interface Operation {
       if (keys.isEmpty()) {
         throw new IllegalArgumentException("there must be at least one key");
       }
+    }
+  }
+
+  /**
+   * Runs a Redis command that only reads. Returns {@link Result.Replied}. Needs a keyspace with
+   * leaders.
+   */
+  record Call(CommandCall call) implements Read {
+    @Override
+    public List<Key> keys() {
+      return call.keys();
     }
   }
 

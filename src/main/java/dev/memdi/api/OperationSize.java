@@ -21,6 +21,7 @@ public final class OperationSize {
       case Operation.Count count -> BASE + count.prefix().length();
       case Operation.ReadEach(List<Operation.Read> reads) -> BASE + sum(reads, OperationSize::of);
       case Operation.Elements read -> BASE + read.key().bytes().length() + of(read.query());
+      case Operation.Call(CommandCall call) -> BASE + ofNames(call.words());
       case Operation.Set set ->
           BASE + set.key().bytes().length() + set.value().length() + of(set.condition());
       case Operation.Delete delete -> BASE + delete.key().bytes().length() + of(delete.condition());
@@ -47,6 +48,7 @@ public final class OperationSize {
       case Step.Inspect(Operation.Elements read) -> of(read);
       case Step.Alter alter -> BASE + alter.key().bytes().length() + of(alter.edit());
       case Step.OnStrings(Step inner) -> of(inner);
+      case Step.Call call -> BASE + ofNames(call.call().words());
       case Step.AsOf asOf -> of(asOf.step());
       default -> BASE + sum(step.keys(), k -> BASE + k.bytes().length());
     };

@@ -1,5 +1,7 @@
 package dev.memdi.api;
 
+import java.util.Optional;
+
 /**
  * The reason why an operation was certainly not executed. Each edge maps these to its own errors in
  * one table.
@@ -124,6 +126,7 @@ public sealed interface Refusal {
     private static final String DENIED = "access denied: ";
     private static final String NO_KEYSPACE = "there is no keyspace ";
     private static final String WRONG_TYPE = "wrong type";
+    private static final String OF_COMMAND = "the command failed: ";
     private static final String CONTEXT = " needs a context, which a read of the key returns";
     private static final String SIBLINGS = " versions: read them all, and write with their context";
     private static final String LEADER = " needs a leader: use a keyspace that is not leaderless";
@@ -150,6 +153,18 @@ public sealed interface Refusal {
       return new Invalid(
           "%s: the key '%s' holds a %s; the Redis command %s reads it"
               .formatted(WRONG_TYPE, key, holds, reader));
+    }
+
+    /** A Redis command has failed with this error, which starts with a code such as {@code ERR}. */
+    public static Invalid ofCommand(String line) {
+      return new Invalid(OF_COMMAND + line);
+    }
+
+    /** The error of a Redis command, if this is one. */
+    public Optional<String> commandError() {
+      return message.startsWith(OF_COMMAND)
+          ? Optional.of(message.substring(OF_COMMAND.length()))
+          : Optional.empty();
     }
 
     /** There is no keyspace with that name, or not any more. */

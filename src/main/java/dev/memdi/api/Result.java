@@ -57,6 +57,9 @@ public sealed interface Result {
   /** A number: of keys, or of what the operation says. */
   record Counted(long keys) implements Result {}
 
+  /** The reply to a Redis command. */
+  record Replied(ReplyValue value) implements Result {}
+
   /** One of several steps was certainly not executed. */
   record Failed(Refusal refusal) implements Result {}
 

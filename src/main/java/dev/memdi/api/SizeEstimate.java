@@ -30,12 +30,32 @@ public final class SizeEstimate {
               + all.versions().stream().mapToLong(SizeEstimate::of).sum();
       case Result.Page page -> page.entries().stream().mapToLong(SizeEstimate::of).sum();
       case Result.Elements found -> found.elements().stream().mapToLong(SizeEstimate::of).sum();
+      case Result.Replied(ReplyValue value) -> of(value);
       case Result.Missing() -> TINY;
       case Result.Written ignored -> TINY;
       case Result.Deleted ignored -> TINY;
       case Result.Counted ignored -> TINY;
       case Result.Failed ignored -> SMALL;
     };
+  }
+
+  public static long of(ReplyValue reply) {
+    return TINY
+        + switch (reply) {
+          case ReplyValue.Bulk(Bytes bytes) -> bytes.length();
+          case ReplyValue.Real(Bytes text) -> text.length();
+          case ReplyValue.Simple(String line) -> line.length();
+          case ReplyValue.Int _, ReplyValue.Null _ -> 0;
+          case ReplyValue.Blocked blocked ->
+              blocked.retry().stream().mapToLong(word -> TINY + word.length()).sum();
+          case ReplyValue.Aggregate all -> {
+            long sum = 0;
+            for (int i = 0; i < all.items().size(); i++) {
+              sum += of(all.items().get(i));
+            }
+            yield sum;
+          }
+        };
   }
 
   /** Whether the result is no larger than any refusal could be. */

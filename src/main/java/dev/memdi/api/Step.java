@@ -30,6 +30,19 @@ public sealed interface Step {
         : Optional.empty();
   }
 
+  /**
+   * Runs a Redis command, all or nothing. Returns {@link Result.Replied}. Needs a keyspace with
+   * leaders.
+   *
+   * @param writes whether the command may change its keys; if not, it needs no log entry
+   */
+  record Call(CommandCall call, boolean writes) implements Step {
+    @Override
+    public List<Key> keys() {
+      return call.keys();
+    }
+  }
+
   /** Reads a key. Returns {@link Result.Found} or {@link Result.Missing}. */
   record Look(Key key) implements Step {
     @Override

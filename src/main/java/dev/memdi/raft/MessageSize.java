@@ -3,6 +3,7 @@ package dev.memdi.raft;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.log.Entry;
 
@@ -52,6 +53,7 @@ final class MessageSize {
               .sum();
       case Result.Versions all ->
           all.context().bytes().length() + all.versions().stream().mapToInt(MessageSize::of).sum();
+      case Result.Replied replied -> (int) SizeEstimate.of(replied);
       case Result.Missing missing -> 4;
       case Result.Written written -> 12;
       case Result.Deleted deleted -> 12;

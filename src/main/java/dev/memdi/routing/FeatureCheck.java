@@ -1,6 +1,8 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
@@ -13,6 +15,10 @@ import java.util.Optional;
 
 /** Refuses requests that need a feature that their keyspace or an older node does not have. */
 public final class FeatureCheck {
+  /** Why a leaderless keyspace has no {@link CommandCall}, and no list, sorted set or stream. */
+  public static final Refusal CANNOT_MERGE =
+      Refusal.Invalid.needsLeader("replicas can't merge concurrent runs of this command, so it");
+
   private FeatureCheck() {}
 
   /**
@@ -34,7 +40,8 @@ public final class FeatureCheck {
 
   private static int level(Operation operation) {
     return switch (operation) {
-      case Operation.Elements _ -> ClusterView.Node.COLLECTIONS;
+      case Operation.Elements read -> level(read.type());
+      case Operation.Call call -> Math.max(ClusterView.Node.COMMANDS, call.call().level());
       case Operation.UnchangedSince _ -> ClusterView.Node.UNCHANGED_SINCE;
       case Operation.ReadEach(List<Operation.Read> reads) ->
           reads.stream().mapToInt(FeatureCheck::level).max().orElse(0);
@@ -46,10 +53,17 @@ public final class FeatureCheck {
 
   private static int level(Step step) {
     return switch (step) {
-      case Step.Inspect _, Step.Alter _, Step.OnStrings _ -> ClusterView.Node.COLLECTIONS;
-      case Step.AsOf _ -> ClusterView.Node.EXACT_EXPIRY;
+      case Step.Inspect inspect -> level(inspect.read());
+      case Step.Alter alter -> level(alter.type());
+      case Step.OnStrings(Step inner) -> Math.max(ClusterView.Node.COLLECTIONS, level(inner));
+      case Step.Call call -> Math.max(ClusterView.Node.COMMANDS, call.call().level());
+      case Step.AsOf timed -> Math.max(ClusterView.Node.EXACT_EXPIRY, level(timed.step()));
       default -> 0;
     };
+  }
+
+  private static int level(CollectionType type) {
+    return type.needsCommands() ? ClusterView.Node.COMMANDS : ClusterView.Node.COLLECTIONS;
   }
 
   /** Refuses an ack, a consistency or a causal context that the keyspace does not support. */
@@ -57,8 +71,13 @@ public final class FeatureCheck {
     boolean writes = request.operation() instanceof Operation.Write;
     Optional<Refusal> mode =
         writes ? keyspace.refuseMode(request.ack()) : keyspace.refuseMode(request.consistency());
-    if (mode.isPresent() || keyspace.isLeaderless()) {
+    if (mode.isPresent()) {
       return mode;
+    }
+    if (keyspace.isLeaderless()) {
+      return level(request.operation()) < ClusterView.Node.COMMANDS
+          ? Optional.empty()
+          : Optional.of(CANNOT_MERGE);
     }
     if (hasContext(request.operation())) {
       return Optional.of(

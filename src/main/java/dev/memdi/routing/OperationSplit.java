@@ -36,6 +36,7 @@ record OperationSplit(int shards) {
               : everywhere(
                   new Operation.Names(names.prefix(), names.after(), shareOf(names.limit())));
       case Operation.Elements elements -> whole(elements, elements.key());
+      case Operation.Call call -> whole(call, call.keys().getFirst());
       case Operation.ReadEach each -> whole(each, each.keys().getFirst());
       case Operation.UnchangedSince read -> whole(read, read.keys().getFirst());
       case Operation.GetMany many -> split(many.keys(), many.keys(), Operation.GetMany::new);

@@ -160,7 +160,7 @@ public final class ShardRouter implements Router {
 
   private Optional<Refusal> refuseAcrossShards(Operation operation) {
     return switch (operation) {
-      case Operation.Batch _, Operation.Steps _, Operation.ReadEach _ ->
+      case Operation.Batch _, Operation.Steps _, Operation.ReadEach _, Operation.Call _ ->
           refuseUnlessOfOneShard(operation);
       case Operation.Read _, Operation.Change _, Operation.SetMany _ -> Optional.empty();
     };

@@ -2,6 +2,7 @@ package dev.memdi.store;
 
 import dev.memdi.api.Cause;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Shared lists of causes, since each change in the history refers to one. */
 final class Causes {
@@ -29,5 +30,16 @@ final class Causes {
   static final List<Cause> SPOP = List.of(Cause.SPOP);
   static final List<Cause> SPOP_LAST = List.of(Cause.SPOP, Cause.DELETE);
 
+  private static final List<List<Cause>> ALONE = Stream.of(Cause.values()).map(List::of).toList();
+
   private Causes() {}
+
+  static List<Cause> of(Cause cause) {
+    return ALONE.get(cause.code() - 1);
+  }
+
+  /** The change has removed the last element, and so the key. */
+  static List<Cause> deleting(Cause cause) {
+    return List.of(cause, Cause.DELETE);
+  }
 }

@@ -13,6 +13,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.table.ElementReader;
+import dev.memdi.table.Elements;
 import dev.memdi.table.StoredValue;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -63,6 +64,10 @@ final class CollectionExecutor {
     StoredValue stored = transaction.get(key);
     if (stored != null && !(stored.isCollection() && stored.type() == type)) {
       return wrongType(key, stored);
+    }
+    if (type.needsCommands()) {
+      return new Outcome.Refused(
+          new Refusal.Invalid("only its Redis commands change a " + type.text()));
     }
     if (stored == null && !transaction.elements().canCreate()) {
       return new Outcome.Refused(new Refusal.Invalid("one write creates too many collections"));
@@ -188,11 +193,13 @@ final class CollectionExecutor {
 
     void put(Bytes name, Bytes value) {
       transaction.setWritten(transaction.written() + value.length());
-      transaction.elements().put(transaction.size(), number, name, value);
+      transaction
+          .elements()
+          .put(transaction.size(), Elements.key(number, Elements.MAIN, name), value);
     }
 
     void remove(Bytes name) {
-      transaction.elements().remove(transaction.size(), number, name);
+      transaction.elements().remove(transaction.size(), Elements.key(number, Elements.MAIN, name));
     }
 
     /** Elements were added or replaced. */

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
+import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,13 @@ final class ElementChanges {
   private long index;
   private int created;
 
+  /** One of {@code key} and {@code range} tells what was changed. */
   private record Change(
-      int after, Bytes key, @Nullable StoredValue before, @Nullable StoredValue now) {}
+      int after,
+      long growth,
+      byte @Nullable [] key,
+      @Nullable StoredValue before,
+      Elements.@Nullable Removed range) {}
 
   ElementChanges(Elements elements) {
     this.elements = elements;
@@ -57,24 +63,41 @@ final class ElementChanges {
     return new ElementReader(elements.cells(), collection);
   }
 
-  /** {@code after} is the number of keys that were changed before. */
-  void put(int after, long collection, Bytes name, Bytes value) {
-    Bytes key = Bytes.wrap(Elements.key(collection, Elements.MAIN, name));
-    StoredValue now = StoredValue.of(key, value, index, StoredValue.NO_DEADLINE);
-    changes.add(new Change(after, key, elements.put(now), now));
+  OrderedCells cells() {
+    return elements.cells();
   }
 
-  /** Removes an element that exists. */
-  void remove(int after, long collection, Bytes name) {
-    Bytes key = Bytes.wrap(Elements.key(collection, Elements.MAIN, name));
-    changes.add(new Change(after, key, elements.remove(key.array()), null));
+  /** {@code after} is the number of keys that were changed before. Returns the previous value. */
+  @Nullable StoredValue put(int after, byte[] key, Bytes value) {
+    StoredValue now = StoredValue.of(Bytes.wrap(key), value, index, StoredValue.NO_DEADLINE);
+    StoredValue before = elements.put(now);
+    changes.add(new Change(after, weight(now) - weight(before), key, before, null));
+    return before;
+  }
+
+  /** Returns the previous value. */
+  @Nullable StoredValue remove(int after, byte[] key) {
+    StoredValue before = elements.remove(key);
+    if (before != null) {
+      changes.add(new Change(after, -weight(before), key, before, null));
+    }
+    return before;
+  }
+
+  /** Returns the number of elements that were removed. */
+  long removeRange(int after, byte[] from, byte[] to) {
+    Elements.Removed range = elements.removeRange(from, to);
+    if (range.count() > 0) {
+      changes.add(new Change(after, -range.weight(), null, null, range));
+    }
+    return range.count();
   }
 
   /** By how much the changes since the one of that number have added to the data. */
   long growth(int since) {
     long growth = 0;
     for (int i = changes.size() - 1; i >= 0 && changes.get(i).after >= since; i--) {
-      growth += weight(changes.get(i).now) - weight(changes.get(i).before);
+      growth += changes.get(i).growth;
     }
     return growth;
   }
@@ -82,10 +105,12 @@ final class ElementChanges {
   void undoDownTo(int size) {
     while (!changes.isEmpty() && changes.getLast().after >= size) {
       Change change = changes.removeLast();
-      if (change.before == null) {
-        elements.remove(change.key.array());
-      } else {
+      if (change.range != null) {
+        change.range.undo().run();
+      } else if (change.before != null) {
         elements.put(change.before);
+      } else if (change.key != null) {
+        elements.remove(change.key);
       }
     }
   }

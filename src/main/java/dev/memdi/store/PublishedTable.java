@@ -1,6 +1,7 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Assurance;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -68,6 +69,7 @@ public final class PublishedTable {
             many(keys, key -> look(key, true, shardTime, hidesDue));
         case Operation.ReadEach(List<Operation.Read> reads) ->
             many(reads, each -> read(each, shardTime, hidesDue));
+        case Operation.Call(CommandCall call) -> call(call, shardTime, hidesDue);
         case Operation.Elements elements -> elements(elements, shardTime, hidesDue);
         case Operation.GetVersions _,
             Operation.Scan _,
@@ -99,6 +101,26 @@ public final class PublishedTable {
         return hidesDue ? MISSING : null;
       }
       return TableReader.look(key, stored, withValue, shardTime);
+    }
+
+    private @Nullable Result call(CommandCall call, long shardTime, boolean hidesDue) {
+      OrderedCells elements = table.elements();
+      if (elements == null) {
+        return null;
+      }
+      boolean[] metDue = {false};
+      Result result =
+          new CommandKeys(
+                  key -> {
+                    StoredValue stored = table.keys().get(key.bytes().array());
+                    boolean due = stored != null && stored.isDue(shardTime);
+                    metDue[0] |= due;
+                    return due ? null : stored;
+                  },
+                  elements,
+                  appliedIndex)
+              .read(call, bounds.answerBytes());
+      return metDue[0] && !hidesDue ? null : result;
     }
 
     private @Nullable Result elements(Operation.Elements read, long shardTime, boolean hidesDue) {

@@ -57,7 +57,7 @@ public final class StateMachine {
   /** Like the other constructor, with an empty table of any kind. */
   public StateMachine(int shard, long historyBytes, StoreRules rules, Table table) {
     this.table = table;
-    this.reader = new TableReader(table, this::unchanged);
+    this.reader = new TableReader(table, this::unchanged, this::appliedIndex);
     this.shard = shard;
     this.rules = rules;
     this.sessions = new Sessions(rules);

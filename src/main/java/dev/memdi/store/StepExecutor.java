@@ -2,6 +2,7 @@ package dev.memdi.store;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -10,6 +11,8 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.table.StoredValue;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -56,7 +59,7 @@ final class StepExecutor {
       int before = transaction.size();
       long writtenBefore = transaction.written();
       Result result =
-          switch (transaction.withRoom(transaction.bounded(step(step, answered)), before)) {
+          switch (withRoom(step, transaction.bounded(step(step, answered)), before)) {
             case Outcome.Done done -> answerable(done.result(), answered);
             case Outcome.Refused refused -> new Result.Failed(refused.refusal());
             case Outcome.Unknown unknown -> throw new IllegalStateException(unknown.why());
@@ -74,6 +77,17 @@ final class StepExecutor {
       results.add(result);
     }
     return WriteTransaction.done(new Result.Many(results));
+  }
+
+  /** Consumers must go on while memory is full, although a group notes what they have read. */
+  private Outcome withRoom(Step step, Outcome outcome, int since) {
+    Outcome checked = transaction.withRoom(outcome, since);
+    return checked instanceof Outcome.Refused
+            && outcome instanceof Outcome.Done
+            && step instanceof Step.Call(CommandCall call, _)
+            && !DataCommands.of(call.words()).has(DataCommand.Trait.DENYOOM)
+        ? outcome
+        : checked;
   }
 
   private Result answerable(Result result, long answered) {
@@ -95,6 +109,7 @@ final class StepExecutor {
           retime(key, ttl.orElse(null), when);
       case Step.Splice splice -> splice(splice);
       case Step.AddDecimal(Key key, BigDecimal delta) -> addDecimal(key, delta);
+      case Step.Call call -> TableReader.outcome(new CommandKeys(transaction).run(call.call()));
       case Step.Copy copy -> copy(copy);
       case Step.Inspect(Operation.Elements read) ->
           collections.read(read, transaction.bounds().operation() - answered);

@@ -1,6 +1,7 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Context;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Answers reads from a table at a shard time. Keys whose deadline has passed are hidden. */
@@ -26,8 +28,11 @@ final class TableReader {
 
   private final Table table;
   private final Function<Operation.UnchangedSince, Result> history;
+  private final LongSupplier revision;
 
-  TableReader(Table table, Function<Operation.UnchangedSince, Result> history) {
+  TableReader(
+      Table table, Function<Operation.UnchangedSince, Result> history, LongSupplier revision) {
+    this.revision = revision;
     this.table = table;
     this.history = history;
   }
@@ -68,6 +73,10 @@ final class TableReader {
               number -> new ElementReader(table.elements().cells(), number),
               pageBytes,
               answerBytes);
+      case Operation.Call(CommandCall call) ->
+          new CommandKeys(
+                  key -> visible(key, shardTime), table.elements().cells(), revision.getAsLong())
+              .read(call, answerBytes);
       case Operation.UnchangedSince unchanged -> history.apply(unchanged);
       case Operation.Count(Bytes prefix) ->
           new Result.Counted(table.count(prefix) - table.countDue(prefix, shardTime));
@@ -100,6 +109,7 @@ final class TableReader {
         }
         yield false;
       }
+      case Operation.Call call -> call.keys().stream().anyMatch(key -> isDue(key, shardTime));
       case Operation.UnchangedSince _ -> false;
       case Operation.Names names -> table.hasDue(names.prefix(), shardTime);
       case Operation.Elements elements -> isDue(elements.key(), shardTime);

@@ -54,7 +54,9 @@ final class WriteExecutor {
           case Operation.Batch batch -> batch(batch);
           case Operation.Steps many -> steps.execute(many);
         };
-    outcome = transaction.withRoom(outcome, before);
+    if (!(write instanceof Operation.Steps)) { // each step is checked by itself
+      outcome = transaction.withRoom(outcome, before);
+    }
     if (outcome instanceof Outcome.Refused && rules.undoesPartOfBatch()) {
       transaction.undoDownTo(before);
     }

@@ -68,6 +68,11 @@ public final class BPlusTree implements RankedCells {
     }
 
     @Override
+    public void scanBackward(byte[] from, byte @Nullable [] to, Visitor visitor) {
+      root.scanBackward(to, notBefore(from, visitor));
+    }
+
+    @Override
     public void scan(long rank, Visitor visitor) {
       root.scan(rank, visitor);
     }
@@ -174,10 +179,19 @@ public final class BPlusTree implements RankedCells {
     root.scan(from, true, before(to, visitor));
   }
 
+  private static Visitor notBefore(byte[] first, Visitor visitor) {
+    return stored -> Cell.compare(stored.cell(), first) >= 0 && visitor.visit(stored);
+  }
+
   private static Visitor before(byte @Nullable [] end, Visitor visitor) {
     return end == null
         ? visitor
         : stored -> Cell.compare(stored.cell(), end) < 0 && visitor.visit(stored);
+  }
+
+  @Override
+  public void scanBackward(byte[] from, byte @Nullable [] to, Visitor visitor) {
+    root.scanBackward(to, notBefore(from, visitor));
   }
 
   @Override

@@ -22,13 +22,19 @@ public final class ElementReader {
 
   private final OrderedCells cells;
   private final long number;
+  private final int part;
   private final byte[] start;
 
   /** Reads the collection with that number. */
   public ElementReader(OrderedCells cells, long number) {
+    this(cells, number, Elements.MAIN);
+  }
+
+  public ElementReader(OrderedCells cells, long number, int part) {
+    this.part = part;
     this.cells = cells;
     this.number = number;
-    this.start = Elements.start(number, Elements.MAIN);
+    this.start = Elements.start(number, part);
   }
 
   /** The result for a key that does not exist. */
@@ -53,7 +59,7 @@ public final class ElementReader {
   }
 
   public @Nullable StoredValue get(Bytes name) {
-    return cells.get(Elements.key(number, Elements.MAIN, name));
+    return cells.get(Elements.key(number, part, name));
   }
 
   /**
@@ -109,8 +115,7 @@ public final class ElementReader {
   }
 
   private Result page(@Nullable Bytes after, int limit, long pageBytes) {
-    byte[] from =
-        after == null ? start : OrderedCells.after(Elements.key(number, Elements.MAIN, after));
+    byte[] from = after == null ? start : OrderedCells.after(Elements.key(number, part, after));
     List<Element> found = new ArrayList<>();
     long[] bytes = {0};
     boolean[] more = {false};

@@ -1,7 +1,9 @@
 package dev.memdi.table;
 
 import dev.memdi.api.Bytes;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +44,7 @@ public abstract class Elements {
   }
 
   /** The key below all elements of a part; the next part follows its last element. */
-  protected static byte[] start(long number, int part) {
+  public static byte[] start(long number, int part) {
     return key(number, part, Bytes.EMPTY);
   }
 
@@ -58,6 +60,25 @@ public abstract class Elements {
 
   /** Returns the previous value. */
   public abstract @Nullable StoredValue remove(byte[] key);
+
+  /**
+   * Elements that were removed at once.
+   *
+   * @param undo brings them back, after all later changes were undone
+   */
+  public record Removed(long count, long weight, Runnable undo) {}
+
+  /** Removes the elements from {@code from} on and before {@code to}, all of one part. */
+  public Removed removeRange(byte[] from, byte[] to) {
+    List<StoredValue> all = new ArrayList<>();
+    cells().scan(from, to, all::add);
+    long weight = 0;
+    for (StoredValue stored : all) {
+      weight += BPlusTree.weight(stored.cell());
+      remove(stored.key().array());
+    }
+    return new Removed(all.size(), weight, () -> all.forEach(this::put));
+  }
 
   /** Removes all elements of a collection. */
   public abstract void removeAll(long number);

@@ -161,6 +161,17 @@ final class InnerNode extends TreeNode {
     return at > size || (child(at).scan(rest, visitor) && scanFrom(at + 1, visitor));
   }
 
+  @Override
+  boolean scanBackward(byte @Nullable [] to, BPlusTree.Visitor visitor) {
+    int last = to == null ? size : childOf(to);
+    for (int i = last; i >= 0; i--) {
+      if (!child(i).scanBackward(i == last ? to : null, visitor)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private boolean scanFrom(int from, BPlusTree.Visitor visitor) {
     for (int i = from; i <= size; i++) {
       if (!child(i).scan(visitor)) {

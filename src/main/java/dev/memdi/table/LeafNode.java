@@ -95,6 +95,16 @@ final class LeafNode extends TreeNode {
     return scanFrom((int) Math.min(rank, size), visitor);
   }
 
+  @Override
+  boolean scanBackward(byte @Nullable [] to, BPlusTree.Visitor visitor) {
+    for (int i = (to == null ? size : below(to)) - 1; i >= 0; i--) {
+      if (!visitor.visit(StoredValue.at(cells[i]))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private boolean scanFrom(int from, BPlusTree.Visitor visitor) {
     for (int i = from; i < size; i++) {
       if (!visitor.visit(StoredValue.at(cells[i]))) {

@@ -120,6 +120,18 @@ public final class MemoryTable extends Table {
     }
 
     @Override
+    public Removed removeRange(byte[] from, byte[] to) {
+      long count = elementTree.rank(to) - elementTree.rank(from);
+      if (count <= TreeNode.CAPACITY) {
+        return super.removeRange(from, to); // after a view, writes would have to copy nodes
+      }
+      BPlusTree.View before = elementTree.view();
+      long weight = elementTree.weight();
+      elementTree.removeRange(from, to);
+      return new Removed(count, weight - elementTree.weight(), () -> elementTree.restore(before));
+    }
+
+    @Override
     public void removeAll(long number) {
       elementTree.removeRange(prefix(number), prefix(number + 1));
     }

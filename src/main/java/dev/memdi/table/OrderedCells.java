@@ -16,6 +16,20 @@ public interface OrderedCells {
    */
   void scan(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor);
 
+  /** Like {@link #scan}, from the last entry of the range to its first. */
+  default void scanBackward(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
+    List<StoredValue> all = new ArrayList<>();
+    scan(from, to, all::add);
+    var _ = all.reversed().stream().allMatch(visitor::visit);
+  }
+
+  /** The number of keys that start with the prefix and are below a key, which starts with it. */
+  default long rank(byte[] prefix, byte[] key) {
+    long[] count = {0};
+    scan(prefix, key, _ -> ++count[0] > 0);
+    return count[0];
+  }
+
   /** Whether no key starts with the prefix. */
   default boolean isEmpty(byte[] prefix) {
     boolean[] empty = {true};

@@ -18,6 +18,11 @@ public interface RankedCells extends OrderedCells {
   void scan(long rank, BPlusTree.Visitor visitor);
 
   @Override
+  default long rank(byte[] prefix, byte[] key) {
+    return rank(key) - rank(prefix);
+  }
+
+  @Override
   default long count(byte[] prefix) {
     return end(prefix) - rank(prefix);
   }

@@ -63,6 +63,11 @@ abstract sealed class TreeNode permits LeafNode, InnerNode {
   /** Like {@link #scan(BPlusTree.Visitor)}, starting at the key with that rank. */
   abstract boolean scan(long rank, BPlusTree.Visitor visitor);
 
+  /**
+   * Visits the keys below {@code to}, or all, in descending order; returns false if it was stopped.
+   */
+  abstract boolean scanBackward(byte @Nullable [] to, BPlusTree.Visitor visitor);
+
   /** The number of keys in this subtree that are below {@code key}. */
   abstract long rank(byte[] key);
 

@@ -21,6 +21,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("api"),
           row("compression"),
           row("engine"),
+          row("command", "api"),
           row("json", "api"),
           row("config", "api"),
           row("access", "api", "config"),
@@ -34,6 +35,7 @@ record PackageImports(String name, List<String> mayImport) {
               "access",
               "admin",
               "client.protocol",
+              "command",
               "pubsub",
               "config",
               "cluster",
@@ -44,6 +46,7 @@ record PackageImports(String name, List<String> mayImport) {
           row(
               "routing",
               "api",
+              "command",
               "access",
               "config",
               "cluster",
@@ -77,7 +80,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("leaderless.core", "api"),
           row("placement.core", "api"),
           row("durable", "api", "config", "compression"),
-          row("store", "engine", "table", "api", "config"),
+          row("store", "command", "engine", "table", "api", "config"),
           row("table", "api", "engine"),
           row(
               "cli",

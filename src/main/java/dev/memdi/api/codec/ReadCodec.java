@@ -2,6 +2,7 @@ package dev.memdi.api.codec;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -35,6 +36,7 @@ final class ReadCodec {
   private static final int READ_EACH = 23;
   private static final int GET_VERSIONS = 24;
   private static final int UNCHANGED_SINCE = 25;
+  private static final int CALL = 26;
 
   private ReadCodec() {}
 
@@ -68,6 +70,10 @@ final class ReadCodec {
       case Names(Bytes prefix, Optional<Key> after, int limit) -> {
         out.putByte(NAMES);
         putRange(prefix, after, limit, out);
+      }
+      case Operation.Call(CommandCall call) -> {
+        out.putByte(CALL);
+        CallCodec.write(call, out);
       }
       case Count(Bytes prefix) -> {
         out.putByte(COUNT);
@@ -123,6 +129,7 @@ final class ReadCodec {
         Scan same = takeScan(in);
         yield new Names(same.prefix(), same.after(), same.limit());
       }
+      case CALL -> new Operation.Call(CallCodec.read(in));
       case COUNT -> new Count(in.takeBytes());
       case ELEMENTS -> takeElements(in);
       case READ_EACH -> {

@@ -5,6 +5,7 @@ import dev.memdi.api.Context;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import java.time.Duration;
@@ -25,6 +26,7 @@ public final class ResultCodec {
   private static final int FAILED = 9;
   private static final int ELEMENTS = 10;
   private static final int VERSIONS = 11;
+  private static final int REPLIED = 12;
 
   /** Valid results have at most two levels. The limit protects the stack from malformed bytes. */
   private static final int DEEPEST = 8;
@@ -101,6 +103,10 @@ public final class ResultCodec {
         }
         out.putBytes(context.bytes());
       }
+      case Result.Replied(ReplyValue value) -> {
+        out.putByte(REPLIED);
+        CallCodec.writeReply(value, out);
+      }
       case Result.Failed(Refusal refusal) -> {
         out.putByte(FAILED);
         RefusalCodec.write(refusal, out);
@@ -143,6 +149,7 @@ public final class ResultCodec {
         }
         yield new Result.Versions(versions, new Context(in.takeBytes()));
       }
+      case REPLIED -> new Result.Replied(CallCodec.readReply(in));
       case FAILED -> new Result.Failed(RefusalCodec.read(in));
       case ELEMENTS -> {
         boolean more = in.takeBoolean();

@@ -2,6 +2,7 @@ package dev.memdi.api.codec;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -28,6 +29,7 @@ final class StepCodec {
   private static final int ALTER = 10;
   private static final int ON_STRINGS = 11;
   private static final int AS_OF = 12;
+  private static final int CALL = 13;
 
   private StepCodec() {}
 
@@ -84,6 +86,11 @@ final class StepCodec {
         ElementCodec.putType(type, out);
         ElementCodec.writeEdit(edit, out);
       }
+      case Step.Call(CommandCall call, boolean writes) -> {
+        out.putByte(CALL);
+        CallCodec.write(call, out);
+        out.putBoolean(writes);
+      }
       case Step.OnStrings(Step inner) -> {
         out.putByte(ON_STRINGS);
         write(inner, out);
@@ -124,6 +131,7 @@ final class StepCodec {
               OperationCodec.takeKey(in),
               in.takeBoolean(),
               in.takeBoolean());
+      case CALL -> new Step.Call(CallCodec.read(in), in.takeBoolean());
       case INSPECT -> new Step.Inspect(ReadCodec.takeElements(in));
       case ALTER ->
           new Step.Alter(

@@ -4,6 +4,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -168,7 +169,7 @@ final class CommandPipeline {
     }
     Optional<Refusal> refusal = client.router().refuse(keyed.steps());
     if (refusal.isPresent()) { // checked here, or the router would refuse the whole batch
-      waiting.add(() -> Reply.error(Errors.line(refusal.get())));
+      waiting.add(() -> Reply.error(CommandException.line(refusal.get())));
     } else {
       int number = batch.add(keyed.steps());
       waiting.add(() -> keyed.reply().apply(batch.answers(number)));

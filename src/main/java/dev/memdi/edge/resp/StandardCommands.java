@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp;
 
 import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.command.data.DataCommandRows;
 import dev.memdi.edge.resp.command.data.ExpiryCommands;
 import dev.memdi.edge.resp.command.data.HashCommands;
 import dev.memdi.edge.resp.command.data.KeyCommands;
@@ -53,6 +54,7 @@ public final class StandardCommands {
     add(NumberCommands.rows(), "string", Category.STRING);
     add(HashCommands.rows(), "hash", Category.HASH);
     add(SetTypeCommands.rows(), "set", Category.SET);
+    commands.addAll(DataCommandRows.commands());
     add(KeyCommands.rows(), "generic", Category.KEYSPACE);
     add(VersionCommands.rows(), "memdi", Category.STRING);
     add(ExpiryCommands.rows(), "generic", Category.KEYSPACE);

@@ -66,7 +66,7 @@ enum RequestKind {
   /** Whether one step outside a transaction needs the sequencer. */
   static boolean needsSequencer(Step step) {
     return switch (step) {
-      case Step.Look _, Step.Peek _, Step.Inspect _, Step.AsOf _ -> false;
+      case Step.Look _, Step.Peek _, Step.Inspect _, Step.AsOf _, Step.Call _ -> false;
       case Step.Alter alter -> needsSequencer(alter);
       case Step.Make(Operation.Change change) -> needsSequencer(change);
       case Step.Together(Operation.Batch batch) ->

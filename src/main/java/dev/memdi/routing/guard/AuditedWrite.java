@@ -3,11 +3,13 @@ package dev.memdi.routing.guard;
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.Verb;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.KeySpec;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -49,6 +51,11 @@ record AuditedWrite(
   private static List<Key> keys(Step step) {
     return switch (step) {
       case Step.Look _, Step.Peek _, Step.Inspect _ -> List.of();
+      case Step.Call(CommandCall call, _) ->
+          KeyRights.uses(call).stream()
+              .filter(use -> use.access() != KeySpec.Access.READ)
+              .map(use -> call.key(use.position()))
+              .toList();
       case Step.OnStrings strings -> keys(strings.step());
       case Step.AsOf timed -> keys(timed.step());
       case Step.Together together -> keys(together.batch());

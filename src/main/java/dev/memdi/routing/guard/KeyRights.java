@@ -6,11 +6,15 @@ import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Condition;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.KeySpec;
+import dev.memdi.command.registry.DataCommands;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -63,6 +67,7 @@ record KeyRights(
       case Operation.Scan scan -> listing(new Key(scan.prefix()));
       case Operation.Names names -> listing(new Key(names.prefix()));
       case Operation.Elements elements -> reading(elements.key());
+      case Operation.Call(CommandCall call) -> calling(call);
       case Operation.ReadEach each -> firstOf(each.reads(), this::refuse);
       case Operation.Count count -> listing(new Key(count.prefix()));
       case Operation.Change change -> changing(change);
@@ -110,6 +115,7 @@ record KeyRights(
       case Step.Peek peek -> reading(peek.key());
       case Step.Inspect inspect -> refuse(inspect.read());
       case Step.Alter alter -> altering(alter);
+      case Step.Call(CommandCall call, _) -> calling(call);
       case Step.OnStrings strings -> refuse(strings.step());
       case Step.AsOf timed -> refuse(timed.step());
       case Step.Make make -> changing(make.change());
@@ -122,6 +128,28 @@ record KeyRights(
               .or(() -> copy.move() ? writing(copy.from()) : Optional.empty())
               .or(() -> writing(copy.to()));
     };
+  }
+
+  /** The keys as the command's row finds them. An unknown command fails without using any. */
+  static List<KeySpec.Use> uses(CommandCall call) {
+    try {
+      return DataCommands.of(call.words()).keys().find(call.words());
+    } catch (CommandException unknown) {
+      return List.of();
+    }
+  }
+
+  private Optional<Denial> calling(CommandCall call) {
+    return firstOf(
+        uses(call),
+        use -> {
+          Key key = call.key(use.position());
+          return switch (use.access()) {
+            case READ -> reading(key);
+            case WRITE -> writing(key);
+            case READ_WRITE -> writing(key).or(() -> reading(key));
+          };
+        });
   }
 
   /** An edit that returns a value needs the right to read too. */

@@ -2,6 +2,7 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
@@ -43,6 +44,7 @@ public final class SizeCheck {
   static @Nullable Refusal operation(Operation operation, Limits limits) {
     return switch (operation) {
       case Operation.Get get -> key(get.key(), limits);
+      case Operation.Call(CommandCall call) -> call(call, limits);
       case Operation.Read read -> first(read.keys(), limits, SizeCheck::key);
       case Operation.Change change -> change(change, limits);
       case Operation.SetMany many -> first(many.sets(), limits, SizeCheck::change);
@@ -65,6 +67,7 @@ public final class SizeCheck {
     return switch (step) {
       case Step.Look look -> key(look.key(), limits);
       case Step.Make make -> change(make.change(), limits);
+      case Step.Call(CommandCall call, _) -> call(call, limits);
       case Step.OnStrings strings -> step(strings.step(), limits);
       case Step.AsOf timed -> step(timed.step(), limits);
       case Step.Together together -> operation(together.batch(), limits);
@@ -73,6 +76,11 @@ public final class SizeCheck {
       case Step.Peek _, Step.Inspect _, Step.Retime _, Step.AddDecimal _, Step.Copy _ ->
           first(step.keys(), limits, SizeCheck::key);
     };
+  }
+
+  private static @Nullable Refusal call(CommandCall call, Limits limits) {
+    return either(
+        first(call.keys(), limits, SizeCheck::key), first(call.words(), limits, SizeCheck::value));
   }
 
   private static @Nullable Refusal change(Operation.Change change, Limits limits) {
@@ -119,7 +127,7 @@ public final class SizeCheck {
     String what =
         switch (type) {
           case HASH -> "the field";
-          case SET -> "the member";
+          case SET, SORTED_SET, LIST, STREAM -> "the member";
         };
     return over(what, name, limits.value());
   }

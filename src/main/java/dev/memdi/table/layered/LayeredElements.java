@@ -3,7 +3,9 @@ package dev.memdi.table.layered;
 import dev.memdi.table.Elements;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The elements of a {@link LayeredTable}. Each collection also has a row with its size. */
@@ -69,9 +71,13 @@ final class LayeredElements extends Elements {
 
   @Override
   public void removeAll(long number) {
-    StoredValue size = sizes.remove(start(number, MAIN));
-    if (size != null) {
+    List<StoredValue> parts = new ArrayList<>();
+    sizes.scan(prefix(number), prefix(number + 1), parts::add);
+    for (StoredValue size : parts) {
+      sizes.delete(size.key().array());
       total = total.minus(Size.of(size));
+    }
+    if (!parts.isEmpty()) {
       store.removeCollection(number);
     }
   }

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.command.Answer;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -44,7 +45,7 @@ public final class RawRespClient implements AutoCloseable {
     return read();
   }
 
-  void send(String... words) {
+  public void send(String... words) {
     StringBuilder request = new StringBuilder("*" + words.length + "\r\n");
     for (String word : words) {
       request.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
@@ -103,6 +104,31 @@ public final class RawRespClient implements AutoCloseable {
     try {
       byte[] bytes = in.readNBytes(expected.length());
       return new String(bytes, StandardCharsets.ISO_8859_1).equals(expected);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The answer to one command, with the types of all its parts. */
+  public Answer exactly(List<String> words) {
+    send(words.toArray(String[]::new));
+    return readExactly();
+  }
+
+  public Answer readExactly() {
+    try {
+      String line = line();
+      char kind = line.charAt(0);
+      String text = line.substring(1);
+      if ("$=".indexOf(kind) >= 0 && !text.equals("-1")) {
+        return new Answer('$' == kind ? '"' : kind, bytes(Integer.parseInt(text)), List.of());
+      }
+      int count = "*~>%".indexOf(kind) < 0 ? 0 : Integer.parseInt(text) * (kind == '%' ? 2 : 1);
+      List<Answer> items = new ArrayList<>();
+      while (items.size() < count) {
+        items.add(readExactly());
+      }
+      return new Answer(kind, text, items);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

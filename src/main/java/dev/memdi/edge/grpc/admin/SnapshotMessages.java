@@ -52,6 +52,9 @@ final class SnapshotMessages {
           switch (part.type()) {
             case HASH -> SnapshotResponse.Type.TYPE_HASH;
             case SET -> SnapshotResponse.Type.TYPE_SET;
+            case LIST -> SnapshotResponse.Type.TYPE_LIST;
+            case SORTED_SET -> SnapshotResponse.Type.TYPE_SORTED_SET;
+            case STREAM -> SnapshotResponse.Type.TYPE_STREAM;
           });
     }
     part.elements().forEach(this::add);

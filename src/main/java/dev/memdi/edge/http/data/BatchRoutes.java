@@ -208,7 +208,12 @@ public final class BatchRoutes {
         json.writeBooleanField("found", false);
         json.writeStringField("problem", Problem.of(refusal).detail());
       }
-      case Result.Many _, Result.Page _, Result.Counted _, Result.Elements _, Result.Versions _ ->
+      case Result.Many _,
+          Result.Page _,
+          Result.Counted _,
+          Result.Elements _,
+          Result.Versions _,
+          Result.Replied _ ->
           throw Responses.unexpected(result);
     }
   }

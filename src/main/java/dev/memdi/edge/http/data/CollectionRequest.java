@@ -50,7 +50,7 @@ record CollectionRequest(
     String element =
         switch (type) {
           case HASH -> "field";
-          case SET -> "member";
+          case SET, LIST, SORTED_SET, STREAM -> "member";
         };
     return new CollectionRequest(context, context.sending(), key, type, element);
   }

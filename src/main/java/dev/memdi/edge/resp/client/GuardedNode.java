@@ -15,7 +15,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.client.protocol.SessionTicket;
-import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.edge.resp.protocol.WireRequest;

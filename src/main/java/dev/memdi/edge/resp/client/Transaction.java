@@ -2,7 +2,7 @@ package dev.memdi.edge.resp.client;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
-import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.ArrayList;

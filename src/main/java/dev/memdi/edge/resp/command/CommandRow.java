@@ -1,11 +1,11 @@
 package dev.memdi.edge.resp.command;
 
 import dev.memdi.access.Need;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Action;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.Command.Mode;
 import dev.memdi.edge.resp.dispatch.CommandTable;
 import dev.memdi.edge.resp.plan.Plan;
@@ -28,7 +28,7 @@ public final class CommandRow {
   private final Set<Flag> flags = EnumSet.noneOf(Flag.class);
   private final Set<Category> categories = EnumSet.noneOf(Category.class);
   private Need needs = Need.USER;
-  private Keys keys = Keys.NONE;
+  private KeySpec keys = KeySpec.NONE;
   private Mode mode = Mode.BATCHED;
   private @Nullable String group; // null: that of the other rows of its class
   private boolean isParent;
@@ -46,12 +46,12 @@ public final class CommandRow {
 
   /** A command that reads the key in its first argument. */
   public static CommandRow read(String name, int arity, Action action) {
-    return plain(name, arity, action).flags(Flag.READONLY).needs(Need.READ).keys(Keys.ONE);
+    return plain(name, arity, action).flags(Flag.READONLY).needs(Need.READ).keys(KeySpec.ONE);
   }
 
   /** A command that changes the key in its first argument. */
   public static CommandRow write(String name, int arity, Action action) {
-    return plain(name, arity, action).flags(Flag.WRITE).needs(Need.WRITE).keys(Keys.ONE);
+    return plain(name, arity, action).flags(Flag.WRITE).needs(Need.WRITE).keys(KeySpec.ONE);
   }
 
   /** A command that uses no data, so Redis allows it while the data is loading or stale. */
@@ -120,7 +120,7 @@ public final class CommandRow {
     return this;
   }
 
-  public CommandRow keys(Keys positions) {
+  public CommandRow keys(KeySpec positions) {
     keys = positions;
     return this;
   }

@@ -2,8 +2,8 @@ package dev.memdi.edge.resp.command;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +42,6 @@ public final class KeyList {
   /** The error reply if the keys did not fit. */
   public Reply tooLarge(String advice) {
     Refusal refusal = new Refusal.TooLarge("the answer", bytes, limit);
-    return Reply.error(Errors.line(refusal) + ": " + advice);
+    return Reply.error(CommandException.line(refusal) + ": " + advice);
   }
 }

@@ -46,6 +46,7 @@ public enum Category {
       case WRITE -> Set.of(WRITE);
       case FAST -> Set.of(FAST);
       case ADMIN -> Set.of(ADMIN, DANGEROUS);
+      case BLOCKING -> Set.of(BLOCKING);
       case PUBSUB -> Set.of(PUBSUB);
       default -> Set.of();
     };

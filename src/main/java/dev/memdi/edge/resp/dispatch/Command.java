@@ -1,11 +1,9 @@
 package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.access.Need;
-import dev.memdi.api.Bytes;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.plan.Plan;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
@@ -28,7 +26,7 @@ public record Command(
     int arity,
     Set<Flag> flags,
     Need needs,
-    Keys keys,
+    KeySpec keys,
     String group,
     Set<Category> categories,
     String summary,
@@ -47,12 +45,14 @@ public record Command(
     ADMIN,
     PUBSUB,
     NOSCRIPT,
+    BLOCKING,
     LOADING,
     STALE,
     SKIP_SLOWLOG,
     FAST,
     NO_AUTH,
-    ALLOW_BUSY;
+    ALLOW_BUSY,
+    MOVABLEKEYS;
 
     public String text() {
       return name().toLowerCase(Locale.ROOT);
@@ -74,34 +74,6 @@ public record Command(
 
     /** Like {@link #ALONE}, but never queued, since it controls the transaction. */
     NEVER_QUEUED
-  }
-
-  /**
-   * The positions of keys among the words: the first, the last (from the end if negative), and the
-   * distance between two keys. All are 0 if there are no keys.
-   */
-  public record Keys(int first, int last, int step) {
-    public static final Keys NONE = new Keys(0, 0, 0);
-    public static final Keys ONE = new Keys(1, 1, 1);
-    public static final Keys TWO = new Keys(1, 2, 1);
-    public static final Keys ALL = new Keys(1, -1, 1);
-    public static final Keys PAIRS = new Keys(1, -1, 2);
-
-    /** One key after a subcommand. */
-    public static final Keys SECOND = new Keys(2, 2, 1);
-
-    /** The keys of a request. */
-    public List<Bytes> of(List<Bytes> words) {
-      if (first == 0) {
-        return List.of();
-      }
-      int end = last < 0 ? words.size() + last : last;
-      List<Bytes> keys = new ArrayList<>();
-      for (int at = first; at <= end; at += step) {
-        keys.add(words.get(at));
-      }
-      return keys;
-    }
   }
 
   /** Plans a call. */

@@ -1,8 +1,8 @@
 package dev.memdi.edge.resp.dispatch;
 
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Transaction;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;

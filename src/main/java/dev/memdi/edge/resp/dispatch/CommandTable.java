@@ -1,7 +1,7 @@
 package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.edge.resp.plan.CommandException;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.edge.resp.plan.CommandException;
-import dev.memdi.edge.resp.protocol.Numbers;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Numbers;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.LinkedHashMap;
 import java.util.Optional;

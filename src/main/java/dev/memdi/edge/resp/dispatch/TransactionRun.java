@@ -9,11 +9,11 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.client.WatchedKeys;
 import dev.memdi.edge.resp.plan.CommandBatch;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.plan.StepAnswers;
@@ -102,7 +102,7 @@ public final class TransactionRun {
     long bytes = listed + out.length();
     long limit = call.backend().settings().limits().sessionPendingBytes();
     if (bytes > limit) {
-      return Reply.error(Errors.line(new Refusal.TooLarge("the answer", bytes, limit)));
+      return Reply.error(CommandException.line(new Refusal.TooLarge("the answer", bytes, limit)));
     }
     listed = bytes;
     return reply;

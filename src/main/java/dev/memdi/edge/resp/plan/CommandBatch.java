@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.plan;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -134,7 +135,10 @@ public final class CommandBatch {
     for (int i = 0; i < steps.size(); i++) {
       Step step = steps.get(i);
       Key key = firstKey(step);
-      boolean read = readSteps > 0 && isRead(step) && !changed.contains(key);
+      boolean read =
+          readSteps > 0
+              && isRead(step)
+              && (changed.isEmpty() || step.keys().stream().noneMatch(changed::contains));
       int shard = router.shardOf(key);
       int place = read ? shards + shard : shard;
       ShardSteps group = groups[place];
@@ -171,7 +175,10 @@ public final class CommandBatch {
   }
 
   private static boolean isRead(Step step) {
-    return step instanceof Step.Look || step instanceof Step.Peek || step instanceof Step.Inspect;
+    return step instanceof Step.Look
+        || step instanceof Step.Peek
+        || step instanceof Step.Inspect
+        || (step instanceof Step.Call call && !call.writes());
   }
 
   /** The read operation for a step that only reads; null for other steps. */
@@ -180,6 +187,7 @@ public final class CommandBatch {
       case Step.Look(Key key) -> new Operation.Get(key);
       case Step.Peek(Key key) -> new Operation.Contains(key);
       case Step.Inspect(Operation.Elements read) -> read;
+      case Step.Call(CommandCall call, boolean writes) when !writes -> new Operation.Call(call);
       default -> null;
     };
   }

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.plan;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -14,12 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class Errors {
   public static final String INTERNAL = "ERR internal error; see the log of the node for details";
 
-  static final String DENIED = "NOPERM ";
-
   private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
-
-  private static final String WRONG_TYPE =
-      "WRONGTYPE Operation against a key holding the wrong kind of value";
 
   private Errors() {}
 
@@ -28,7 +24,7 @@ public final class Errors {
   }
 
   public static CommandException of(Refusal refusal) {
-    return new CommandException(line(refusal));
+    return new CommandException(refusal);
   }
 
   @SuppressWarnings("DoNotCallSuggester") // meant for Optional.ifPresent
@@ -55,34 +51,7 @@ public final class Errors {
 
   /** For a transaction of which nothing was executed. */
   public static CommandException aborted(Refusal refusal) {
-    return new CommandException("EXECABORT Transaction discarded because of: " + line(refusal));
-  }
-
-  public static String line(Refusal refusal) {
-    return switch (refusal) {
-      case Refusal.NotAnInteger _ -> "ERR value is not an integer or out of range";
-      case Refusal.Overflow _ -> "ERR increment or decrement would overflow";
-      case Refusal.CrossShard _ ->
-          "CROSSSLOT Keys in request are in different shards: give them a common {hash tag},"
-              + " or use a keyspace with one shard";
-      case Refusal.Busy busy when busy.equals(Refusal.Busy.FULL) ->
-          "OOM command not allowed when used memory > 'maxmemory'."; // clients search for this text
-      case Refusal.Busy busy when busy.isLackOfRoom() -> "OOM " + busy.message();
-      case Refusal.Busy busy -> "BUSY " + busy.message();
-      case Refusal.Unavailable unavailable -> "CLUSTERDOWN " + unavailable.message();
-      case Refusal.Invalid invalid when invalid.isWrongType() -> WRONG_TYPE;
-      case Refusal.Invalid invalid when invalid.isDenied() -> DENIED + invalid.message();
-      case Refusal.Invalid invalid when invalid.isLackOfLeaders() ->
-          "NEEDLEADER " + invalid.message();
-      case Refusal.Invalid invalid when invalid.isAboutSiblings() ->
-          "SIBLINGS " + invalid.message();
-      case Refusal.Invalid invalid when invalid.isLackOfContext() ->
-          "NEEDCONTEXT " + invalid.message();
-      case Refusal.ConditionFailed _,
-          Refusal.TooLarge _,
-          Refusal.AckUnavailable _,
-          Refusal.Invalid _ ->
-          "ERR " + refusal.message();
-    };
+    return new CommandException(
+        "EXECABORT Transaction discarded because of: " + CommandException.line(refusal));
   }
 }

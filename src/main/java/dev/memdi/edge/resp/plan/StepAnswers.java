@@ -4,8 +4,10 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.Arrays;
 import java.util.List;
@@ -98,7 +100,7 @@ public final class StepAnswers {
     boolean changed = Arrays.stream(outcomes, from, to).anyMatch(StepAnswers::changes);
     for (int i = 0; i < size(); i++) {
       if (changed && outcome(i) instanceof Outcome.Refused(Refusal refusal)) {
-        throw new CommandException("UNKNOWN executed in part: " + Errors.line(refusal));
+        throw new CommandException("UNKNOWN executed in part: " + CommandException.line(refusal));
       }
       var _ = result(i);
     }
@@ -111,7 +113,8 @@ public final class StepAnswers {
               Result.Updated _,
               Result.Deleted _,
               Result.Counted _,
-              Result.Many _ ->
+              Result.Many _,
+              Result.Replied _ ->
               true;
           case Result.Found _,
               Result.Versions _,
@@ -152,6 +155,10 @@ public final class StepAnswers {
     return refusal(step)
         .filter(refusal -> refusal instanceof Refusal.Invalid invalid && invalid.isWrongType())
         .isPresent();
+  }
+
+  public ReplyValue replied(int step) {
+    return expect(step, Result.Replied.class).value();
   }
 
   public Bytes updated(int step) {

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
 import java.util.List;
 import java.util.Map;
 
@@ -19,6 +20,10 @@ public interface Reply {
     public void write(ReplyWriter out) {
       each.forEach(reply -> reply.write(out));
     }
+  }
+
+  static Reply of(ReplyValue value) {
+    return out -> out.value(value);
   }
 
   static Reply simple(String line) {

@@ -1,10 +1,12 @@
 package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 
 /** Encodes replies in version 2 or 3 of the protocol. */
 public final class ReplyWriter {
@@ -76,6 +78,42 @@ public final class ReplyWriter {
     line('$', bytes.length());
     put(bytes.array());
     end();
+  }
+
+  /** Writes the reply of a command on keys. */
+  public void value(ReplyValue value) {
+    switch (value) {
+      case ReplyValue.Bulk(Bytes bytes) -> bulk(bytes);
+      case ReplyValue.Int(long number) -> integer(number);
+      case ReplyValue.Simple(String line) -> simple(line);
+      case ReplyValue.Null(boolean ofArray) when ofArray -> nullArray();
+      case ReplyValue.Null _ -> nullValue();
+      case ReplyValue.Real(Bytes text) when version == 3 -> line(',', text.utf8());
+      case ReplyValue.Real(Bytes text) -> bulk(text);
+      case ReplyValue.Blocked blocked -> value(blocked.otherwise());
+      case ReplyValue.Aggregate(ReplyValue.Shape shape, List<ReplyValue> items) ->
+          aggregate(shape, items);
+    }
+  }
+
+  private void aggregate(ReplyValue.Shape shape, List<ReplyValue> items) {
+    boolean nested =
+        shape == (version == 3 ? ReplyValue.Shape.PAIRS : ReplyValue.Shape.MAP_OF_PAIRS);
+    if (nested) {
+      array(items.size() / 2);
+    } else {
+      switch (shape) {
+        case ARRAY, PAIRS -> array(items.size());
+        case SET -> set(items.size());
+        case MAP, MAP_OF_PAIRS -> map(items.size() / 2);
+      }
+    }
+    for (int i = 0; i < items.size(); i++) {
+      if (nested && i % 2 == 0) {
+        array(2);
+      }
+      value(items.get(i));
+    }
   }
 
   void nullValue() {

@@ -50,17 +50,11 @@ public record EventClasses(String letters) {
 
   /** Whether these classes publish anything. */
   boolean any() {
-    return (byKey() || byEvent()) && (has('g') || has('$') || has('h') || has('s') || has('x'));
+    return (byKey() || byEvent()) && "g$lshzxt".chars().anyMatch(letter -> has((char) letter));
   }
 
   boolean includes(Cause cause) {
-    return switch (cause) {
-      case SET, INCREMENT, ADD_DECIMAL, APPEND, OVERWRITE -> has('$');
-      case EXPIRE, PERSIST, DELETE, RENAME_FROM, RENAME_TO, COPY_TO -> has('g');
-      case EXPIRED -> has('x');
-      case HSET, HINCRBY, HINCRBYFLOAT, HDEL -> has('h');
-      case SADD, SREM, SPOP -> has('s');
-    };
+    return has(cause.eventClass()) && !cause.event().isEmpty();
   }
 
   private boolean has(char letter) {

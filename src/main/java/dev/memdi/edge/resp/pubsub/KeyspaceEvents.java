@@ -87,7 +87,7 @@ public final class KeyspaceEvents {
       if (now.includes(cause)) {
         Bytes key = event.key().bytes();
         Predicate<Client> reads = client -> client.node().mayRead(router.keyspace(), event.key());
-        Bytes name = name(cause);
+        Bytes name = Bytes.utf8(cause.event());
         if (now.byKey()) {
           subscriptions.audience(false, KEYSPACE.concat(key), reads).tell(name);
         }
@@ -96,31 +96,5 @@ public final class KeyspaceEvents {
         }
       }
     }
-  }
-
-  /** The name of the event in Redis. */
-  private static Bytes name(Cause cause) {
-    return Bytes.utf8(
-        switch (cause) {
-          case SET -> "set";
-          case EXPIRE -> "expire";
-          case PERSIST -> "persist";
-          case DELETE -> "del";
-          case EXPIRED -> "expired";
-          case INCREMENT -> "incrby";
-          case ADD_DECIMAL -> "incrbyfloat";
-          case APPEND -> "append";
-          case OVERWRITE -> "setrange";
-          case RENAME_FROM -> "rename_from";
-          case RENAME_TO -> "rename_to";
-          case COPY_TO -> "copy_to";
-          case HSET -> "hset";
-          case HINCRBY -> "hincrby";
-          case HINCRBYFLOAT -> "hincrbyfloat";
-          case HDEL -> "hdel";
-          case SADD -> "sadd";
-          case SREM -> "srem";
-          case SPOP -> "spop";
-        });
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.StandardCommands;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.io.IOException;
@@ -81,7 +82,7 @@ class CommandTableTest {
         command.flags().isEmpty()
             ? "-"
             : command.flags().stream().map(Command.Flag::text).collect(Collectors.joining(","));
-    Command.Keys keys = command.keys();
+    KeySpec keys = command.keys();
     String categories =
         command.categories().stream().map(Category::text).collect(Collectors.joining(","));
     return "%s %d %s %d %d %d %s"

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Ports;
 import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.edge.resp.RedisTools;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Pattern;
 
 /** A real Redis, for comparison. */
 public final class RedisServer implements AutoCloseable {
@@ -23,7 +26,16 @@ public final class RedisServer implements AutoCloseable {
   public static RedisServer start(Path directory) throws IOException {
     int port = Ports.free();
     Process process =
-        new ProcessBuilder("redis-server", "--port", "" + port, "--save", "", "--bind", "127.0.0.1")
+        new ProcessBuilder(
+                "redis-server",
+                "--port",
+                "" + port,
+                "--save",
+                "",
+                "--hz",
+                "500",
+                "--bind",
+                "127.0.0.1")
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("log").toFile())
@@ -31,6 +43,16 @@ public final class RedisServer implements AutoCloseable {
     RedisServer server = new RedisServer(process, port);
     server.awaitListening();
     return server;
+  }
+
+  /** Whether {@code redis-server} is installed, and has the commands of Redis 7.4. */
+  public static boolean isRecent() throws IOException, InterruptedException {
+    if (!RedisTools.isInstalled("redis-server")) {
+      return false;
+    }
+    Process process = new ProcessBuilder("redis-server", "--version").start();
+    String version = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return Pattern.compile(" v=(7\\.[4-9]|[89]|\\d\\d)").matcher(version).find();
   }
 
   public RawRespClient raw() {

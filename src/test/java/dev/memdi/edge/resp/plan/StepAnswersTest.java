@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.command.CommandException;
 import org.junit.jupiter.api.Test;
 
 class StepAnswersTest {

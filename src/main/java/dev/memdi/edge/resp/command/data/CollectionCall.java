@@ -8,8 +8,8 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.plan.StepAnswers;
@@ -33,7 +33,7 @@ record CollectionCall(Call call, CollectionType type) {
     }
   }
 
-  private static CommandException refusal(Call call) {
+  static CommandException refusal(Call call) {
     if (call.client().router().keyspace().isLeaderless()) {
       return Errors.of(Refusal.Invalid.needsLeader("this command"));
     }

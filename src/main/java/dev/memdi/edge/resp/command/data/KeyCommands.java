@@ -10,11 +10,11 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.plan.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -30,14 +30,14 @@ public final class KeyCommands {
 
   public static List<CommandRow> rows() {
     return List.of(
-        write("del", -2, KeyCommands::del).keys(Keys.ALL),
-        write("unlink", -2, KeyCommands::del).keys(Keys.ALL).fast(),
-        read("exists", -2, KeyCommands::exists).keys(Keys.ALL).fast(),
-        read("touch", -2, KeyCommands::exists).keys(Keys.ALL).fast(),
+        write("del", -2, KeyCommands::del).keys(KeySpec.ALL),
+        write("unlink", -2, KeyCommands::del).keys(KeySpec.ALL).fast(),
+        read("exists", -2, KeyCommands::exists).keys(KeySpec.ALL).fast(),
+        read("touch", -2, KeyCommands::exists).keys(KeySpec.ALL).fast(),
         read("type", 2, KeyCommands::type).fast(),
-        write("rename", 3, KeyCommands::rename).keys(Keys.TWO),
-        write("renamenx", 3, KeyCommands::renamenx).keys(Keys.TWO).fast(),
-        write("copy", -3, KeyCommands::copy).keys(Keys.TWO).denyOom(),
+        write("rename", 3, KeyCommands::rename).keys(KeySpec.TWO),
+        write("renamenx", 3, KeyCommands::renamenx).keys(KeySpec.TWO).fast(),
+        write("copy", -3, KeyCommands::copy).keys(KeySpec.TWO).denyOom(),
         write("cas", 4, KeyCommands::cas).denyOom().fast().group("memdi", Category.STRING),
         write("delifeq", 3, KeyCommands::delifeq).fast().group("memdi", Category.STRING));
   }

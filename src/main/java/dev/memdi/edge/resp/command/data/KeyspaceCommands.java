@@ -13,15 +13,15 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.command.KeyList;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.plan.CommandBatch;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.plan.StepAnswers;
@@ -52,12 +52,12 @@ public final class KeyspaceCommands {
   }
 
   private static CommandRow readAll(String name, int arity, Command.Action action) {
-    return read(name, arity, action).keys(Keys.NONE).alone();
+    return read(name, arity, action).keys(KeySpec.NONE).alone();
   }
 
   private static CommandRow flushRow(String name) {
     return write(name, -1, KeyspaceCommands::flush)
-        .keys(Keys.NONE)
+        .keys(KeySpec.NONE)
         .noMulti()
         .group("server", Category.KEYSPACE)
         .also(Category.DANGEROUS);
@@ -192,7 +192,7 @@ public final class KeyspaceCommands {
               switch (outcome) {
                 case Outcome.Done done -> next.accept(done.result());
                 case Outcome.Refused(Refusal refusal) ->
-                    whenDone.accept(Reply.error(Errors.line(refusal)));
+                    whenDone.accept(Reply.error(CommandException.line(refusal)));
                 case Outcome.Unknown unknown ->
                     whenDone.accept(Reply.error(Errors.of(unknown).line()));
               }

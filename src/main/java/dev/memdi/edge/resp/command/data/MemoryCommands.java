@@ -4,6 +4,7 @@ import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.read;
 
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Footprint;
@@ -11,10 +12,10 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.plan.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -28,7 +29,7 @@ public final class MemoryCommands {
   public static List<CommandRow> rows() {
     return List.of(
         parent("memory"),
-        read("memory|usage", -3, MemoryCommands::usage).keys(Keys.SECOND),
+        read("memory|usage", -3, MemoryCommands::usage).keys(KeySpec.SECOND),
         help("memory"));
   }
 
@@ -44,7 +45,9 @@ public final class MemoryCommands {
     steps.add(new Step.Look(key));
     if (call.client().router().allowsCollections()) {
       for (CollectionType type : CollectionType.values()) {
-        steps.add(new Step.Inspect(new Operation.Elements(key, type, new ElementQuery.Memory())));
+        if (!type.needsCommands() || call.client().leadersHave(ClusterView.Node.COMMANDS)) {
+          steps.add(new Step.Inspect(new Operation.Elements(key, type, new ElementQuery.Memory())));
+        }
       }
     }
     return new Plan.Keyed(steps, answers -> usage(key, answers));

@@ -6,9 +6,9 @@ import static dev.memdi.edge.resp.command.CommandRow.read;
 
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
@@ -32,10 +32,10 @@ public final class ObjectCommands {
   public static List<CommandRow> rows() {
     return List.of(
         parent("object"),
-        read("object|encoding", 3, ObjectCommands::encoding).keys(Keys.SECOND),
-        read("object|refcount", 3, call -> ofKey(call, Reply.integer(1))).keys(Keys.SECOND),
-        read("object|idletime", 3, call -> ofKey(call, NO_IDLE_TIME)).keys(Keys.SECOND),
-        read("object|freq", 3, call -> ofKey(call, NO_FREQUENCY)).keys(Keys.SECOND),
+        read("object|encoding", 3, ObjectCommands::encoding).keys(KeySpec.SECOND),
+        read("object|refcount", 3, call -> ofKey(call, Reply.integer(1))).keys(KeySpec.SECOND),
+        read("object|idletime", 3, call -> ofKey(call, NO_IDLE_TIME)).keys(KeySpec.SECOND),
+        read("object|freq", 3, call -> ofKey(call, NO_FREQUENCY)).keys(KeySpec.SECOND),
         help("object"));
   }
 

@@ -1,8 +1,8 @@
 package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.protocol.Glob;
 
 /**

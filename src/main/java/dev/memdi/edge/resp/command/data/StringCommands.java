@@ -10,10 +10,10 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.plan.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -38,9 +38,9 @@ public final class StringCommands {
         write("psetex", 4, call -> setex(call, TtlUnit.MILLIS)).denyOom(),
         write("getset", 3, StringCommands::getset).denyOom().fast(),
         write("getdel", 2, StringCommands::getdel).fast(),
-        read("mget", -2, StringCommands::mget).keys(Keys.ALL).fast(),
-        write("mset", -3, StringCommands::mset).keys(Keys.PAIRS).denyOom(),
-        write("msetnx", -3, StringCommands::msetnx).keys(Keys.PAIRS).denyOom(),
+        read("mget", -2, StringCommands::mget).keys(KeySpec.ALL).fast(),
+        write("mset", -3, StringCommands::mset).keys(KeySpec.PAIRS).denyOom(),
+        write("msetnx", -3, StringCommands::msetnx).keys(KeySpec.PAIRS).denyOom(),
         write("append", 3, call -> splice(call, Step.Splice.END, call.word(2))).denyOom().fast(),
         read("strlen", 2, StringCommands::strlen).fast(),
         read("getrange", 4, StringCommands::getrange),

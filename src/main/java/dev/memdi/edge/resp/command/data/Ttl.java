@@ -2,8 +2,8 @@ package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.CommandException;
 import java.time.Duration;
 import java.util.OptionalLong;
 

@@ -1,7 +1,7 @@
 package dev.memdi.edge.resp.command.data;
 
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.CommandException;
 import java.time.Duration;
 import java.util.OptionalLong;
 

@@ -1,10 +1,10 @@
 package dev.memdi.edge.resp.command.server;
 
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Numbers;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Plan;
-import dev.memdi.edge.resp.protocol.Numbers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
 import java.util.function.Predicate;

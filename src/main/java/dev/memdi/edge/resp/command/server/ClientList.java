@@ -1,14 +1,14 @@
 package dev.memdi.edge.resp.command.server;
 
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Numbers;
 import dev.memdi.edge.resp.client.ChannelKind;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.ConnectionActivity;
-import dev.memdi.edge.resp.protocol.Numbers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.Arrays;
 import java.util.List;

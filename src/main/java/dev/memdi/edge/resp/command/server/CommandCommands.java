@@ -4,12 +4,13 @@ import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandTable;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -53,7 +54,7 @@ public final class CommandCommands {
   }
 
   private static Reply describe(Command command, CommandTable commands) {
-    Command.Keys keys = command.keys();
+    KeySpec keys = command.keys();
     List<Reply> empty = List.of();
     List<Command> subcommands = command.isSubcommand() ? List.of() : commands.subcommands(command);
     List<Reply> categories =
@@ -153,7 +154,7 @@ public final class CommandCommands {
     if (command.isEmpty()) {
       throw new CommandException("ERR Invalid command specified");
     }
-    Command.Keys keys = command.get().keys();
+    KeySpec keys = command.get().keys();
     if (keys.first() == 0 || command.get().isIn(Category.PUBSUB)) { // channels are not keys
       throw new CommandException("ERR The command has no key arguments");
     }

@@ -6,13 +6,13 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Numbers;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.RespBackend;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Glob;
-import dev.memdi.edge.resp.protocol.Numbers;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.edge.resp.pubsub.EventClasses;

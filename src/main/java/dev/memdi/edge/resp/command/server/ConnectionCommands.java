@@ -4,9 +4,9 @@ import static dev.memdi.edge.resp.command.CommandRow.plain;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;

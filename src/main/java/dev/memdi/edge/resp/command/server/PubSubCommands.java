@@ -6,13 +6,13 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.client.ChannelKind;
 import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -32,14 +32,14 @@ public final class PubSubCommands {
         pubsub("publish", 3, call -> publish(call, false)).needs(Need.PUBLISH).fast(),
         pubsub("spublish", 3, call -> publish(call, true))
             .needs(Need.PUBLISH)
-            .keys(Keys.ONE)
+            .keys(KeySpec.ONE)
             .fast(),
         subscribe("subscribe", ChannelKind.CHANNEL),
         subscribe("psubscribe", ChannelKind.PATTERN),
-        subscribe("ssubscribe", ChannelKind.SHARD).keys(Keys.ALL),
+        subscribe("ssubscribe", ChannelKind.SHARD).keys(KeySpec.ALL),
         unsubscribe("unsubscribe", ChannelKind.CHANNEL),
         unsubscribe("punsubscribe", ChannelKind.PATTERN),
-        unsubscribe("sunsubscribe", ChannelKind.SHARD).keys(Keys.ALL),
+        unsubscribe("sunsubscribe", ChannelKind.SHARD).keys(KeySpec.ALL),
         parent("pubsub"),
         query("pubsub|channels", call -> names(call, ChannelKind.CHANNEL)),
         query("pubsub|shardchannels", call -> names(call, ChannelKind.SHARD)),

@@ -5,10 +5,9 @@ import dev.memdi.api.HashSlot;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.command.KeyList;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.CommandException;
-import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.Router;
@@ -71,7 +70,7 @@ record SlotKeys(
           switch (opening) {
             case ShardCopy.Opening.Opened(ShardCopy snapshot) -> next(snapshot);
             case ShardCopy.Opening.Refused(Refusal refusal) ->
-                whenDone.accept(Reply.error(Errors.line(refusal)));
+                whenDone.accept(Reply.error(CommandException.line(refusal)));
           }
         });
   }

@@ -4,14 +4,14 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Key;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
-import dev.memdi.edge.resp.dispatch.Command.Keys;
 import dev.memdi.edge.resp.dispatch.TransactionRun;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
@@ -29,7 +29,10 @@ public final class TransactionCommands {
             .flags(Flag.SKIP_SLOWLOG)
             .neverQueued(),
         fast("discard", 1, TransactionCommands::discard).neverQueued(),
-        fast("watch", -2, TransactionCommands::watch).needs(Need.READ).keys(Keys.ALL).neverQueued(),
+        fast("watch", -2, TransactionCommands::watch)
+            .needs(Need.READ)
+            .keys(KeySpec.ALL)
+            .neverQueued(),
         fast("unwatch", 1, TransactionCommands::unwatch));
   }
 

@@ -4,11 +4,11 @@ import static dev.memdi.edge.resp.command.CommandRow.plain;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Durability;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.CommandException;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;

@@ -1,4 +1,4 @@
-package dev.memdi.edge.resp.protocol;
+package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Step;
@@ -17,7 +17,7 @@ public final class Numbers {
     if (word.isEmpty() || word.length() > LONGEST) {
       return Optional.empty();
     }
-    String text = WireRequest.text(word);
+    String text = Words.latin1(word);
     try {
       long number = Long.parseLong(text);
       return Long.toString(number).equals(text) ? Optional.of(number) : Optional.empty();
@@ -32,7 +32,7 @@ public final class Numbers {
       return Optional.empty();
     }
     try {
-      BigDecimal number = new BigDecimal(WireRequest.text(word));
+      BigDecimal number = new BigDecimal(Words.latin1(word));
       return Step.AddDecimal.isWithin(number) ? Optional.of(number) : Optional.empty();
     } catch (NumberFormatException e) {
       return Optional.empty();

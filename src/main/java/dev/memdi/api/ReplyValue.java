@@ -1,0 +1,104 @@
+package dev.memdi.api;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The reply to a Redis command, with the types of RESP3. Errors are {@link Refusal refusals}. */
+public sealed interface ReplyValue {
+  ReplyValue OK = new Simple("OK");
+  ReplyValue NULL = new Null(false);
+  ReplyValue NULL_ARRAY = new Null(true);
+
+  /** A line of text, such as {@code OK}. */
+  record Simple(String line) implements ReplyValue {}
+
+  record Int(long value) implements ReplyValue {}
+
+  /** A floating-point number as Redis prints it. RESP2 has it as a string. */
+  record Real(Bytes text) implements ReplyValue {}
+
+  record Bulk(Bytes bytes) implements ReplyValue {}
+
+  /** No value. Only RESP2 tells a missing array from a missing string. */
+  record Null(boolean ofArray) implements ReplyValue {}
+
+  /** Several values. Shapes with pairs have both halves of each pair in turn. */
+  record Aggregate(Shape shape, List<ReplyValue> items) implements ReplyValue {
+    public Aggregate {
+      items = List.copyOf(items);
+      if (shape.hasPairs() && items.size() % 2 != 0) {
+        throw new IllegalArgumentException("half of a pair is missing");
+      }
+    }
+  }
+
+  /**
+   * A blocking command has found nothing. A caller that can't wait replies with {@code otherwise}.
+   *
+   * @param otherwise the reply after the timeout
+   * @param timeoutMillis how long to wait; 0 has no end
+   * @param retry the words of the next attempt
+   * @param seen the shard's revision; only a later change of a key can help
+   */
+  record Blocked(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry, Revision seen)
+      implements ReplyValue {
+    public Blocked {
+      retry = List.copyOf(retry);
+    }
+  }
+
+  /** How the protocol writes an aggregate. Snapshots have the ordinals, so they never change. */
+  enum Shape {
+    ARRAY,
+    /** An array in RESP2. */
+    SET,
+    /** A flat array in RESP2. */
+    MAP,
+    /** An array of pairs, as of {@code WITHSCORES}. A flat array in RESP2. */
+    PAIRS,
+    /** A map, as of {@code XREAD}. An array of pairs in RESP2. */
+    MAP_OF_PAIRS;
+
+    public boolean hasPairs() {
+      return this != ARRAY && this != SET;
+    }
+  }
+
+  static ReplyValue integer(long value) {
+    return new Int(value);
+  }
+
+  /** 1 for true, and 0 for false. */
+  static ReplyValue flag(boolean value) {
+    return new Int(value ? 1 : 0);
+  }
+
+  /** A string, or {@link #NULL}. */
+  static ReplyValue bulk(@Nullable Bytes bytes) {
+    return bytes == null ? NULL : new Bulk(bytes);
+  }
+
+  static ReplyValue text(String text) {
+    return new Bulk(Bytes.utf8(text));
+  }
+
+  static ReplyValue array(List<ReplyValue> items) {
+    return new Aggregate(Shape.ARRAY, items);
+  }
+
+  static ReplyValue array(ReplyValue... items) {
+    return array(List.of(items));
+  }
+
+  static ReplyValue set(List<ReplyValue> items) {
+    return new Aggregate(Shape.SET, items);
+  }
+
+  static ReplyValue map(List<ReplyValue> keysAndValues) {
+    return new Aggregate(Shape.MAP, keysAndValues);
+  }
+
+  static ReplyValue pairs(List<ReplyValue> halves) {
+    return new Aggregate(Shape.PAIRS, halves);
+  }
+}

@@ -1,0 +1,144 @@
+package dev.memdi.api.codec;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.Database;
+import dev.memdi.api.ReplyValue;
+import java.util.List;
+
+/**
+ * Encodes and decodes commands and their replies. Both are stored on disk, so tags never change.
+ */
+final class CallCodec {
+  private static final int SIMPLE = 1;
+  private static final int INT = 2;
+  private static final int REAL = 3;
+  private static final int BULK = 4;
+  private static final int NULL = 5;
+  private static final int AGGREGATE = 6;
+  private static final int BLOCKED = 7;
+  private static final ReplyValue.Shape[] SHAPES = ReplyValue.Shape.values();
+
+  /** Protects the stack from malformed bytes. {@code XINFO STREAM FULL} has eight levels. */
+  private static final int DEEPEST = 32;
+
+  private CallCodec() {}
+
+  static void write(CommandCall call, ByteWriter out) {
+    out.putVarint(call.level());
+    out.putVarint(call.database());
+    out.putSigned(call.epochMillis());
+    out.putLong(call.seed());
+    putWords(call.words(), out);
+    out.putVarint(call.keyPositions().size());
+    for (int i = 0; i < call.keyPositions().size(); i++) {
+      out.putVarint(call.keyPositions().get(i));
+    }
+  }
+
+  /** A command of a later level is malformed: this node might run it in another way. */
+  static CommandCall read(ByteReader in) {
+    int level = (int) in.takeUpTo(ClusterView.Node.LATEST, "the level of a command");
+    int database = (int) in.takeUpTo(Database.COUNT - 1, "a database");
+    long epochMillis = in.takeSigned();
+    long seed = in.takeLong();
+    List<Bytes> words = takeWords(in);
+    Integer[] positions = new Integer[in.takeCount("keys")];
+    for (int i = 0; i < positions.length; i++) {
+      positions[i] = (int) in.takeUpTo(words.size(), "the position of a key");
+    }
+    try {
+      return new CommandCall(words, List.of(positions), database, epochMillis, seed, level);
+    } catch (IllegalArgumentException e) {
+      throw new MalformedBytesException("an invalid command: " + e.getMessage());
+    }
+  }
+
+  @SuppressWarnings("EnumOrdinal") // the ordinals are the format
+  static void writeReply(ReplyValue reply, ByteWriter out) {
+    switch (reply) {
+      case ReplyValue.Simple(String line) -> {
+        out.putByte(SIMPLE);
+        out.putText(line);
+      }
+      case ReplyValue.Int(long value) -> {
+        out.putByte(INT);
+        out.putSigned(value);
+      }
+      case ReplyValue.Real(Bytes text) -> {
+        out.putByte(REAL);
+        out.putBytes(text);
+      }
+      case ReplyValue.Bulk(Bytes bytes) -> {
+        out.putByte(BULK);
+        out.putBytes(bytes);
+      }
+      case ReplyValue.Null(boolean ofArray) -> {
+        out.putByte(NULL);
+        out.putBoolean(ofArray);
+      }
+      case ReplyValue.Aggregate(ReplyValue.Shape shape, List<ReplyValue> items) -> {
+        out.putByte(AGGREGATE);
+        out.putVarint(shape.ordinal());
+        out.putVarint(items.size());
+        items.forEach(item -> writeReply(item, out));
+      }
+      case ReplyValue.Blocked blocked -> {
+        out.putByte(BLOCKED);
+        writeReply(blocked.otherwise(), out);
+        out.putVarint(blocked.timeoutMillis());
+        putWords(blocked.retry(), out);
+        out.putVarint(blocked.seen().index());
+      }
+    }
+  }
+
+  static ReplyValue readReply(ByteReader in) {
+    return readReply(in, DEEPEST);
+  }
+
+  private static ReplyValue readReply(ByteReader in, int depth) {
+    if (depth == 0) {
+      throw new MalformedBytesException("replies are nested more than " + DEEPEST + " deep");
+    }
+    int tag = in.takeByte();
+    return switch (tag) {
+      case SIMPLE -> new ReplyValue.Simple(in.takeText());
+      case INT -> new ReplyValue.Int(in.takeSigned());
+      case REAL -> new ReplyValue.Real(in.takeBytes());
+      case BULK -> new ReplyValue.Bulk(in.takeBytes());
+      case NULL -> in.takeBoolean() ? ReplyValue.NULL_ARRAY : ReplyValue.NULL;
+      case AGGREGATE -> {
+        ReplyValue.Shape shape = SHAPES[(int) in.takeUpTo(SHAPES.length - 1, "a shape")];
+        List<ReplyValue> items = in.takeList("items", () -> readReply(in, depth - 1));
+        if (shape.hasPairs() && items.size() % 2 != 0) {
+          throw new MalformedBytesException("half of a pair is missing");
+        }
+        yield new ReplyValue.Aggregate(shape, items);
+      }
+      case BLOCKED ->
+          new ReplyValue.Blocked(
+              readReply(in, depth - 1),
+              in.takeUpTo(Long.MAX_VALUE, "a timeout"),
+              takeWords(in),
+              OperationCodec.takeRevision(in));
+      default -> throw new MalformedBytesException("unknown reply tag " + tag);
+    };
+  }
+
+  private static void putWords(List<Bytes> words, ByteWriter out) {
+    out.putVarint(words.size());
+    for (int i = 0; i < words.size(); i++) {
+      out.putBytes(words.get(i));
+    }
+  }
+
+  private static List<Bytes> takeWords(ByteReader in) {
+    Bytes[] words = new Bytes[in.takeCount("words")];
+    for (int i = 0; i < words.length; i++) {
+      words[i] = in.takeBytes();
+    }
+    return List.of(words);
+  }
+}

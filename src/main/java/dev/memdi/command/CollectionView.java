@@ -1,0 +1,80 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.Element;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The elements of one key, in numbered parts. Each part is a map in the order of unsigned bytes.
+ * The key exists as long as part 0 has an element.
+ */
+public interface CollectionView {
+  /** The number of parts that a collection may have. */
+  int PARTS = 8;
+
+  /** Whether the key exists with this collection, as of the last {@link #changed}. */
+  boolean exists();
+
+  Part part(int number);
+
+  /**
+   * Gives the key a new revision, or deletes it if part 0 is empty. A command must call it after
+   * its last change of an element, and may call it for each of several events.
+   */
+  void changed(Cause cause);
+
+  /**
+   * Elements by name. A range is from {@code from} on and before {@code to}; null is the end of the
+   * part. On a storage engine, a rank takes a scan from the nearer end.
+   */
+  interface Part {
+    long size();
+
+    @Nullable Bytes get(Bytes name);
+
+    /** The number of elements before that name. */
+    long rank(Bytes name);
+
+    /** The element with a rank from 0 to below the size. */
+    Element at(long rank);
+
+    /** Visits a range until the visitor returns false. The visitor must change no element. */
+    void scan(
+        @Nullable Bytes from, @Nullable Bytes to, boolean backward, Predicate<Element> visitor);
+
+    /** Random elements, which depend on the seed alone. */
+    List<Element> sample(long seed, long count, boolean distinct);
+
+    /** Returns the previous value. */
+    @Nullable Bytes put(Bytes name, Bytes value);
+
+    /** Returns the previous value. */
+    @Nullable Bytes remove(Bytes name);
+
+    /** Removes a range of any size at once. Returns the number of its elements. */
+    long removeRange(@Nullable Bytes from, @Nullable Bytes to);
+
+    /** The first element of a range, or the last if {@code backward}; null if it has none. */
+    default @Nullable Element first(@Nullable Bytes from, @Nullable Bytes to, boolean backward) {
+      @Nullable Element[] found = new Element[1];
+      scan(
+          from,
+          to,
+          backward,
+          element -> {
+            found[0] = element;
+            return false;
+          });
+      return found[0];
+    }
+
+    /** The least name that comes after this one. */
+    static Bytes after(Bytes name) {
+      return Bytes.wrap(Arrays.copyOf(name.array(), name.length() + 1));
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Refusal;
+import org.jspecify.annotations.Nullable;
+
+/** An error reply to a command. A command that throws it has changed nothing. */
+public final class CommandException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final transient @Nullable Refusal refusal;
+
+  /** The line starts with the error code, such as {@code ERR}. */
+  public CommandException(String line) {
+    this(line, null);
+  }
+
+  public CommandException(Refusal refusal) {
+    this(line(refusal), refusal);
+  }
+
+  private CommandException(String line, @Nullable Refusal refusal) {
+    super(line, null, false, false); // no stack trace: this is a reply, not a bug
+    this.refusal = refusal;
+  }
+
+  public static CommandException syntax() {
+    return new CommandException("ERR syntax error");
+  }
+
+  public static CommandException notAnInteger() {
+    return new CommandException("ERR value is not an integer or out of range");
+  }
+
+  public static CommandException noSuchKey() {
+    return new CommandException("ERR no such key");
+  }
+
+  public static CommandException arity(String command) {
+    return new CommandException("ERR wrong number of arguments for '" + command + "' command");
+  }
+
+  /** Whether the user may not do this. */
+  public boolean isDenial() {
+    return line().startsWith("NOPERM ");
+  }
+
+  public String line() {
+    return String.valueOf(getMessage());
+  }
+
+  public Refusal refusal() {
+    return refusal == null ? Refusal.Invalid.ofCommand(line()) : refusal;
+  }
+
+  /** The Redis error for a refusal. */
+  public static String line(Refusal refusal) {
+    return switch (refusal) {
+      case Refusal.NotAnInteger _ -> "ERR value is not an integer or out of range";
+      case Refusal.Overflow _ -> "ERR increment or decrement would overflow";
+      case Refusal.CrossShard _ ->
+          "CROSSSLOT Keys in request are in different shards: give them a common {hash tag},"
+              + " or use a keyspace with one shard";
+      case Refusal.Busy busy when busy.equals(Refusal.Busy.FULL) ->
+          "OOM command not allowed when used memory > 'maxmemory'."; // clients search for this text
+      case Refusal.Busy busy when busy.isLackOfRoom() -> "OOM " + busy.message();
+      case Refusal.Busy busy -> "BUSY " + busy.message();
+      case Refusal.Unavailable unavailable -> "CLUSTERDOWN " + unavailable.message();
+      case Refusal.Invalid invalid when invalid.commandError().isPresent() ->
+          invalid.commandError().get();
+      case Refusal.Invalid invalid when invalid.isWrongType() ->
+          "WRONGTYPE Operation against a key holding the wrong kind of value";
+      case Refusal.Invalid invalid when invalid.isDenied() -> "NOPERM " + invalid.message();
+      case Refusal.Invalid invalid when invalid.isLackOfLeaders() ->
+          "NEEDLEADER " + invalid.message();
+      case Refusal.Invalid invalid when invalid.isAboutSiblings() ->
+          "SIBLINGS " + invalid.message();
+      case Refusal.Invalid invalid when invalid.isLackOfContext() ->
+          "NEEDCONTEXT " + invalid.message();
+      case Refusal.ConditionFailed _,
+          Refusal.TooLarge _,
+          Refusal.AckUnavailable _,
+          Refusal.Invalid _ ->
+          "ERR " + refusal.message();
+    };
+  }
+}

@@ -1,0 +1,115 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Step;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A command on keys, declared in one line such as {@code read("llen", 2, ListCommands::length,
+ * "Counts the elements of a list").fast()}. It serves all edges and transactions.
+ *
+ * @param name in lower case; a subcommand has its parent's name in front, as in {@code
+ *     xinfo|groups}
+ * @param arity the number of words including the name; if negative, the minimum
+ * @param summary a sentence for {@code COMMAND DOCS} and the manual, without a full stop
+ */
+public record DataCommand(
+    String name, int arity, Action action, String summary, KeySpec keys, Set<Trait> traits) {
+  /** What a command does. */
+  public interface Action {
+    /** Throws {@link CommandException}. */
+    ReplyValue run(Words in, Keys keys);
+  }
+
+  /** The flags of Redis' command table that a command on keys may have. */
+  public enum Trait {
+    WRITE,
+    /** It may add data, so it is refused while memory is full. Other commands may add a little. */
+    DENYOOM,
+    FAST,
+    /** It may reply with {@link ReplyValue.Blocked}. */
+    BLOCKING,
+    DANGEROUS
+  }
+
+  /** A command that reads the key in its first argument. */
+  public static DataCommand read(String name, int arity, Action action, String summary) {
+    return new DataCommand(
+        name,
+        arity,
+        action,
+        summary,
+        KeySpec.at(1, KeySpec.Access.READ),
+        EnumSet.noneOf(Trait.class));
+  }
+
+  /** A command that changes the key in its first argument, and returns none of its data. */
+  public static DataCommand write(String name, int arity, Action action, String summary) {
+    return new DataCommand(
+        name, arity, action, summary, KeySpec.at(1, KeySpec.Access.WRITE), EnumSet.of(Trait.WRITE));
+  }
+
+  /** A command that changes the key in its first argument, and returns data of it. */
+  public static DataCommand update(String name, int arity, Action action, String summary) {
+    return write(name, arity, action, summary).keys(KeySpec.ONE);
+  }
+
+  public DataCommand keys(KeySpec other) {
+    return new DataCommand(name, arity, action, summary, other, traits);
+  }
+
+  public DataCommand with(Trait trait) {
+    Set<Trait> more = EnumSet.of(trait);
+    more.addAll(traits);
+    return new DataCommand(name, arity, action, summary, keys, more);
+  }
+
+  public DataCommand fast() {
+    return with(Trait.FAST);
+  }
+
+  public DataCommand denyOom() {
+    return with(Trait.DENYOOM);
+  }
+
+  public DataCommand blocking() {
+    return with(Trait.BLOCKING);
+  }
+
+  public boolean has(Trait trait) {
+    return traits.contains(trait);
+  }
+
+  /** The step that runs this command. Throws the command's error if the words name no key. */
+  public Step.Call step(List<Bytes> words, int database, long epochMillis, long seed) {
+    checkArity(words);
+    List<KeySpec.Use> uses = keys.find(words);
+    if (uses.isEmpty()) {
+      var _ = action.run(new Words(name, words, null), new NoKeys());
+      throw CommandException.syntax();
+    }
+    List<Integer> positions =
+        uses.size() == 1
+            ? List.of(uses.getFirst().position())
+            : uses.stream().map(KeySpec.Use::position).toList();
+    return new Step.Call(
+        new CommandCall(words, positions, database, epochMillis, seed, ClusterView.Node.COMMANDS),
+        has(Trait.WRITE));
+  }
+
+  public ReplyValue run(CommandCall call, Keys data) {
+    checkArity(call.words());
+    return action.run(new Words(name, call.words(), call), data);
+  }
+
+  private void checkArity(List<Bytes> words) {
+    if (arity >= 0 ? words.size() != arity : words.size() < -arity) {
+      throw CommandException.arity(name);
+    }
+  }
+}

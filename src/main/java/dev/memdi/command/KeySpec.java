@@ -1,0 +1,101 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Finds the keys among the words of a command. It never fails: for invalid words it finds fewer
+ * keys, and the command reports the error.
+ *
+ * @param first the position of the first key, as {@code COMMAND INFO} tells it; 0 if there is none
+ * @param last that of the last one, from the end if negative
+ * @param step the distance between two keys
+ * @param isMovable whether these three numbers do not tell all keys
+ * @param finder gives the keys, with ascending positions
+ */
+public record KeySpec(
+    int first, int last, int step, boolean isMovable, Function<List<Bytes>, List<Use>> finder) {
+  public static final KeySpec NONE = new KeySpec(0, 0, 0, false, _ -> List.of());
+  public static final KeySpec ONE = at(1, Access.READ_WRITE);
+  public static final KeySpec TWO = range(1, 2, 1, Access.READ_WRITE);
+  public static final KeySpec ALL = range(1, -1, 1, Access.READ_WRITE);
+  public static final KeySpec PAIRS = range(1, -1, 2, Access.READ_WRITE);
+
+  /** One key after a subcommand. */
+  public static final KeySpec SECOND = at(2, Access.READ_WRITE);
+
+  /** The rights that a key needs. A write that returns data of the key needs both. */
+  public enum Access {
+    READ,
+    WRITE,
+    READ_WRITE
+  }
+
+  /** A key of a request. */
+  public record Use(int position, Access access) {}
+
+  public static KeySpec at(int position, Access access) {
+    List<Use> one = List.of(new Use(position, access));
+    return new KeySpec(
+        position, position, 1, false, words -> position < words.size() ? one : List.of());
+  }
+
+  public static KeySpec range(int first, int last, int step, Access access) {
+    return new KeySpec(
+        first,
+        last,
+        step,
+        false,
+        words ->
+            uses(
+                first,
+                last < 0 ? words.size() + last : Math.min(last, words.size() - 1),
+                step,
+                access));
+  }
+
+  /** The word at that position is the number of keys, which follow it. */
+  public static KeySpec counted(int position, Access access) {
+    return movable(words -> {
+      long count = position < words.size() ? Numbers.integer(words.get(position)).orElse(0L) : 0;
+      return count > 0 && count < words.size() - position
+          ? uses(position + 1, position + (int) count, 1, access)
+          : List.of();
+    });
+  }
+
+  public static KeySpec movable(Function<List<Bytes>, List<Use>> finder) {
+    return new KeySpec(0, 0, 0, true, finder);
+  }
+
+  /** The keys from {@code first} to {@code last}, both inclusive. */
+  public static List<Use> uses(int first, int last, int step, Access access) {
+    List<Use> uses = new ArrayList<>();
+    for (int at = first; at <= last; at += step) {
+      uses.add(new Use(at, access));
+    }
+    return uses;
+  }
+
+  /** These keys, and then those of {@code next}, which lie right behind them unless movable. */
+  public KeySpec then(KeySpec next) {
+    return new KeySpec(
+        first,
+        next.isMovable ? last : next.last,
+        step,
+        isMovable || next.isMovable,
+        words -> Stream.concat(find(words).stream(), next.find(words).stream()).toList());
+  }
+
+  public List<Use> find(List<Bytes> words) {
+    return finder.apply(words);
+  }
+
+  /** The names of the keys. */
+  public List<Bytes> of(List<Bytes> words) {
+    return find(words).stream().map(use -> words.get(use.position())).toList();
+  }
+}

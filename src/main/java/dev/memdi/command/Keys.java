@@ -1,0 +1,54 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of one shard, for one command. A key of another type throws {@code WRONGTYPE}. Any
+ * exception undoes all changes of the command. A command that does too much work is refused.
+ */
+public interface Keys {
+  /** The type of a key's collection; null if it holds a string or does not exist. */
+  @Nullable CollectionType collectionType(Key key);
+
+  boolean exists(Key key);
+
+  /** A copy of the value; null if the key does not exist. */
+  @Nullable Bytes string(Key key);
+
+  /**
+   * Sets a key of any type to a value.
+   *
+   * @param keepsTtl whether the key keeps its TTL, as after an edit; else it has none
+   */
+  void setString(Key key, Bytes value, boolean keepsTtl, Cause cause);
+
+  /** Throws if a value may not be so long. Call it before a large one is allocated. */
+  void checkLength(Key key, long length);
+
+  /** Deletes a key of any type. Returns whether it existed. */
+  boolean delete(Key key);
+
+  /** The collection of a key, which is empty if the key does not exist. The same one each time. */
+  CollectionView collection(Key key, CollectionType type);
+
+  /**
+   * A new, empty collection, as for {@code ZUNIONSTORE}. At its {@link CollectionView#changed}, it
+   * replaces the key and its TTL. Until then the old contents can be read.
+   */
+  CollectionView replacement(Key key, CollectionType type);
+
+  /**
+   * Counts work that reads and writes no element, such as sorting or building a reply. One unit is
+   * about as much as reading an element. Call it before the work is done.
+   */
+  void spend(long units);
+
+  /** The reply of a blocking command that has found nothing. */
+  ReplyValue block(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry);
+}

@@ -1,0 +1,60 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The keys of a request that names none. Its command only runs to find the error in its words. */
+final class NoKeys implements Keys {
+  @Override
+  public @Nullable CollectionType collectionType(Key key) {
+    throw CommandException.syntax();
+  }
+
+  @Override
+  public boolean exists(Key key) {
+    throw CommandException.syntax();
+  }
+
+  @Override
+  public @Nullable Bytes string(Key key) {
+    throw CommandException.syntax();
+  }
+
+  @Override
+  public void setString(Key key, Bytes value, boolean keepsTtl, Cause cause) {
+    throw CommandException.syntax();
+  }
+
+  @Override
+  public void checkLength(Key key, long length) {
+    throw CommandException.syntax();
+  }
+
+  @Override
+  public boolean delete(Key key) {
+    throw CommandException.syntax();
+  }
+
+  @Override
+  public CollectionView collection(Key key, CollectionType type) {
+    throw CommandException.syntax();
+  }
+
+  @Override
+  public CollectionView replacement(Key key, CollectionType type) {
+    throw CommandException.syntax();
+  }
+
+  @Override
+  public ReplyValue block(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry) {
+    throw CommandException.syntax();
+  }
+
+  @Override
+  public void spend(long units) {}
+}

@@ -1,0 +1,120 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.Key;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The name and the arguments of a command. Word 0 is the name. Invalid ones throw Redis' error. */
+public final class Words {
+  private final String command;
+  private final List<Bytes> words;
+  private final @Nullable CommandCall call; // null if the words name no key
+
+  Words(String command, List<Bytes> words, @Nullable CommandCall call) {
+    this.command = command;
+    this.words = words;
+    this.call = call;
+  }
+
+  /** The name in lower case, as in {@code xgroup|create}. */
+  public String command() {
+    return command;
+  }
+
+  public int size() {
+    return words.size();
+  }
+
+  public List<Bytes> all() {
+    return words;
+  }
+
+  /** A missing word is a syntax error. */
+  public Bytes word(int at) {
+    if (at >= words.size()) {
+      throw CommandException.syntax();
+    }
+    return words.get(at);
+  }
+
+  /** A word in upper case, for comparison with the names of options. */
+  public String option(int at) {
+    return latin1(word(at)).toUpperCase(Locale.ROOT);
+  }
+
+  /** The {@link KeySpec} must have found this key, since rights and the shard depend on that. */
+  public Key key(int at) {
+    if (Collections.binarySearch(call().keyPositions(), at) < 0) {
+      throw CommandException.syntax();
+    }
+    return call().key(at);
+  }
+
+  public long integer(int at) {
+    return Numbers.integer(word(at)).orElseThrow(CommandException::notAnInteger);
+  }
+
+  /** An integer from {@code least} to {@code most}; anything else throws that error. */
+  public long integer(int at, long least, long most, String error) {
+    return Numbers.integer(word(at))
+        .filter(number -> number >= least && number <= most)
+        .orElseThrow(() -> new CommandException(error));
+  }
+
+  /** An integer that is not negative. */
+  public long count(int at) {
+    return integer(at, 0, Long.MAX_VALUE, "ERR value is out of range, must be positive");
+  }
+
+  /** A floating-point number, which may be infinite; anything else throws that error. */
+  public double real(int at, String error) {
+    double number = Doubles.parse(word(at));
+    if (Double.isNaN(number)) {
+      throw new CommandException(error);
+    }
+    return number;
+  }
+
+  public double real(int at) {
+    return real(at, "ERR value is not a valid float");
+  }
+
+  /** The timeout of a blocking command in seconds, as milliseconds. 0 has no end. */
+  public long timeout(int at) {
+    double millis = Math.ceil(1000 * real(at, "ERR timeout is not a float or out of range"));
+    if (millis < 0) {
+      throw new CommandException("ERR timeout is negative");
+    }
+    if (millis >= (double) (Long.MAX_VALUE - epochMillis())) {
+      throw new CommandException("ERR timeout is out of range");
+    }
+    return (long) millis;
+  }
+
+  /** The Unix time at which the command arrived. */
+  public long epochMillis() {
+    return call == null ? 0 : call.epochMillis();
+  }
+
+  /** The seed of random choices. */
+  public long seed() {
+    return call().seed();
+  }
+
+  private CommandCall call() {
+    if (call == null) {
+      throw CommandException.syntax();
+    }
+    return call;
+  }
+
+  /** Decodes each byte as one character. */
+  public static String latin1(Bytes word) {
+    return new String(word.array(), StandardCharsets.ISO_8859_1);
+  }
+}

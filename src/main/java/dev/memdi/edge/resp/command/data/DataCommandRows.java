@@ -1,0 +1,77 @@
+package dev.memdi.edge.resp.command.data;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.FeatureCheck;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Turns the commands of {@link DataCommands} into rows of the Redis protocol's table. */
+public final class DataCommandRows {
+  private DataCommandRows() {}
+
+  public static List<Command> commands() {
+    List<Command> commands = new ArrayList<>();
+    Set<String> parents = new HashSet<>();
+    for (DataCommands.Group group : DataCommands.groups()) {
+      Set<Category> category = Set.of(Category.named(group.category()).orElseThrow());
+      for (DataCommand command : group.commands()) {
+        String parent = command.name().substring(0, Math.max(0, command.name().indexOf('|')));
+        if (!parent.isEmpty() && parents.add(parent)) {
+          commands.add(
+              CommandRow.parent(parent).toCommand(group.name(), category, "Has subcommands"));
+          commands.add(
+              CommandRow.help(parent).toCommand(group.name(), category, "Lists the subcommands"));
+        }
+        commands.add(row(command).toCommand(group.name(), category, command.summary()));
+      }
+    }
+    return commands;
+  }
+
+  private static CommandRow row(DataCommand command) {
+    Command.Action action = call -> plan(command, call);
+    CommandRow row =
+        command.has(DataCommand.Trait.WRITE)
+            ? CommandRow.write(command.name(), command.arity(), action)
+            : CommandRow.read(command.name(), command.arity(), action);
+    for (DataCommand.Trait trait : command.traits()) {
+      row =
+          trait == DataCommand.Trait.DANGEROUS
+              ? row.also(Category.DANGEROUS)
+              : row.flags(Command.Flag.valueOf(trait.name()));
+    }
+    return (command.keys().isMovable() ? row.flags(Command.Flag.MOVABLEKEYS) : row)
+        .keys(command.keys());
+  }
+
+  private static Plan plan(DataCommand command, Call call) {
+    Step.Call step =
+        command.step(
+            call.words(),
+            0,
+            call.backend().clock().epochMillis(),
+            ThreadLocalRandom.current().nextLong());
+    if (!call.client().leadersHave(ClusterView.Node.COMMANDS)) {
+      throw call.client().router().keyspace().isLeaderless()
+          ? new CommandException(FeatureCheck.CANNOT_MERGE)
+          : CollectionCall.refusal(call);
+    }
+    if (step.call().keyPositions().size() > 1) {
+      call.inOneShard(step.keys());
+    }
+    return Plan.one(step, answers -> Reply.of(answers.replied(0)));
+  }
+}

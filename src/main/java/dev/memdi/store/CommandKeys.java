@@ -1,0 +1,244 @@
+package dev.memdi.store;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.Key;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.SizeEstimate;
+import dev.memdi.command.CollectionView;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Keys;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.engine.EngineException;
+import dev.memdi.table.OrderedCells;
+import dev.memdi.table.StoredValue;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The keys of a shard for one run of a command. It bounds the work that the command may do. */
+final class CommandKeys implements Keys {
+  /**
+   * The units of work that a command may do, so that no shard stops for long. Replicas must agree
+   * on it, so it is no setting, and it does not depend on the storage engine.
+   */
+  static final long MOST_WORK = 400_000;
+
+  /** A command may do more work for each of its words, since the size of requests is bounded. */
+  private static final int WORK_PER_WORD = 16;
+
+  private static final int BYTES_PER_UNIT = 256;
+
+  private final Function<Key, @Nullable StoredValue> keys;
+  private final OrderedCells elements;
+  private final long revision;
+  private final @Nullable WriteTransaction transaction;
+  private @Nullable CommandCollection first; // most commands have one collection, and need no map
+  private @Nullable Map<Key, CommandCollection> further;
+  private int unannounced; // collections that have changed since their last event
+  private long workLeft = MOST_WORK;
+
+  /** For a read of the state at a revision. {@code keys} hides those that have expired. */
+  CommandKeys(Function<Key, @Nullable StoredValue> keys, OrderedCells elements, long revision) {
+    this(keys, elements, revision, null);
+  }
+
+  CommandKeys(WriteTransaction transaction) {
+    this(
+        transaction::get,
+        transaction.elements().cells(),
+        transaction.revision().index(),
+        transaction);
+  }
+
+  private CommandKeys(
+      Function<Key, @Nullable StoredValue> keys,
+      OrderedCells elements,
+      long revision,
+      @Nullable WriteTransaction transaction) {
+    this.keys = keys;
+    this.elements = elements;
+    this.revision = revision;
+    this.transaction = transaction;
+  }
+
+  /** Runs a command that only reads. */
+  Result read(CommandCall call, long answerBytes) {
+    Result result = run(call);
+    long size = SizeEstimate.of(result);
+    return size <= answerBytes || SizeEstimate.isSmall(result)
+        ? result
+        : new Result.Failed(new Refusal.TooLarge("the answer", size, answerBytes));
+  }
+
+  /**
+   * Runs a command. If it fails, the caller undoes its changes. A fault in a command is the same on
+   * every replica, so it must not stop the shard. A failed engine concerns this replica alone.
+   */
+  Result run(CommandCall call) {
+    try {
+      workLeft += (long) WORK_PER_WORD * call.words().size();
+      ReplyValue reply = DataCommands.of(call.words()).run(call, this);
+      if (unannounced != 0) {
+        throw new IllegalStateException("a collection was changed without an event");
+      }
+      return new Result.Replied(reply);
+    } catch (CommandException e) {
+      return new Result.Failed(e.refusal());
+    } catch (EngineException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      String line =
+          "ERR '%s' failed with an internal error (%s), and changed nothing"
+              .formatted(call.words().getFirst(), e.getClass().getSimpleName());
+      return new Result.Failed(Refusal.Invalid.ofCommand(line));
+    }
+  }
+
+  @Override
+  public @Nullable CollectionType collectionType(Key key) {
+    StoredValue stored = get(key);
+    return stored != null && stored.isCollection() ? stored.type() : null;
+  }
+
+  @Override
+  public boolean exists(Key key) {
+    return get(key) != null;
+  }
+
+  @Override
+  public @Nullable Bytes string(Key key) {
+    StoredValue stored = get(key);
+    if (stored == null) {
+      return null;
+    }
+    if (stored.isCollection()) {
+      throw new CommandException(TableReader.wrongType(key, stored));
+    }
+    spendOn(stored.length());
+    return stored.value();
+  }
+
+  @Override
+  public void setString(Key key, Bytes value, boolean keepsTtl, Cause cause) {
+    checkLength(key, value.length());
+    spendOn(value.length());
+    StoredValue before = keepsTtl ? get(key) : null;
+    transaction()
+        .put(
+            key,
+            value,
+            before == null ? StoredValue.NO_DEADLINE : before.deadline(),
+            Causes.of(cause));
+    forget(key);
+  }
+
+  @Override
+  public void checkLength(Key key, long length) {
+    long limit = transaction().bounds().value();
+    if (length > limit) {
+      throw new CommandException(
+          new Refusal.TooLarge("the value of key '%s'".formatted(key), length, limit));
+    }
+  }
+
+  @Override
+  public boolean delete(Key key) {
+    boolean exists = exists(key);
+    if (exists) {
+      transaction().remove(key, Causes.DELETE);
+      forget(key);
+    }
+    return exists;
+  }
+
+  @Override
+  public CollectionView collection(Key key, CollectionType type) {
+    CommandCollection open =
+        first != null && first.key().equals(key)
+            ? first
+            : further == null ? null : further.get(key);
+    if (open != null && open.type() == type) {
+      return open;
+    }
+    StoredValue stored = get(key);
+    if (stored != null && !(stored.isCollection() && stored.type() == type)) {
+      throw new CommandException(TableReader.wrongType(key, stored));
+    }
+    CommandCollection opened = new CommandCollection(this, key, type, stored, false);
+    forget(key);
+    if (first == null) {
+      first = opened;
+    } else {
+      further = further == null ? new HashMap<>() : further;
+      further.put(key, opened);
+    }
+    return opened;
+  }
+
+  @Override
+  public CollectionView replacement(Key key, CollectionType type) {
+    return new CommandCollection(this, key, type, null, true);
+  }
+
+  @Override
+  public void spend(long units) {
+    if (units < 0 || units > workLeft) {
+      throw new CommandException(
+          "ERR this command needs too much work at once, and changed nothing: use smaller ranges or counts, of at most 100000 elements");
+    }
+    workLeft -= units;
+  }
+
+  /** Counts one read or write of that many bytes. */
+  void spendOn(long bytes) {
+    spend(1 + bytes / BYTES_PER_UNIT);
+  }
+
+  /** The bytes that the command can still read. */
+  long bytesLeft() {
+    return workLeft * BYTES_PER_UNIT;
+  }
+
+  @Override
+  public ReplyValue block(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry) {
+    return new ReplyValue.Blocked(otherwise, timeoutMillis, retry, new Revision(revision));
+  }
+
+  OrderedCells elements() {
+    return elements;
+  }
+
+  WriteTransaction transaction() {
+    if (transaction == null) {
+      throw new IllegalStateException("a command that only reads has tried to write");
+    }
+    return transaction;
+  }
+
+  /** One more collection has changes without an event, or one less. */
+  void countUnannounced(int difference) {
+    unannounced += difference;
+  }
+
+  /** The key holds something else than its open collection. */
+  void forget(Key key) {
+    if (first != null && first.key().equals(key)) {
+      first = null;
+    } else if (further != null) {
+      further.remove(key);
+    }
+  }
+
+  private @Nullable StoredValue get(Key key) {
+    spend(1);
+    return keys.apply(key);
+  }
+}

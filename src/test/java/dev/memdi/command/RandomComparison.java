@@ -1,0 +1,149 @@
+package dev.memdi.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.edge.resp.RespNode;
+import dev.memdi.edge.resp.dispatch.RedisServer;
+import dev.memdi.testing.TestProfile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends seeded random commands to memdi and to a real Redis. The replies must be equal in both
+ * versions of the protocol, and so must the keyspace notifications of each key.
+ */
+public abstract class RandomComparison {
+  private static final int COMMANDS_PER_SEED = 400;
+  private static final String ONE_SHARD = "memdi.cluster.shards = 1\n";
+
+  @TempDir private Path directory;
+
+  /** The words of a random command. Characters are bytes. */
+  protected abstract List<String> next(Random random);
+
+  /** The commands that {@link #next} must have sent without an error at least once. */
+  protected abstract List<DataCommand> covers();
+
+  /** Removes from a reply what Redis leaves open, such as the order of a set. */
+  protected Answer comparable(List<String> words, Answer answer) {
+    return answer;
+  }
+
+  /** One of the choices. */
+  protected static String any(Random random, String... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+
+  @BeforeAll
+  static void needsRedis() throws IOException, InterruptedException {
+    assumeTrue(RedisServer.isRecent(), "there is no redis-server 7.4 or newer here");
+  }
+
+  @Test
+  void answersAsRedisDoes() throws IOException {
+    compare(ONE_SHARD, 20);
+  }
+
+  @Test
+  void answersAsRedisDoesWithRocksDbAndFrequentFlushes() throws IOException {
+    compare(
+        ONE_SHARD
+            + """
+            memdi.node.data = "%s"
+            memdi.keyspaces = [ { name = default, durability = async, engine = rocksdb } ]
+            memdi.raft.snapshot.log-entries = 40
+            """
+                .formatted(directory.resolve("memdi")),
+        8);
+  }
+
+  private void compare(String settings, int seeds) throws IOException {
+    Set<String> succeeded = new HashSet<>();
+    try (RespNode node = RespNode.start(1, settings);
+        RedisServer redis = RedisServer.start(directory)) {
+      for (int i = 0; i < Integer.getInteger("test.seeds", seeds); i++) {
+        try (Server ours = new Server(node.raw(0), node.raw(0), 2 + i % 2);
+            Server theirs = new Server(redis.raw(), redis.raw(), 2 + i % 2)) {
+          compare(TestProfile.firstSeed() + i, ours, theirs, succeeded);
+        }
+      }
+    }
+    assertThat(succeeded).containsAll(covers().stream().map(DataCommand::name).toList());
+  }
+
+  private void compare(long seed, Server ours, Server theirs, Set<String> succeeded) {
+    Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+    List<String> sent = new ArrayList<>();
+    for (int i = 0; i < COMMANDS_PER_SEED; i++) {
+      List<String> words = next(random);
+      Answer expected = comparable(words, theirs.call(words));
+      sent.add(String.join(" ", words) + " -> " + expected);
+      assertThat(comparable(words, ours.call(words)))
+          .as(() ->
+              "seed "
+                  + seed
+                  + ", last of:\n"
+                  + String.join("\n", sent.subList(Math.max(0, sent.size() - 12), sent.size())))
+          .isEqualTo(expected);
+      if (expected.kind() != '-') {
+        String name = words.getFirst().toLowerCase(Locale.ROOT);
+        succeeded.add(name);
+        succeeded.add(words.size() > 1 ? name + "|" + words.get(1).toLowerCase(Locale.ROOT) : name);
+      }
+    }
+    Map<String, List<String>> expected = theirs.events();
+    Map<String, List<String>> events = ours.events();
+    assertThat(events.keySet()).as("keys with events, seed %d", seed).isEqualTo(expected.keySet());
+    expected.forEach((key, all) ->
+        assertThat(events.get(key)).as("events of %s, seed %d", key, seed).isEqualTo(all));
+  }
+
+  /** An emptied server, with a client and a subscriber of its notifications. */
+  private record Server(RawRespClient client, RawRespClient subscriber, int version)
+      implements AutoCloseable {
+    Server {
+      client.call("HELLO", Integer.toString(version));
+      assertThat(client.call("CONFIG", "SET", "notify-keyspace-events", "")).isEqualTo("+OK");
+      assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
+      assertThat(client.call("CONFIG", "SET", "notify-keyspace-events", "KA")).isEqualTo("+OK");
+      subscriber.call("PSUBSCRIBE", "__keyspace@*");
+    }
+
+    Answer call(List<String> words) {
+      return client.exactly(words);
+    }
+
+    Map<String, List<String>> events() {
+      client.call("SET", "end of events", "");
+      Map<String, List<String>> events = new TreeMap<>();
+      while (true) {
+        List<Answer> message = subscriber.readExactly().items();
+        if (message.get(2).text().endsWith("end of events")) {
+          return events;
+        }
+        events
+            .computeIfAbsent(message.get(2).text(), _ -> new ArrayList<>())
+            .add(message.get(3).text());
+      }
+    }
+
+    @Override
+    public void close() {
+      client.close();
+      subscriber.close();
+    }
+  }
+}
