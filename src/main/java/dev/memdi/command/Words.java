@@ -71,6 +71,17 @@ public final class Words {
     return integer(at, 0, Long.MAX_VALUE, "ERR value is out of range, must be positive");
   }
 
+  /** An integer whose sign can be reversed. */
+  public long negatable(int at) {
+    long number = integer(at);
+    if (number == Long.MIN_VALUE) {
+      throw new CommandException(
+          "ERR value is out of range, value must between %d and %d"
+              .formatted(-Long.MAX_VALUE, Long.MAX_VALUE));
+    }
+    return number;
+  }
+
   /** A floating-point number, which may be infinite; anything else throws that error. */
   public double real(int at, String error) {
     double number = Doubles.parse(word(at));

@@ -1,12 +1,17 @@
 package dev.memdi.command.list;
 
+import static dev.memdi.command.DataCommand.read;
+import static dev.memdi.command.DataCommand.write;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
+import dev.memdi.api.Element;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
-import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Words;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Commands on lists, such as {@code LPUSH}. */
@@ -14,44 +19,34 @@ public final class ListCommands {
   private ListCommands() {}
 
   public static List<DataCommand> rows() {
-    return List.of(
-        DataCommand.write(
-                "lpush",
-                -3,
-                (in, keys) -> push(in, keys, true),
-                "Adds elements at the head of a list")
-            .denyOom()
-            .fast(),
-        DataCommand.write(
-                "rpush",
-                -3,
-                (in, keys) -> push(in, keys, false),
-                "Adds elements at the tail of a list")
-            .denyOom()
-            .fast(),
-        DataCommand.read("llen", 2, ListCommands::length, "Counts the elements of a list").fast(),
-        DataCommand.update(
-                "blpop",
-                -3,
-                (in, keys) -> blockingPop(in, keys, true),
-                "Takes the first element of a list, and waits if there is none")
-            .keys(KeySpec.range(1, -2, 1, KeySpec.Access.READ_WRITE))
-            .blocking(),
-        DataCommand.update(
-                "brpop",
-                -3,
-                (in, keys) -> blockingPop(in, keys, false),
-                "Takes the last element of a list, and waits if there is none")
-            .keys(KeySpec.range(1, -2, 1, KeySpec.Access.READ_WRITE))
-            .blocking());
+    List<DataCommand> rows = new ArrayList<>(ListPopCommands.rows());
+    rows.addAll(
+        List.of(
+            pushing("lpush", true, true, "Adds elements at the head of a list"),
+            pushing("rpush", false, true, "Adds elements at the tail of a list"),
+            pushing("lpushx", true, false, "Adds elements at the head of a list that exists"),
+            pushing("rpushx", false, false, "Adds elements at the tail of a list that exists"),
+            read("llen", 2, ListCommands::length, "Counts the elements of a list").fast(),
+            read("lindex", 3, ListCommands::index, "Returns the element of a list at an index"),
+            read("lrange", 4, ListCommands::range, "Returns a range of a list"),
+            read("lpos", -3, ListCommands::find, "Returns the indexes of a value in a list"),
+            write("lset", 4, ListCommands::set, "Sets the element of a list at an index").denyOom(),
+            write("linsert", 5, ListCommands::insert, "Adds an element next to another").denyOom(),
+            write("lrem", 4, ListCommands::remove, "Removes elements with a value from a list"),
+            write("ltrim", 4, ListCommands::trim, "Keeps only a range of a list")));
+    return rows;
   }
 
-  private static ReplyValue push(Words in, Keys keys, boolean left) {
+  private static DataCommand pushing(String name, boolean left, boolean creates, String summary) {
+    return write(name, -3, (in, keys) -> push(in, keys, left, creates), summary).denyOom().fast();
+  }
+
+  private static ReplyValue push(Words in, Keys keys, boolean left, boolean creates) {
     ListView list = new ListView(keys, in.key(1));
-    for (int at = 2; at < in.size(); at++) {
-      list.push(left, in.word(at));
+    if (creates || list.exists()) {
+      list.push(left, in.all().subList(2, in.size()));
+      list.changed(left ? Cause.LPUSH : Cause.RPUSH);
     }
-    list.changed(left ? Cause.LPUSH : Cause.RPUSH);
     return ReplyValue.integer(list.size());
   }
 
@@ -59,16 +54,149 @@ public final class ListCommands {
     return ReplyValue.integer(new ListView(keys, in.key(1)).size());
   }
 
-  private static ReplyValue blockingPop(Words in, Keys keys, boolean left) {
-    long timeout = in.timeout(in.size() - 1);
-    for (int at = 1; at < in.size() - 1; at++) {
-      ListView list = new ListView(keys, in.key(at));
-      Bytes value = list.pop(left);
-      if (value != null) {
-        list.changed(left ? Cause.LPOP : Cause.RPOP);
-        return ReplyValue.array(ReplyValue.bulk(in.word(at)), ReplyValue.bulk(value));
+  private static ReplyValue index(Words in, Keys keys) {
+    ListView list = new ListView(keys, in.key(1));
+    long index = list.exists() ? indexIn(list.size(), in.integer(2)) : -1;
+    return index < 0 ? ReplyValue.NULL : ReplyValue.bulk(list.at(index).value());
+  }
+
+  private static ReplyValue set(Words in, Keys keys) {
+    ListView list = new ListView(keys, in.key(1));
+    if (!list.exists()) {
+      throw CommandException.noSuchKey();
+    }
+    long index = indexIn(list.size(), in.integer(2));
+    if (index < 0) {
+      throw new CommandException("ERR index out of range");
+    }
+    list.set(list.at(index), in.word(3));
+    list.changed(Cause.LSET);
+    return ReplyValue.OK;
+  }
+
+  /** The index from the head; negative if there is no such element. */
+  private static long indexIn(long size, long index) {
+    return index < 0 ? size + index : index < size ? index : -1;
+  }
+
+  private static ReplyValue range(Words in, Keys keys) {
+    long start = in.integer(2);
+    long stop = in.integer(3);
+    ListView list = new ListView(keys, in.key(1));
+    Span span = Span.of(start, stop, list.size());
+    return reply(list.range(span.start, span.count));
+  }
+
+  private static ReplyValue trim(Words in, Keys keys) {
+    long start = in.integer(2);
+    long stop = in.integer(3);
+    ListView list = new ListView(keys, in.key(1));
+    if (list.exists()) {
+      long size = list.size();
+      Span kept = Span.of(start, stop, size);
+      list.drop(false, size - kept.start - kept.count);
+      list.drop(true, kept.start);
+      list.changed(Cause.LTRIM);
+    }
+    return ReplyValue.OK;
+  }
+
+  /** The elements between two inclusive indexes, which count from the tail if negative. */
+  private record Span(long start, long count) {
+    static Span of(long start, long stop, long size) {
+      long first = start < 0 ? Math.max(0, size + start) : start;
+      long last = stop < 0 ? size + stop : Math.min(stop, size - 1);
+      return first > last ? new Span(0, 0) : new Span(first, last - first + 1);
+    }
+  }
+
+  private static ReplyValue insert(Words in, Keys keys) {
+    boolean before = in.option(2).equals("BEFORE");
+    if (!before && !in.option(2).equals("AFTER")) {
+      throw CommandException.syntax();
+    }
+    ListView list = new ListView(keys, in.key(1));
+    List<Element> pivot = matches(list, in.word(3), false, 1);
+    if (pivot.isEmpty()) {
+      return ReplyValue.integer(list.exists() ? -1 : 0);
+    }
+    list.insert(pivot.getFirst(), before, in.word(4));
+    list.changed(Cause.LINSERT);
+    return ReplyValue.integer(list.size());
+  }
+
+  private static ReplyValue remove(Words in, Keys keys) {
+    long count = in.integer(2);
+    ListView list = new ListView(keys, in.key(1));
+    List<Element> found = matches(list, in.word(3), count < 0, count < 0 ? -count : count);
+    if (!found.isEmpty()) {
+      found.forEach(list::remove);
+      list.changed(Cause.LREM);
+    }
+    return ReplyValue.integer(found.size());
+  }
+
+  /** The first {@code most} elements with a value, or all unless {@code most} is positive. */
+  private static List<Element> matches(ListView list, Bytes value, boolean backward, long most) {
+    List<Element> found = new ArrayList<>();
+    list.scan(
+        backward,
+        element -> !element.value().equals(value) || (found.add(element) && found.size() != most));
+    return found;
+  }
+
+  private static ReplyValue find(Words in, Keys keys) {
+    long rank = 1;
+    long count = -1;
+    long reach = 0;
+    for (int at = 3; at < in.size(); at += 2) {
+      switch (in.option(at)) {
+        case "RANK" -> rank = rank(in, at + 1);
+        case "COUNT" ->
+            count = in.integer(at + 1, 0, Long.MAX_VALUE, "ERR COUNT can't be negative");
+        case "MAXLEN" ->
+            reach = in.integer(at + 1, 0, Long.MAX_VALUE, "ERR MAXLEN can't be negative");
+        default -> throw CommandException.syntax();
       }
     }
-    return keys.block(ReplyValue.NULL_ARRAY, timeout, in.all());
+    List<ReplyValue> found =
+        indexes(new ListView(keys, in.key(1)), in.word(2), rank, count < 0 ? 1 : count, reach);
+    if (count >= 0) {
+      return ReplyValue.array(found);
+    }
+    return found.isEmpty() ? ReplyValue.NULL : found.getFirst();
+  }
+
+  private static long rank(Words in, int at) {
+    long rank = in.negatable(at);
+    if (rank == 0) {
+      throw new CommandException(
+          "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list");
+    }
+    return rank;
+  }
+
+  /** Up to {@code count} matches among {@code reach} elements; 0 is no limit for both. */
+  private static List<ReplyValue> indexes(
+      ListView list, Bytes value, long rank, long count, long reach) {
+    List<ReplyValue> found = new ArrayList<>();
+    long last = list.size() - 1;
+    long[] seen = {0};
+    long[] matches = {0};
+    list.scan(
+        rank < 0,
+        element -> {
+          if (element.value().equals(value) && ++matches[0] >= Math.abs(rank)) {
+            found.add(ReplyValue.integer(rank < 0 ? last - seen[0] : seen[0]));
+          }
+          return ++seen[0] != reach && (count == 0 || found.size() < count);
+        });
+    return found;
+  }
+
+  static ReplyValue reply(List<Bytes> values) {
+    List<ReplyValue> items = new ArrayList<>(values.size());
+    values.forEach(value -> items.add(ReplyValue.bulk(value)));
+    return ReplyValue.array(items);
   }
 }

@@ -6,29 +6,59 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.command.CollectionView;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A list: its values by their positions, which have gaps for later inserts. */
+/**
+ * A list. Part 0 has its values in the order of their positions, which are signed 64-bit numbers.
+ * The first value has position 0, and a push leaves a gap of 2^16 for later inserts.
+ *
+ * <p>The name of a position is a header and the low {@code n + 2} bytes of the position, big-endian
+ * and without trailing zeros. {@code n} counts the bytes above the lowest two that are more than an
+ * extension of the sign. The header is {@code 0x80 + n}, or {@code 0x7F - n} if the position is
+ * negative. So the names of a short list have two bytes.
+ */
 public final class ListView {
-  private static final long GAP = 1 << 16;
+  private static final int GAP_BYTES = 2;
+  private static final long GAP = 1L << (Byte.SIZE * GAP_BYTES);
 
   private final CollectionView collection;
   private final CollectionView.Part values;
 
   public ListView(Keys keys, Key key) {
-    this.collection = keys.collection(key, CollectionType.LIST);
+    this(keys.collection(key, CollectionType.LIST));
+  }
+
+  public ListView(CollectionView collection) {
+    this.collection = collection;
     this.values = collection.part(0);
+  }
+
+  public boolean exists() {
+    return collection.exists();
   }
 
   public long size() {
     return values.size();
   }
 
-  public void push(boolean left, Bytes value) {
+  public void changed(Cause cause) {
+    collection.changed(cause);
+  }
+
+  /** Adds values at one end, one after the other. */
+  public void push(boolean left, List<Bytes> added) {
+    long step = left ? -GAP : GAP;
     Element end = values.first(null, null, !left);
-    values.put(name(end == null ? 0 : position(end.name()) + (left ? -GAP : GAP)), value);
+    long position = end == null ? -step : position(end.name());
+    for (int i = 0; i < added.size(); i++) {
+      position = next(position, step);
+      values.put(name(position), added.get(i));
+    }
   }
 
   public @Nullable Bytes pop(boolean left) {
@@ -36,15 +66,134 @@ public final class ListView {
     return end == null ? null : values.remove(end.name());
   }
 
-  public void changed(Cause cause) {
-    collection.changed(cause);
+  /** Removes up to {@code count} values at one end, and returns them from that end on. */
+  List<Bytes> pop(boolean left, long count) {
+    List<Bytes> popped = read(null, !left, count);
+    drop(left, popped.size());
+    return popped;
   }
 
-  private static Bytes name(long position) {
-    return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(position ^ Long.MIN_VALUE).array());
+  /** Removes values at one end, without reading them. The list must have that many. */
+  void drop(boolean left, long count) {
+    if (count == 1) {
+      pop(left);
+    } else if (count > 1) {
+      Bytes last = values.at(left ? count - 1 : size() - count).name();
+      values.removeRange(left ? null : last, left ? CollectionView.Part.after(last) : null);
+    }
   }
 
-  private static long position(Bytes name) {
-    return ByteBuffer.wrap(name.array()).getLong() ^ Long.MIN_VALUE;
+  /** The {@code count} values from an index on, which must all exist. */
+  public List<Bytes> range(long start, long count) {
+    if (start == 0 || count == 0) {
+      return read(null, false, count);
+    }
+    return start + count == size()
+        ? read(null, true, count).reversed()
+        : read(values.at(start).name(), false, count);
+  }
+
+  Element at(long index) {
+    return values.at(index);
+  }
+
+  void set(Element element, Bytes value) {
+    values.put(element.name(), value);
+  }
+
+  void remove(Element element) {
+    values.remove(element.name());
+  }
+
+  /** Visits the elements from one end until the visitor returns false. */
+  void scan(boolean backward, Predicate<Element> visitor) {
+    values.scan(null, null, backward, visitor);
+  }
+
+  /**
+   * Adds a value next to an element. If there is no gap, it spreads the nearest {@code j} values
+   * that span more than {@code j * j} positions. That moves O(log n) values, amortized (Dietz and
+   * Sleator, "Two algorithms for maintaining order in a list"). Only values towards the head move,
+   * so never more than the search for the element has read.
+   */
+  void insert(Element pivot, boolean before, Bytes value) {
+    Element behind =
+        before ? pivot : values.first(CollectionView.Part.after(pivot.name()), null, false);
+    if (behind == null) {
+      push(false, List.of(value));
+      return;
+    }
+    long position = position(behind.name());
+    List<Element> moved = new ArrayList<>();
+    long step = findRoom(behind.name(), moved);
+    moved.forEach(this::remove);
+    position = next(position, -step);
+    values.put(name(position), value);
+    for (Element element : moved) {
+      position = next(position, -step);
+      values.put(name(position), element.value());
+    }
+  }
+
+  /** Collects the elements before a name that must move, and returns their new distance. */
+  private long findRoom(Bytes behind, List<Element> moved) {
+    long end = position(behind);
+    long[] step = {GAP};
+    values.scan(
+        null,
+        behind,
+        true,
+        element -> {
+          long count = moved.size() + 1L;
+          long span = end - position(element.name());
+          if (span > count * count) {
+            step[0] = span / (count + 1);
+            return false;
+          }
+          return moved.add(element);
+        });
+    return step[0];
+  }
+
+  private List<Bytes> read(@Nullable Bytes from, boolean backward, long count) {
+    List<Bytes> found = new ArrayList<>();
+    if (count > 0) {
+      values.scan(
+          from, null, backward, element -> found.add(element.value()) && found.size() < count);
+    }
+    return found;
+  }
+
+  /** A list that is never empty runs out of positions after 2^47 pushes at one end. */
+  private static long next(long position, long step) {
+    long next = position + step;
+    if ((next > position) != (step > 0)) {
+      throw new CommandException(
+          "ERR this list has no position left at this end: move its elements to a new list");
+    }
+    return next;
+  }
+
+  static Bytes name(long position) {
+    long whole = (position < 0 ? ~position : position) / GAP;
+    int wholeBytes = (Long.SIZE + 7 - Long.numberOfLeadingZeros(whole)) / Byte.SIZE;
+    int width = wholeBytes + GAP_BYTES;
+    int zeros = Math.min(width, Long.numberOfTrailingZeros(position) / Byte.SIZE);
+    byte[] name = new byte[1 + width - zeros];
+    name[0] = (byte) (position < 0 ? 0x7F - wholeBytes : 0x80 + wholeBytes);
+    for (int i = 1; i < name.length; i++) {
+      name[i] = (byte) (position >> (Byte.SIZE * (width - i)));
+    }
+    return Bytes.wrap(name);
+  }
+
+  static long position(Bytes name) {
+    int header = name.at(0) & 0xFF;
+    int width = (header < 0x80 ? 0x7F - header : header - 0x80) + GAP_BYTES;
+    long position = header < 0x80 ? -1 : 0;
+    for (int i = 1; i <= width; i++) {
+      position = (position << Byte.SIZE) | (i < name.length() ? name.at(i) & 0xFF : 0);
+    }
+    return position;
   }
 }
