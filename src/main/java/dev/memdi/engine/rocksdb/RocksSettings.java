@@ -47,6 +47,8 @@ final class RocksSettings implements AutoCloseable {
                 .setBlockCache(cache)
                 .setFilterPolicy(filter)
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
+                // Only one key in 8 is whole. A search of the smaller index touches less memory.
+                .setIndexBlockRestartInterval(8)
                 .setPartitionFilters(true)
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)

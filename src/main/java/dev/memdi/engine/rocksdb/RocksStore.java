@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
@@ -33,6 +34,12 @@ final class RocksStore implements EngineStore {
   /** A scan puts only this much into the cache. */
   private static final int CACHED_SCAN_BYTES = 32 << 10;
 
+  /**
+   * One get in so many puts its blocks into the cache. A block in demand soon gets there, and most
+   * others don't cost an eviction.
+   */
+  private static final int GETS_PER_CACHING = 8;
+
   /** Native objects that must be freed before the database. */
   private interface Borrowed {
     void free();
@@ -46,6 +53,7 @@ final class RocksStore implements EngineStore {
   private final RocksDB db;
   private final Options options;
   private final WriteOptions unlogged;
+  private final ReadOptions uncached;
   private final DeletedSpace deleted;
   private final Set<Borrowed> borrowed = ConcurrentHashMap.newKeySet();
   private long unflushedBytes;
@@ -65,12 +73,14 @@ final class RocksStore implements EngineStore {
       throw e;
     }
     unlogged = new WriteOptions().setDisableWAL(true);
+    uncached = new ReadOptions().setFillCache(false);
     deleted = new DeletedSpace(db, guard, path, this::diskBytes);
   }
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    return guard.<byte @Nullable []>call(() -> db.get(key));
+    boolean caches = ThreadLocalRandom.current().nextInt(GETS_PER_CACHING) == 0;
+    return guard.<byte @Nullable []>call(() -> caches ? db.get(key) : db.get(uncached, key));
   }
 
   @Override
@@ -137,6 +147,7 @@ final class RocksStore implements EngineStore {
       borrowed.clear();
       db.close();
       unlogged.close();
+      uncached.close();
       options.close();
       files.close();
       onClose.run();

@@ -289,7 +289,10 @@ class RocksEngineTest {
 
     assertThat(count(store)).isEqualTo(rows.size());
     assertThat(engine.memoryBytes()).isLessThan(MIB);
-    assertThat(rows).allMatch(row -> store.get(row.key()) != null);
+    // Only some gets fill the cache, at random.
+    for (int pass = 0; pass < 8; pass++) {
+      assertThat(rows).allMatch(row -> store.get(row.key()) != null);
+    }
     assertThat(engine.memoryBytes()).isBetween(MEMORY / 2L, (long) MEMORY);
   }
 
