@@ -1,5 +1,6 @@
 package dev.memdi.command;
 
+import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,10 @@ public final class CommandException extends RuntimeException {
 
   public CommandException(Refusal refusal) {
     this(line(refusal), refusal);
+  }
+
+  public CommandException(Outcome.Unknown unknown) {
+    this("UNKNOWN the write may have been done: " + unknown.why());
   }
 
   private CommandException(String line, @Nullable Refusal refusal) {

@@ -90,7 +90,8 @@ public record DataCommand(
     checkArity(words);
     List<KeySpec.Use> uses = keys.find(words);
     if (uses.isEmpty()) {
-      var _ = action.run(new Words(name, words, null), new NoKeys());
+      var context = new CommandContext.InShard(database, epochMillis, seed);
+      var _ = action.run(new Words(name, words, context, List.of()), new NoKeys());
       throw CommandException.syntax();
     }
     List<Integer> positions =
@@ -104,7 +105,8 @@ public record DataCommand(
 
   public ReplyValue run(CommandCall call, Keys data) {
     checkArity(call.words());
-    return action.run(new Words(name, call.words(), call), data);
+    var context = new CommandContext.InShard(call.database(), call.epochMillis(), call.seed());
+    return action.run(new Words(name, call.words(), context, call.keyPositions()), data);
   }
 
   private void checkArity(List<Bytes> words) {

@@ -4,7 +4,9 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,12 @@ public interface Keys {
    * about as much as reading an element. Call it before the work is done.
    */
   void spend(long units);
+
+  /**
+   * Runs a step, all or nothing. Throws if a limit is reached, and returns other refusals. Changed
+   * collections must have had their event. Those of the step's keys must be opened again.
+   */
+  Outcome run(Step step);
 
   /** The reply of a blocking command that has found nothing. */
   ReplyValue block(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry);

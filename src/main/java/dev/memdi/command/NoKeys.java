@@ -4,7 +4,9 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,11 @@ final class NoKeys implements Keys {
 
   @Override
   public ReplyValue block(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry) {
+    throw CommandException.syntax();
+  }
+
+  @Override
+  public Outcome run(Step step) {
     throw CommandException.syntax();
   }
 

@@ -1,9 +1,11 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.CommandCall;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
+import dev.memdi.api.Step;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -13,12 +15,27 @@ import org.jspecify.annotations.Nullable;
 public final class Words {
   private final String command;
   private final List<Bytes> words;
-  private final @Nullable CommandCall call; // null if the words name no key
+  private final CommandContext context;
+  private final @Nullable List<Integer> keyPositions; // null if the steps will name the keys
 
-  Words(String command, List<Bytes> words, @Nullable CommandCall call) {
+  /** The words for a {@link Planner}. */
+  public Words(String command, List<Bytes> words, CommandContext context) {
+    this(command, words, context, null);
+  }
+
+  Words(
+      String command,
+      List<Bytes> words,
+      CommandContext context,
+      @Nullable List<Integer> keyPositions) {
     this.command = command;
     this.words = words;
-    this.call = call;
+    this.context = context;
+    this.keyPositions = keyPositions;
+  }
+
+  public CommandContext context() {
+    return context;
   }
 
   /** The name in lower case, as in {@code xgroup|create}. */
@@ -49,10 +66,24 @@ public final class Words {
 
   /** The {@link KeySpec} must have found this key, since rights and the shard depend on that. */
   public Key key(int at) {
-    if (Collections.binarySearch(call().keyPositions(), at) < 0) {
+    if (keyPositions != null && Collections.binarySearch(keyPositions, at) < 0) {
       throw CommandException.syntax();
     }
-    return call().key(at);
+    return Database.key(context.database(), word(at));
+  }
+
+  /** The words from {@code from} on, as keys. */
+  public List<Key> keys(int from) {
+    List<Key> keys = new ArrayList<>(size() - from);
+    for (int at = from; at < size(); at++) {
+      keys.add(key(at));
+    }
+    return keys;
+  }
+
+  /** A step that is refused if its key holds a collection. */
+  public Step onString(Step step) {
+    return context.allowsCollections() ? new Step.OnStrings(step) : step;
   }
 
   public long integer(int at) {
@@ -109,19 +140,12 @@ public final class Words {
 
   /** The Unix time at which the command arrived. */
   public long epochMillis() {
-    return call == null ? 0 : call.epochMillis();
+    return context.epochMillis();
   }
 
   /** The seed of random choices. */
   public long seed() {
-    return call().seed();
-  }
-
-  private CommandCall call() {
-    if (call == null) {
-      throw CommandException.syntax();
-    }
-    return call;
+    return context.seed();
   }
 
   /** Decodes each byte as one character. */

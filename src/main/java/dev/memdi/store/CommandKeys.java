@@ -5,11 +5,13 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Key;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.Step;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
@@ -36,9 +38,13 @@ final class CommandKeys implements Keys {
 
   private static final int BYTES_PER_UNIT = 256;
 
+  /** The bytes that the work of a command suffices for. */
+  static final long MOST_BYTES = MOST_WORK * BYTES_PER_UNIT;
+
   private final Function<Key, @Nullable StoredValue> keys;
   private final OrderedCells elements;
   private final long revision;
+  private final Function<Step, Outcome> steps;
   private final @Nullable WriteTransaction transaction;
   private @Nullable CommandCollection first; // most commands have one collection, and need no map
   private @Nullable Map<Key, CommandCollection> further;
@@ -46,15 +52,26 @@ final class CommandKeys implements Keys {
   private long workLeft = MOST_WORK;
 
   /** For a read of the state at a revision. {@code keys} hides those that have expired. */
-  CommandKeys(Function<Key, @Nullable StoredValue> keys, OrderedCells elements, long revision) {
-    this(keys, elements, revision, null);
+  CommandKeys(
+      Function<Key, @Nullable StoredValue> keys,
+      OrderedCells elements,
+      long revision,
+      long shardTime) {
+    this(
+        keys,
+        elements,
+        revision,
+        step -> TableReader.outcome(TableReader.step(step, keys, elements, shardTime)),
+        null);
   }
 
-  CommandKeys(WriteTransaction transaction) {
+  /** For a write. {@code steps} undoes a step that fails. */
+  CommandKeys(WriteTransaction transaction, Function<Step, Outcome> steps) {
     this(
         transaction::get,
         transaction.elements().cells(),
         transaction.revision().index(),
+        steps,
         transaction);
   }
 
@@ -62,10 +79,12 @@ final class CommandKeys implements Keys {
       Function<Key, @Nullable StoredValue> keys,
       OrderedCells elements,
       long revision,
+      Function<Step, Outcome> steps,
       @Nullable WriteTransaction transaction) {
     this.keys = keys;
     this.elements = elements;
     this.revision = revision;
+    this.steps = steps;
     this.transaction = transaction;
   }
 
@@ -86,9 +105,7 @@ final class CommandKeys implements Keys {
     try {
       workLeft += (long) WORK_PER_WORD * call.words().size();
       ReplyValue reply = DataCommands.of(call.words()).run(call, this);
-      if (unannounced != 0) {
-        throw new IllegalStateException("a collection was changed without an event");
-      }
+      checkAnnounced();
       return new Result.Replied(reply);
     } catch (CommandException e) {
       return new Result.Failed(e.refusal());
@@ -99,6 +116,31 @@ final class CommandKeys implements Keys {
           "ERR '%s' failed with an internal error (%s), and changed nothing"
               .formatted(call.words().getFirst(), e.getClass().getSimpleName());
       return new Result.Failed(Refusal.Invalid.ofCommand(line));
+    }
+  }
+
+  @Override
+  public Outcome run(Step step) {
+    checkAnnounced();
+    spend(1);
+    step.keys().forEach(this::forget);
+    long written = transaction == null ? 0 : transaction.written();
+    Outcome outcome = steps.apply(step);
+    if (outcome instanceof Outcome.Refused(Refusal refusal)
+        && (refusal instanceof Refusal.TooLarge || refusal instanceof Refusal.Busy)) {
+      throw new CommandException(refusal);
+    }
+    if (outcome instanceof Outcome.Done done) {
+      spendOn(
+          SizeEstimate.of(done.result())
+              + (transaction == null ? 0 : transaction.written() - written));
+    }
+    return outcome;
+  }
+
+  private void checkAnnounced() {
+    if (unannounced != 0) {
+      throw new IllegalStateException("a collection was changed without an event");
     }
   }
 

@@ -118,7 +118,8 @@ public final class PublishedTable {
                     return due ? null : stored;
                   },
                   elements,
-                  appliedIndex)
+                  appliedIndex,
+                  shardTime)
               .read(call, bounds.answerBytes());
       return metDue[0] && !hidesDue ? null : result;
     }

@@ -109,7 +109,9 @@ final class StepExecutor {
           retime(key, ttl.orElse(null), when);
       case Step.Splice splice -> splice(splice);
       case Step.AddDecimal(Key key, BigDecimal delta) -> addDecimal(key, delta);
-      case Step.Call call -> TableReader.outcome(new CommandKeys(transaction).run(call.call()));
+      case Step.Call call ->
+          TableReader.outcome(
+              new CommandKeys(transaction, inner -> stepOfCall(inner, answered)).run(call.call()));
       case Step.Copy copy -> copy(copy);
       case Step.Inspect(Operation.Elements read) ->
           collections.read(read, transaction.bounds().operation() - answered);
@@ -126,6 +128,17 @@ final class StepExecutor {
         yield outcome;
       }
     };
+  }
+
+  private Outcome stepOfCall(Step step, long answered) {
+    int before = transaction.size();
+    long writtenBefore = transaction.written();
+    Outcome outcome = transaction.bounded(step(step, answered));
+    if (outcome instanceof Outcome.Refused) {
+      transaction.undoDownTo(before);
+      transaction.setWritten(writtenBefore);
+    }
+    return outcome;
   }
 
   private Outcome look(Key key, boolean withValue) {

@@ -10,7 +10,9 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.Step;
 import dev.memdi.table.ElementReader;
+import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.time.Duration;
@@ -75,7 +77,10 @@ final class TableReader {
               answerBytes);
       case Operation.Call(CommandCall call) ->
           new CommandKeys(
-                  key -> visible(key, shardTime), table.elements().cells(), revision.getAsLong())
+                  key -> visible(key, shardTime),
+                  table.elements().cells(),
+                  revision.getAsLong(),
+                  shardTime)
               .read(call, answerBytes);
       case Operation.UnchangedSince unchanged -> history.apply(unchanged);
       case Operation.Count(Bytes prefix) ->
@@ -159,6 +164,32 @@ final class TableReader {
     return stored.isCollection() && stored.type() == read.type()
         ? reader.apply(stored.number()).read(read.query(), pageBytes, answerBytes)
         : new Result.Failed(wrongType(read.key(), stored));
+  }
+
+  /** Runs a step of a command that only reads. {@code keys} hides those that have expired. */
+  static Result step(
+      Step step, Function<Key, @Nullable StoredValue> keys, OrderedCells cells, long shardTime) {
+    return switch (step) {
+      case Step.Look(Key key) -> look(key, keys.apply(key), true, shardTime);
+      case Step.Peek(Key key) -> look(key, keys.apply(key), false, shardTime);
+      case Step.AsOf(long asked, Step.Peek(Key key)) -> {
+        StoredValue stored = keys.apply(key);
+        boolean near = Math.abs(asked - shardTime) <= Step.AsOf.TOLERANCE.toMillis();
+        yield look(
+            key,
+            stored,
+            false,
+            near && stored != null ? Math.min(asked, stored.deadline() - 1) : shardTime);
+      }
+      case Step.Inspect(Operation.Elements read) ->
+          elements(
+              read,
+              keys.apply(read.key()),
+              number -> new ElementReader(cells, number),
+              CommandKeys.MOST_BYTES,
+              CommandKeys.MOST_BYTES);
+      default -> throw new IllegalStateException("a command that only reads has tried to write");
+    };
   }
 
   /** The outcome of a step or a read that may have failed. */

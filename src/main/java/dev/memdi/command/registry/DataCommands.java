@@ -1,10 +1,23 @@
 package dev.memdi.command.registry;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Words;
+import dev.memdi.command.hash.HashCommands;
+import dev.memdi.command.key.ExpiryCommands;
+import dev.memdi.command.key.KeyCommands;
+import dev.memdi.command.key.MemoryCommands;
+import dev.memdi.command.key.ObjectCommands;
 import dev.memdi.command.list.ListCommands;
+import dev.memdi.command.set.SetTypeCommands;
+import dev.memdi.command.string.NumberCommands;
+import dev.memdi.command.string.StringCommands;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +30,7 @@ public final class DataCommands {
    * Commands of one type.
    *
    * @param name the group in Redis' documentation
-   * @param category its ACL category
+   * @param category its ACL category; empty if it has none
    */
   public record Group(String name, String category, List<DataCommand> commands) {}
 
@@ -27,6 +40,15 @@ public final class DataCommands {
   private static final Map<Bytes, DataCommand> NAMED = new HashMap<>();
 
   static {
+    add("string", "string", StringCommands.rows());
+    add("string", "string", NumberCommands.rows());
+    add("memdi", "string", KeyCommands.comparingRows());
+    add("generic", "keyspace", KeyCommands.rows());
+    add("generic", "keyspace", ExpiryCommands.rows());
+    add("generic", "keyspace", ObjectCommands.rows());
+    add("server", "", MemoryCommands.rows());
+    add("hash", "hash", HashCommands.rows());
+    add("set", "set", SetTypeCommands.rows());
     add("list", "list", ListCommands.rows());
   }
 
@@ -59,6 +81,29 @@ public final class DataCommands {
       throw new CommandException("ERR unknown command '%s'".formatted(words.getFirst()));
     }
     return found;
+  }
+
+  /** The operation that runs a command in its shard. Throws {@link CommandException}. */
+  public static Operation operation(List<Bytes> words, int database, long epochMillis, long seed) {
+    if (words.isEmpty()) {
+      throw new CommandException("ERR a command needs at least its name");
+    }
+    Step.Call step = of(words).step(words, database, epochMillis, seed);
+    return step.writes()
+        ? new Operation.Steps(List.of(), List.of(step))
+        : new Operation.Call(step.call());
+  }
+
+  /** The outcome of an {@link #operation}, with a {@link Result.Replied} if it is done. */
+  public static Outcome outcome(Outcome outcome) {
+    if (!(outcome instanceof Outcome.Done done)) {
+      return outcome;
+    }
+    Result result =
+        done.result() instanceof Result.Many(var only) ? only.getFirst() : done.result();
+    return result instanceof Result.Failed(Refusal refusal)
+        ? new Outcome.Refused(refusal)
+        : new Outcome.Done(result, done.assurance());
   }
 
   private static String lower(Bytes word) {

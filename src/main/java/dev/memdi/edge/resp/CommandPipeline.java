@@ -5,6 +5,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -13,7 +14,6 @@ import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.CommandBatch;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
-import dev.memdi.edge.resp.plan.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
@@ -172,7 +172,7 @@ final class CommandPipeline {
       waiting.add(() -> Reply.error(CommandException.line(refusal.get())));
     } else {
       int number = batch.add(keyed.steps());
-      waiting.add(() -> keyed.reply().apply(batch.answers(number)));
+      waiting.add(() -> keyed.replyTo(batch.answers(number)));
     }
   }
 

@@ -1,11 +1,13 @@
 package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Step;
+import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
+import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.protocol.WireRequest;
@@ -14,9 +16,63 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** One command from a client, with its arguments. */
-public record Call(Command command, List<Bytes> words, Client client, RespBackend backend) {
+public record Call(Command command, List<Bytes> words, Client client, RespBackend backend)
+    implements CommandContext {
+  /** The arguments as a {@link Planner} takes them. */
+  public Words in() {
+    return new Words(command.name(), words, this);
+  }
+
+  @Override
+  public int database() {
+    return 0;
+  }
+
+  @Override
+  public long epochMillis() {
+    return backend.clock().epochMillis();
+  }
+
+  @Override
+  public long seed() {
+    return ThreadLocalRandom.current().nextLong();
+  }
+
+  @Override
+  public int shardOf(Key key) {
+    return client.router().shardOf(key);
+  }
+
+  @Override
+  public boolean allowsCollections() {
+    return client.router().allowsCollections();
+  }
+
+  @Override
+  public boolean leadersHave(int level) {
+    return client.leadersHave(level);
+  }
+
+  @Override
+  public boolean readsAtLeaders() {
+    return client.readsAtLeaders();
+  }
+
+  @Override
+  public CommandException unsupported() {
+    if (client.router().keyspace().isLeaderless()) {
+      return CommandContext.super.unsupported();
+    }
+    return !backend.topology().hasJoined()
+        ? Errors.of(new Refusal.Unavailable("this node is not in its cluster yet"))
+        : new CommandException(
+            "ERR this command needs all nodes of the cluster to know it: a node of an earlier"
+                + " version is among them");
+  }
+
   public int size() {
     return words.size();
   }
@@ -25,11 +81,13 @@ public record Call(Command command, List<Bytes> words, Client client, RespBacken
   public Optional<Refusal.Busy> lackOfRoom() {
     Router router = client.router();
     return command.has(Command.Flag.DENYOOM) && router.isMemoryFull()
-        ? router.lackOfRoom(keys().stream().mapToInt(key -> router.shardOf(new Key(key))))
+        ? router.lackOfRoom(
+            keys().stream().mapToInt(key -> router.shardOf(Database.key(database(), key))))
         : Optional.empty();
   }
 
   /** Throws the error for a {@link #lackOfRoom}. */
+  @Override
   public void requireRoom() {
     Optional<Refusal.Busy> lack = lackOfRoom();
     if (lack.isPresent()) {
@@ -51,12 +109,7 @@ public record Call(Command command, List<Bytes> words, Client client, RespBacken
   }
 
   public Key key(int at) {
-    return new Key(words.get(at));
-  }
-
-  /** A step that is refused if its key holds a collection. */
-  public Step onString(Step step) {
-    return client.router().allowsCollections() ? new Step.OnStrings(step) : step;
+    return Database.key(database(), words.get(at));
   }
 
   /** The arguments from {@code from} on, as keys. */
@@ -75,15 +128,6 @@ public record Call(Command command, List<Bytes> words, Client client, RespBacken
 
   public long integer(int at) {
     return Numbers.integer(words.get(at)).orElseThrow(CommandException::notAnInteger);
-  }
-
-  /** Fails unless the keys lie in one shard. */
-  public void inOneShard(List<Key> keys) {
-    Router router = client.router();
-    int shard = router.shardOf(keys.getFirst());
-    if (keys.stream().anyMatch(key -> router.shardOf(key) != shard)) {
-      throw Errors.of(new Refusal.CrossShard());
-    }
   }
 
   /** Fails unless the argument is 0, the number of the only database. */

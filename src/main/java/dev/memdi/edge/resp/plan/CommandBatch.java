@@ -11,6 +11,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.StepAnswers;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -20,7 +20,7 @@ public final class Errors {
   private Errors() {}
 
   public static CommandException of(Outcome.Unknown unknown) {
-    return new CommandException("UNKNOWN the write may have been done: " + unknown.why());
+    return new CommandException(unknown);
   }
 
   public static CommandException of(Refusal refusal) {

@@ -1,6 +1,8 @@
 package dev.memdi.edge.resp.plan;
 
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,14 +23,14 @@ public sealed interface Plan {
    * Steps on keys, each within one shard. The steps of one shard are executed atomically and in
    * order. The reply is created on the connection's thread.
    */
-  record Keyed(List<Step> steps, Function<StepAnswers, Reply> reply) implements Plan {
+  record Keyed(List<Step> steps, Function<StepAnswers, ReplyValue> reply) implements Plan {
     public Keyed {
       steps = List.copyOf(steps);
     }
 
     /** The reply to the outcomes of the steps; an error reply if one of them has failed. */
     public Reply replyTo(StepAnswers answers) {
-      return Errors.replyOrError(() -> reply.apply(answers));
+      return Errors.replyOrError(() -> Reply.of(reply.apply(answers)));
     }
   }
 
@@ -59,7 +61,7 @@ public sealed interface Plan {
     });
   }
 
-  static Plan one(Step step, Function<StepAnswers, Reply> reply) {
+  static Plan one(Step step, Function<StepAnswers, ReplyValue> reply) {
     return new Keyed(List.of(step), reply);
   }
 }

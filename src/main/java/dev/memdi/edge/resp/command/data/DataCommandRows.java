@@ -4,19 +4,19 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
+import dev.memdi.command.Planner;
+import dev.memdi.command.StepPlan;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.plan.Plan;
-import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.FeatureCheck;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Turns the commands of {@link DataCommands} into rows of the Redis protocol's table. */
 public final class DataCommandRows {
@@ -26,7 +26,10 @@ public final class DataCommandRows {
     List<Command> commands = new ArrayList<>();
     Set<String> parents = new HashSet<>();
     for (DataCommands.Group group : DataCommands.groups()) {
-      Set<Category> category = Set.of(Category.named(group.category()).orElseThrow());
+      Set<Category> category =
+          group.category().isEmpty()
+              ? Set.of()
+              : Set.of(Category.named(group.category()).orElseThrow());
       for (DataCommand command : group.commands()) {
         String parent = command.name().substring(0, Math.max(0, command.name().indexOf('|')));
         if (!parent.isEmpty() && parents.add(parent)) {
@@ -42,7 +45,10 @@ public final class DataCommandRows {
   }
 
   private static CommandRow row(DataCommand command) {
-    Command.Action action = call -> plan(command, call);
+    Command.Action action =
+        command.action() instanceof Planner planner
+            ? call -> steps(planner, call)
+            : call -> plan(command, call);
     CommandRow row =
         command.has(DataCommand.Trait.WRITE)
             ? CommandRow.write(command.name(), command.arity(), action)
@@ -57,21 +63,21 @@ public final class DataCommandRows {
         .keys(command.keys());
   }
 
+  private static Plan steps(Planner planner, Call call) {
+    StepPlan plan = planner.plan(call.in());
+    return new Plan.Keyed(plan.steps(), plan.reply());
+  }
+
   private static Plan plan(DataCommand command, Call call) {
-    Step.Call step =
-        command.step(
-            call.words(),
-            0,
-            call.backend().clock().epochMillis(),
-            ThreadLocalRandom.current().nextLong());
+    Step.Call step = command.step(call.words(), call.database(), call.epochMillis(), call.seed());
     if (!call.client().leadersHave(ClusterView.Node.COMMANDS)) {
       throw call.client().router().keyspace().isLeaderless()
           ? new CommandException(FeatureCheck.CANNOT_MERGE)
-          : CollectionCall.refusal(call);
+          : call.unsupported();
     }
     if (step.call().keyPositions().size() > 1) {
       call.inOneShard(step.keys());
     }
-    return Plan.one(step, answers -> Reply.of(answers.replied(0)));
+    return Plan.one(step, answers -> answers.replied(0));
   }
 }

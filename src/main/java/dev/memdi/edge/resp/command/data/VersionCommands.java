@@ -7,9 +7,12 @@ import dev.memdi.api.Condition;
 import dev.memdi.api.Context;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Operation;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.key.Ttl;
+import dev.memdi.command.key.TtlUnit;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Plan;
@@ -40,7 +43,8 @@ public final class VersionCommands {
 
   private static Plan vset(Call call) {
     Operation.Set set = new Operation.Set(call.key(1), call.word(3), expiry(call), condition(call));
-    return Plan.one(new Step.Make(set), answers -> answers.held(0) ? Reply.OK : Reply.NULL);
+    return Plan.one(
+        new Step.Make(set), answers -> answers.held(0) ? ReplyValue.OK : ReplyValue.NULL);
   }
 
   private static Expiry expiry(Call call) {
@@ -52,8 +56,8 @@ public final class VersionCommands {
     }
     Ttl ttl =
         switch (call.option(4)) {
-          case "EX" -> TtlUnit.SECONDS.fromNow(call, 5);
-          case "PX" -> TtlUnit.MILLIS.fromNow(call, 5);
+          case "EX" -> TtlUnit.SECONDS.fromNow(call.in(), 5);
+          case "PX" -> TtlUnit.MILLIS.fromNow(call.in(), 5);
           default -> throw CommandException.syntax();
         };
     return new Expiry.After(ttl.left());
@@ -61,7 +65,7 @@ public final class VersionCommands {
 
   private static Plan vdel(Call call) {
     Operation.Delete delete = new Operation.Delete(call.key(1), condition(call));
-    return Plan.one(new Step.Make(delete), answers -> Reply.integer(answers.deleted(0) ? 1 : 0));
+    return Plan.one(new Step.Make(delete), answers -> ReplyValue.flag(answers.deleted(0)));
   }
 
   private static Condition condition(Call call) {

@@ -1,9 +1,9 @@
-package dev.memdi.edge.resp.command.data;
+package dev.memdi.command.key;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
-import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.command.Words;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -12,21 +12,21 @@ import java.util.OptionalLong;
  *
  * @param from the Unix time from which it counts, if the client has named its end
  */
-record Ttl(Duration left, OptionalLong from) {
+public record Ttl(Duration left, OptionalLong from) {
   /** Parses the option {@code EX}, {@code PX}, {@code EXAT} or {@code PXAT} and the next word. */
-  static Ttl ofOption(Call call, int at) {
-    return switch (call.option(at)) {
-      case "EX" -> TtlUnit.SECONDS.fromNow(call, at + 1);
-      case "PX" -> TtlUnit.MILLIS.fromNow(call, at + 1);
-      case "EXAT" -> TtlUnit.SECONDS.untilPositive(call, at + 1);
-      case "PXAT" -> TtlUnit.MILLIS.untilPositive(call, at + 1);
+  public static Ttl ofOption(Words in, int at) {
+    return switch (in.option(at)) {
+      case "EX" -> TtlUnit.SECONDS.fromNow(in, at + 1);
+      case "PX" -> TtlUnit.MILLIS.fromNow(in, at + 1);
+      case "EXAT" -> TtlUnit.SECONDS.untilPositive(in, at + 1);
+      case "PXAT" -> TtlUnit.MILLIS.untilPositive(in, at + 1);
       default -> throw CommandException.syntax();
     };
   }
 
   /** Lets the TTL in {@code step} end exactly at the named time, if the keyspace can do that. */
-  Step exactly(Step step, Call call) {
-    return from.isPresent() && call.client().leadersHave(ClusterView.Node.EXACT_EXPIRY)
+  public Step exactly(Step step, Words in) {
+    return from.isPresent() && in.context().leadersHave(ClusterView.Node.EXACT_EXPIRY)
         ? new Step.AsOf(from.getAsLong(), step)
         : step;
   }

@@ -1,4 +1,4 @@
-package dev.memdi.edge.resp.plan;
+package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
@@ -7,8 +7,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import dev.memdi.command.CommandException;
-import dev.memdi.edge.resp.protocol.Reply;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -43,8 +41,8 @@ public final class StepAnswers {
   public Result result(int step) {
     return switch (outcome(step)) {
       case Outcome.Done done -> done.result();
-      case Outcome.Refused(Refusal refusal) -> throw Errors.of(refusal);
-      case Outcome.Unknown unknown -> throw Errors.of(unknown);
+      case Outcome.Refused(Refusal refusal) -> throw new CommandException(refusal);
+      case Outcome.Unknown unknown -> throw new CommandException(unknown);
     };
   }
 
@@ -58,18 +56,18 @@ public final class StepAnswers {
   }
 
   /** The reply 1 if the condition of the only step held, else 0. */
-  public Reply oneIfHeld() {
-    return Reply.integer(held(0) ? 1 : 0);
+  public ReplyValue oneIfHeld() {
+    return ReplyValue.integer(held(0) ? 1 : 0);
   }
 
   /** The reply OK; throws unless every step was done. */
-  public Reply ok() {
+  public ReplyValue ok() {
     checkAllDone();
-    return Reply.OK;
+    return ReplyValue.OK;
   }
 
   /** The value that the first step has read before the second one, a write, which may not apply. */
-  public Reply previousValue() {
+  public ReplyValue previousValue() {
     if (held(1)) {
       checkAllDone();
     }
@@ -141,13 +139,15 @@ public final class StepAnswers {
   }
 
   /** The value that a step has found, as a reply. */
-  public Reply value(int step) {
-    return result(step) instanceof Result.Found found ? Reply.bulk(found.value()) : Reply.NULL;
+  public ReplyValue value(int step) {
+    return result(step) instanceof Result.Found found
+        ? ReplyValue.bulk(found.value())
+        : ReplyValue.NULL;
   }
 
   /** Like {@link #value}, but a key that holds a collection counts as missing. */
-  public Reply valueIfString(int step) {
-    return isOfWrongType(step) ? Reply.NULL : value(step);
+  public ReplyValue valueIfString(int step) {
+    return isOfWrongType(step) ? ReplyValue.NULL : value(step);
   }
 
   /** Whether the step was refused because of the type of its key. */

@@ -1,4 +1,4 @@
-package dev.memdi.edge.resp.plan;
+package dev.memdi.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -11,7 +11,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import dev.memdi.command.CommandException;
 import org.junit.jupiter.api.Test;
 
 class StepAnswersTest {

@@ -1,35 +1,56 @@
-package dev.memdi.edge.resp.command.data;
+package dev.memdi.command.string;
 
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
-import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.Plan;
-import dev.memdi.edge.resp.plan.StepAnswers;
-import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.command.KeySpec;
+import dev.memdi.command.StepAnswers;
+import dev.memdi.command.StepPlan;
+import dev.memdi.command.Words;
+import dev.memdi.command.key.Ttl;
 import java.util.List;
 import java.util.Optional;
 
 /** {@code SET} with its options. */
 final class SetCommand {
-  private final Call call;
+  /** {@code GET} returns the value, and {@code IFEQ} lets a client guess it. */
+  static final KeySpec KEY =
+      new KeySpec(
+          1,
+          1,
+          1,
+          false,
+          words ->
+              KeySpec.at(
+                      1,
+                      words.stream()
+                              .skip(3)
+                              .map(Words::latin1)
+                              .anyMatch(word ->
+                                  word.equalsIgnoreCase("GET") || word.equalsIgnoreCase("IFEQ"))
+                          ? KeySpec.Access.READ_WRITE
+                          : KeySpec.Access.WRITE)
+                  .find(words));
+
+  private final Words in;
   private Condition condition = Condition.ALWAYS;
   private boolean conditional;
   private boolean answersBefore;
   private boolean keeps;
   private Optional<Ttl> ttl = Optional.empty();
 
-  private SetCommand(Call call) {
-    this.call = call;
+  private SetCommand(Words in) {
+    this.in = in;
   }
 
-  static Plan plan(Call call) {
-    SetCommand set = new SetCommand(call);
+  static StepPlan plan(Words in) {
+    SetCommand set = new SetCommand(in);
     int at = 3;
-    while (at < call.size()) {
+    while (at < in.size()) {
       at = set.option(at) + 1;
     }
     return set.plan();
@@ -37,7 +58,7 @@ final class SetCommand {
 
   /** Parses the option at {@code at}; returns the position of its last word. */
   private int option(int at) {
-    switch (call.option(at)) {
+    switch (in.option(at)) {
       case "NX" -> when(Condition.ABSENT);
       case "XX" -> when(Condition.PRESENT);
       case "GET" -> answersBefore = true;
@@ -53,13 +74,13 @@ final class SetCommand {
   }
 
   private int optionWithValue(int at) {
-    if (at + 1 == call.size()) {
+    if (at + 1 == in.size()) {
       throw CommandException.syntax();
     }
-    if (call.option(at).equals("IFEQ")) {
-      when(new Condition.Holds(call.word(at + 1)));
+    if (in.option(at).equals("IFEQ")) {
+      when(new Condition.Holds(in.word(at + 1)));
     } else {
-      Ttl wanted = Ttl.ofOption(call, at);
+      Ttl wanted = Ttl.ofOption(in, at);
       onlyOneExpiry();
       ttl = Optional.of(wanted);
     }
@@ -80,18 +101,18 @@ final class SetCommand {
     }
   }
 
-  private Plan plan() {
-    Key key = call.key(1);
+  private StepPlan plan() {
+    Key key = in.key(1);
     Step set = new Step.Make(change(key));
     if (answersBefore) {
-      return new Plan.Keyed(
-          List.of(new Step.Look(key), timed(call.onString(set))), StepAnswers::previousValue);
+      return new StepPlan(
+          List.of(new Step.Look(key), timed(in.onString(set))), StepAnswers::previousValue);
     }
-    return Plan.one(timed(set), answers -> answers.held(0) ? Reply.OK : Reply.NULL);
+    return StepPlan.one(timed(set), answers -> answers.held(0) ? ReplyValue.OK : ReplyValue.NULL);
   }
 
   private Step timed(Step set) {
-    return ttl.isPresent() ? ttl.get().exactly(set, call) : set;
+    return ttl.isPresent() ? ttl.get().exactly(set, in) : set;
   }
 
   /** The write to execute; a TTL that has already passed deletes the key. */
@@ -103,6 +124,6 @@ final class SetCommand {
         ttl.map(Ttl::left)
             .<Expiry>map(Expiry.After::new)
             .orElse(keeps ? Expiry.KEEP : Expiry.NEVER);
-    return new Operation.Set(key, call.word(2), expiry, condition);
+    return new Operation.Set(key, in.word(2), expiry, condition);
   }
 }

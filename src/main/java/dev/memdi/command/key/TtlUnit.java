@@ -1,12 +1,12 @@
-package dev.memdi.edge.resp.command.data;
+package dev.memdi.command.key;
 
 import dev.memdi.command.CommandException;
-import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.command.Words;
 import java.time.Duration;
 import java.util.OptionalLong;
 
 /** The time units in commands. */
-enum TtlUnit {
+public enum TtlUnit {
   SECONDS(1000),
   MILLIS(1);
 
@@ -23,54 +23,53 @@ enum TtlUnit {
   }
 
   /** Parses a TTL, which must be positive. */
-  Ttl fromNow(Call call, int at) {
-    if (call.integer(at) <= 0) {
-      throw invalid(call);
+  public Ttl fromNow(Words in, int at) {
+    if (in.integer(at) <= 0) {
+      throw invalid(in);
     }
-    return anyFromNow(call, at);
+    return anyFromNow(in, at);
   }
 
   /** Parses a TTL, which may be zero or negative. */
-  Ttl anyFromNow(Call call, int at) {
-    long ttl = inMillis(call, at);
-    long now = call.backend().clock().epochMillis();
+  public Ttl anyFromNow(Words in, int at) {
+    long ttl = inMillis(in, at);
+    long now = in.epochMillis();
     if (ttl > Long.MAX_VALUE - now) {
-      throw invalid(call);
+      throw invalid(in);
     }
     return new Ttl(Duration.ofMillis(Math.min(ttl, LATEST - now)), OptionalLong.empty());
   }
 
   /** Parses a positive Unix time; returns the time until then. */
-  Ttl untilPositive(Call call, int at) {
-    if (call.integer(at) <= 0) {
-      throw invalid(call);
+  public Ttl untilPositive(Words in, int at) {
+    if (in.integer(at) <= 0) {
+      throw invalid(in);
     }
-    return until(call, at);
+    return until(in, at);
   }
 
   /** Parses any Unix time; returns the time until then. */
-  Ttl until(Call call, int at) {
-    long moment = inMillis(call, at);
-    long now = call.backend().clock().epochMillis();
+  public Ttl until(Words in, int at) {
+    long moment = inMillis(in, at);
+    long now = in.epochMillis();
     long left = moment < 0 ? moment : Math.min(moment, LATEST) - now;
     return new Ttl(Duration.ofMillis(left), OptionalLong.of(now));
   }
 
-  private long inMillis(Call call, int at) {
-    long number = call.integer(at);
+  private long inMillis(Words in, int at) {
+    long number = in.integer(at);
     if (number > Long.MAX_VALUE / millis || number < Long.MIN_VALUE / millis) {
-      throw invalid(call);
+      throw invalid(in);
     }
     return number * millis;
   }
 
   /** Converts milliseconds to this unit, rounded. */
-  long fromMillis(long inMillis) {
+  public long fromMillis(long inMillis) {
     return inMillis / millis + (2 * (inMillis % millis) >= millis ? 1 : 0);
   }
 
-  private static CommandException invalid(Call call) {
-    return new CommandException(
-        "ERR invalid expire time in '" + call.command().name() + "' command");
+  private static CommandException invalid(Words in) {
+    return new CommandException("ERR invalid expire time in '" + in.command() + "' command");
   }
 }

@@ -1,0 +1,78 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Operation;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Step;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** A command on the collection that its first key holds. */
+public record CollectionCall(Words in, CollectionType type) {
+
+  public CollectionCall {
+    if (!in.context().allowsCollections()) {
+      throw in.context().unsupported();
+    }
+  }
+
+  public StepPlan query(ElementQuery query, Function<StepAnswers, ReplyValue> reply) {
+    return StepPlan.one(new Step.Inspect(new Operation.Elements(in.key(1), type, query)), reply);
+  }
+
+  public StepPlan edit(ElementEdit edit, Function<StepAnswers, ReplyValue> reply) {
+    return StepPlan.one(new Step.Alter(in.key(1), type, edit), reply);
+  }
+
+  /** Replies with the number that the edit returns. */
+  public StepPlan count(ElementEdit edit) {
+    return edit(edit, answers -> ReplyValue.integer(answers.counted(0)));
+  }
+
+  /** Removes the elements that the arguments name. */
+  public StepPlan remove() {
+    return count(new ElementEdit.Remove(names(2)));
+  }
+
+  public static ReplyValue exists(Optional<Bytes> found) {
+    return ReplyValue.integer(found.isPresent() ? 1 : 0);
+  }
+
+  public StepPlan size() {
+    return query(new ElementQuery.Size(), answers -> ReplyValue.integer(answers.counted(0)));
+  }
+
+  /** The arguments from {@code from} on. */
+  public List<Bytes> names(int from) {
+    return in.all().subList(from, in.size());
+  }
+
+  /** Looks up the names from the second argument on; each reply depends on what was found. */
+  public StepPlan each(Function<Optional<Bytes>, ReplyValue> reply) {
+    List<Bytes> names = names(2);
+    return query(
+        new ElementQuery.Named(names),
+        answers -> {
+          Map<Bytes, Bytes> found = new HashMap<>();
+          answers.elements(0).forEach(element -> found.put(element.name(), element.value()));
+          return ReplyValue.array(
+              names.stream()
+                  .map(name -> reply.apply(Optional.ofNullable(found.get(name))))
+                  .toList());
+        });
+  }
+
+  /** Looks up the second argument. */
+  public StepPlan one(Function<Optional<Bytes>, ReplyValue> reply) {
+    return query(
+        new ElementQuery.Named(List.of(in.word(2))),
+        answers -> reply.apply(answers.elements(0).stream().map(Element::value).findFirst()));
+  }
+}

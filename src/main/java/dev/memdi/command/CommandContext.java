@@ -1,0 +1,57 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Key;
+import dev.memdi.api.Refusal;
+import java.util.List;
+
+/**
+ * Where and when a command is planned. The defaults are those within a shard, where all keys are
+ * together and all steps are known.
+ */
+public interface CommandContext {
+  /** See {@link Database}. */
+  int database();
+
+  /** The Unix time at which the command arrived. */
+  long epochMillis();
+
+  /** The seed of random choices. */
+  long seed();
+
+  default int shardOf(Key key) {
+    return 0;
+  }
+
+  default boolean allowsCollections() {
+    return true;
+  }
+
+  /** Whether the keyspace has leaders, and all nodes have that feature level. */
+  default boolean leadersHave(int level) {
+    return true;
+  }
+
+  /** Whether the client wants linearizable reads. */
+  default boolean readsAtLeaders() {
+    return true;
+  }
+
+  /** Throws if the command may add data, and a shard of its keys is known to be full. */
+  default void requireRoom() {}
+
+  /** The error for a command that the keyspace or one of the nodes can't run. */
+  default CommandException unsupported() {
+    return new CommandException(Refusal.Invalid.needsLeader("this command"));
+  }
+
+  /** Throws unless the keys lie in one shard. */
+  default void inOneShard(List<Key> keys) {
+    int shard = shardOf(keys.getFirst());
+    if (keys.stream().anyMatch(key -> shardOf(key) != shard)) {
+      throw new CommandException(new Refusal.CrossShard());
+    }
+  }
+
+  /** The context within a shard. */
+  record InShard(int database, long epochMillis, long seed) implements CommandContext {}
+}

@@ -1,0 +1,32 @@
+package dev.memdi.command;
+
+import dev.memdi.api.ReplyValue;
+
+/**
+ * A command that consists of {@linkplain Step steps}. The Redis protocol sends the steps instead of
+ * the words, so the command also works over several shards, without leaders, and with older nodes.
+ */
+public interface Planner extends DataCommand.Action {
+  /** Throws {@link CommandException} if the arguments are invalid. */
+  StepPlan plan(Words in);
+
+  @Override
+  default ReplyValue run(Words in, Keys keys) {
+    return plan(in).runOn(keys);
+  }
+
+  /** See {@link DataCommand#read}. */
+  static DataCommand read(String name, int arity, Planner planner, String summary) {
+    return DataCommand.read(name, arity, planner, summary);
+  }
+
+  /** See {@link DataCommand#write}. */
+  static DataCommand write(String name, int arity, Planner planner, String summary) {
+    return DataCommand.write(name, arity, planner, summary);
+  }
+
+  /** See {@link DataCommand#update}. */
+  static DataCommand update(String name, int arity, Planner planner, String summary) {
+    return DataCommand.update(name, arity, planner, summary);
+  }
+}

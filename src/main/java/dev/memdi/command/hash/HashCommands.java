@@ -1,0 +1,179 @@
+package dev.memdi.command.hash;
+
+import static dev.memdi.command.Planner.read;
+import static dev.memdi.command.Planner.update;
+import static dev.memdi.command.Planner.write;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CollectionCall;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.Numbers;
+import dev.memdi.command.Planner;
+import dev.memdi.command.StepAnswers;
+import dev.memdi.command.StepPlan;
+import dev.memdi.command.Words;
+import dev.memdi.command.string.NumberCommands;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Commands on hashes, such as {@code HSET}. */
+public final class HashCommands {
+
+  private HashCommands() {}
+
+  public static List<DataCommand> rows() {
+    return List.of(
+        write(
+                "hset",
+                -4,
+                onHash(hash -> hash.count(put(hash))),
+                "Sets fields of a hash; keeps its TTL")
+            .denyOom()
+            .fast(),
+        write("hmset", -4, onHash(HashCommands::hmset), "The old form of HSET").denyOom().fast(),
+        write(
+                "hsetnx",
+                4,
+                onHash(HashCommands::hsetnx),
+                "Sets a field of a hash if it does not exist")
+            .denyOom()
+            .fast(),
+        update(
+                "hincrby",
+                4,
+                onHash(HashCommands::increase),
+                "Adds a number to an integer in a hash")
+            .denyOom()
+            .fast(),
+        update(
+                "hincrbyfloat",
+                4,
+                onHash(HashCommands::increaseDecimal),
+                "Adds a number to a decimal number in a hash, as INCRBYFLOAT does")
+            .denyOom()
+            .fast(),
+        write(
+                "hdel",
+                -3,
+                onHash(CollectionCall::remove),
+                "Deletes fields of a hash; the key goes with its last field")
+            .fast(),
+        read(
+                "hget",
+                3,
+                onHash(hash -> hash.one(HashCommands::value)),
+                "Returns the value of a field")
+            .fast(),
+        read(
+                "hmget",
+                -3,
+                onHash(hash -> hash.each(HashCommands::value)),
+                "Returns the values of fields")
+            .fast(),
+        read(
+                "hexists",
+                3,
+                onHash(hash -> hash.one(CollectionCall::exists)),
+                "Returns whether a field exists")
+            .fast(),
+        read(
+                "hstrlen",
+                3,
+                onHash(hash -> hash.one(HashCommands::length)),
+                "Returns the length of a field's value in bytes")
+            .fast(),
+        read("hlen", 2, onHash(CollectionCall::size), "Returns the number of fields").fast(),
+        read(
+            "hgetall",
+            2,
+            onHash(HashCommands::hgetall),
+            "Returns all fields and values, in the order of the fields"),
+        read("hkeys", 2, onHash(hash -> all(hash, false, Element::name)), "Returns all fields"),
+        read("hvals", 2, onHash(hash -> all(hash, true, Element::value)), "Returns all values"));
+  }
+
+  private static Planner onHash(Function<CollectionCall, StepPlan> action) {
+    return in -> action.apply(new CollectionCall(in, CollectionType.HASH));
+  }
+
+  private static StepPlan hmset(CollectionCall hash) {
+    return hash.edit(put(hash), StepAnswers::ok);
+  }
+
+  private static StepPlan hsetnx(CollectionCall hash) {
+    Element field = new Element(hash.in().word(2), hash.in().word(3));
+    return hash.count(new ElementEdit.Put(List.of(field), false));
+  }
+
+  private static StepPlan hgetall(CollectionCall hash) {
+    return hash.query(new ElementQuery.All(true), answers -> map(answers.elements(0)));
+  }
+
+  private static ReplyValue value(Optional<Bytes> found) {
+    return found.map(ReplyValue::bulk).orElse(ReplyValue.NULL);
+  }
+
+  private static ReplyValue length(Optional<Bytes> found) {
+    return ReplyValue.integer(found.map(Bytes::length).orElse(0));
+  }
+
+  private static ElementEdit put(CollectionCall hash) {
+    Words in = hash.in();
+    if (in.size() % 2 != 0) {
+      throw CommandException.arity(in.command());
+    }
+    List<Element> fields = new ArrayList<>();
+    for (int i = 2; i < in.size(); i += 2) {
+      fields.add(new Element(in.word(i), in.word(i + 1)));
+    }
+    return new ElementEdit.Put(fields, true);
+  }
+
+  private static StepPlan all(CollectionCall hash, boolean values, Function<Element, Bytes> part) {
+    return hash.query(
+        new ElementQuery.All(values),
+        answers ->
+            ReplyValue.array(
+                answers.elements(0).stream().map(part).map(ReplyValue::bulk).toList()));
+  }
+
+  private static ReplyValue map(List<Element> fields) {
+    List<ReplyValue> halves = new ArrayList<>(2 * fields.size());
+    for (Element field : fields) {
+      halves.add(ReplyValue.bulk(field.name()));
+      halves.add(ReplyValue.bulk(field.value()));
+    }
+    return ReplyValue.map(halves);
+  }
+
+  private static StepPlan increase(CollectionCall hash) {
+    return hash.edit(
+        new ElementEdit.Increase(hash.in().word(2), hash.in().integer(3)),
+        answers -> {
+          if (answers.refusal(0).filter(Refusal.NotAnInteger.class::isInstance).isPresent()) {
+            throw new CommandException("ERR hash value is not an integer");
+          }
+          return NumberCommands.integerSum(answers);
+        });
+  }
+
+  private static StepPlan increaseDecimal(CollectionCall hash) {
+    BigDecimal delta = Numbers.decimal(hash.in().word(3)).orElseThrow(NumberCommands::notAFloat);
+    return hash.edit(
+        new ElementEdit.IncreaseDecimal(hash.in().word(2), delta),
+        answers ->
+            ReplyValue.bulk(
+                NumberCommands.decimalSum(
+                    answers, () -> new CommandException("ERR hash value is not a float"))));
+  }
+}

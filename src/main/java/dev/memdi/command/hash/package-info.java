@@ -1,0 +1,5 @@
+/** Commands on hashes. */
+@NullMarked
+package dev.memdi.command.hash;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,87 @@
+package dev.memdi.command.string;
+
+import static dev.memdi.command.Planner.update;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.Numbers;
+import dev.memdi.command.StepAnswers;
+import dev.memdi.command.StepPlan;
+import dev.memdi.command.Words;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Commands that add to or subtract from numbers, such as {@code INCR}. */
+public final class NumberCommands {
+
+  private NumberCommands() {}
+
+  public static List<DataCommand> rows() {
+    return List.of(
+        update("incr", 2, in -> add(in, 1), "Adds 1 to an integer").denyOom().fast(),
+        update("decr", 2, in -> add(in, -1), "Subtracts 1 from an integer").denyOom().fast(),
+        update("incrby", 3, in -> add(in, in.integer(2)), "Adds a number to an integer")
+            .denyOom()
+            .fast(),
+        update("decrby", 3, NumberCommands::decrby, "Subtracts a number from an integer")
+            .denyOom()
+            .fast(),
+        update(
+                "incrbyfloat",
+                3,
+                NumberCommands::incrbyfloat,
+                "Adds a number to a decimal number, exactly, with at most 17 decimal places")
+            .denyOom()
+            .fast());
+  }
+
+  private static StepPlan add(Words in, long delta) {
+    return StepPlan.one(
+        new Step.Make(new Operation.Increment(in.key(1), delta)), NumberCommands::integerSum);
+  }
+
+  public static ReplyValue integerSum(StepAnswers answers) {
+    return ReplyValue.integer(Long.parseLong(answers.updated(0).utf8()));
+  }
+
+  private static StepPlan decrby(Words in) {
+    long delta = in.integer(2);
+    if (delta == Long.MIN_VALUE) {
+      throw new CommandException("ERR decrement would overflow");
+    }
+    return add(in, -delta);
+  }
+
+  private static StepPlan incrbyfloat(Words in) {
+    BigDecimal delta = Numbers.decimal(in.word(2)).orElseThrow(NumberCommands::notAFloat);
+    return StepPlan.one(
+        new Step.AddDecimal(in.key(1), delta),
+        answers -> ReplyValue.bulk(decimalSum(answers, NumberCommands::notAFloat)));
+  }
+
+  /** The sum of decimal numbers, or the error of Redis if there is none. */
+  public static Bytes decimalSum(StepAnswers answers, Supplier<CommandException> notAFloat) {
+    Optional<Refusal> refusal = answers.refusal(0);
+    if (refusal.isPresent()
+        && refusal.get() instanceof Refusal.Invalid invalid
+        && !invalid.isWrongType()
+        && !invalid.isLackOfLeaders()) {
+      throw notAFloat.get();
+    }
+    if (refusal.filter(Refusal.Overflow.class::isInstance).isPresent()) {
+      throw new CommandException("ERR increment would produce NaN or Infinity");
+    }
+    return answers.updated(0);
+  }
+
+  public static CommandException notAFloat() {
+    return new CommandException("ERR value is not a valid float");
+  }
+}

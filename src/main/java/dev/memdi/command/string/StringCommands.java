@@ -1,0 +1,245 @@
+package dev.memdi.command.string;
+
+import static dev.memdi.command.Planner.read;
+import static dev.memdi.command.Planner.update;
+import static dev.memdi.command.Planner.write;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.KeySpec;
+import dev.memdi.command.StepAnswers;
+import dev.memdi.command.StepPlan;
+import dev.memdi.command.Words;
+import dev.memdi.command.key.Ttl;
+import dev.memdi.command.key.TtlUnit;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Commands that read and write values or parts of them, such as {@code GET} and {@code APPEND}. */
+public final class StringCommands {
+
+  private static final KeySpec PAIRS = KeySpec.range(1, -1, 2, KeySpec.Access.WRITE);
+
+  private StringCommands() {}
+
+  public static List<DataCommand> rows() {
+    return List.of(
+        read("get", 2, StringCommands::get, "Returns the value of a key").fast(),
+        write(
+                "set",
+                -3,
+                SetCommand::plan,
+                "Sets a key; NX, XX, IFEQ value, GET, EX, PX, EXAT, PXAT, KEEPTTL")
+            .keys(SetCommand.KEY)
+            .denyOom(),
+        write("setnx", 3, StringCommands::setnx, "Sets a key if it does not exist")
+            .denyOom()
+            .fast(),
+        write("setex", 4, in -> setex(in, TtlUnit.SECONDS), "Sets a key with a TTL in seconds")
+            .denyOom(),
+        write("psetex", 4, in -> setex(in, TtlUnit.MILLIS), "Sets a key with a TTL in milliseconds")
+            .denyOom(),
+        update("getset", 3, StringCommands::getset, "Sets a key and returns its old value")
+            .denyOom()
+            .fast(),
+        update("getdel", 2, StringCommands::getdel, "Deletes a key and returns its old value")
+            .fast(),
+        update(
+                "getex",
+                -2,
+                StringCommands::getex,
+                "Returns the value of a key and changes its TTL; EX, PX, EXAT, PXAT, PERSIST")
+            .fast(),
+        read(
+                "mget",
+                -2,
+                StringCommands::mget,
+                "Returns the values of keys; atomic for the keys of one shard")
+            .keys(KeySpec.range(1, -1, 1, KeySpec.Access.READ))
+            .fast(),
+        write("mset", -3, StringCommands::mset, "Sets keys; atomic for the keys of one shard")
+            .keys(PAIRS)
+            .denyOom(),
+        write("msetnx", -3, StringCommands::msetnx, "Sets keys of one shard if none of them exists")
+            .keys(PAIRS)
+            .denyOom(),
+        write(
+                "append",
+                3,
+                in -> splice(in, Step.Splice.END, in.word(2)),
+                "Appends bytes to a value")
+            .denyOom()
+            .fast(),
+        read("strlen", 2, StringCommands::strlen, "Returns the length of a value in bytes").fast(),
+        read("getrange", 4, StringCommands::getrange, "Returns a part of a value"),
+        read("substr", 4, StringCommands::getrange, "The old name of GETRANGE"),
+        write(
+                "setrange",
+                4,
+                StringCommands::setrange,
+                "Overwrites a part of a value from an offset on")
+            .denyOom());
+  }
+
+  private static StepPlan get(Words in) {
+    return StepPlan.one(new Step.Look(in.key(1)), answers -> answers.value(0));
+  }
+
+  private static StepPlan setnx(Words in) {
+    Step step =
+        new Step.Make(new Operation.Set(in.key(1), in.word(2), Expiry.NEVER, Condition.ABSENT));
+    return StepPlan.one(step, StepAnswers::oneIfHeld);
+  }
+
+  private static StepPlan setex(Words in, TtlUnit unit) {
+    Expiry expiry = new Expiry.After(unit.fromNow(in, 2).left());
+    Step step = new Step.Make(new Operation.Set(in.key(1), in.word(3), expiry, Condition.ALWAYS));
+    return StepPlan.one(step, StepAnswers::ok);
+  }
+
+  private static StepPlan getset(Words in) {
+    Key key = in.key(1);
+    List<Step> steps =
+        List.of(new Step.Look(key), in.onString(new Step.Make(Operation.Set.of(key, in.word(2)))));
+    return new StepPlan(steps, StringCommands::before);
+  }
+
+  private static StepPlan getdel(Words in) {
+    Key key = in.key(1);
+    List<Step> steps =
+        List.of(new Step.Look(key), in.onString(new Step.Make(Operation.Delete.of(key))));
+    return new StepPlan(steps, StringCommands::before);
+  }
+
+  private static StepPlan getex(Words in) {
+    Key key = in.key(1);
+    Step.Look look = new Step.Look(key);
+    if (in.size() == 2) {
+      return StepPlan.one(look, answers -> answers.value(0));
+    }
+    Step retime;
+    if (in.size() == 3 && in.option(2).equals("PERSIST")) {
+      retime = in.onString(new Step.Retime(key, Optional.empty(), Step.When.SOME));
+    } else if (in.size() == 4) {
+      Ttl ttl = Ttl.ofOption(in, 2);
+      Step always = new Step.Retime(key, Optional.of(ttl.left()), Step.When.ALWAYS);
+      retime = ttl.exactly(in.onString(always), in);
+    } else {
+      throw CommandException.syntax();
+    }
+    return new StepPlan(List.of(look, retime), StepAnswers::previousValue);
+  }
+
+  /** Replies with the value that the first step has found, if all steps were done. */
+  private static ReplyValue before(StepAnswers answers) {
+    answers.checkAllDone();
+    return answers.value(0);
+  }
+
+  private static StepPlan mget(Words in) {
+    List<Step> steps = new ArrayList<>();
+    in.keys(1).forEach(key -> steps.add(new Step.Look(key)));
+    return new StepPlan(
+        steps,
+        answers ->
+            ReplyValue.array(
+                IntStream.range(0, answers.size()).mapToObj(answers::valueIfString).toList()));
+  }
+
+  /** Sets several keys; atomic for the keys of one shard. */
+  private static StepPlan mset(Words in) {
+    Map<Integer, List<Operation.Change>> shards = new TreeMap<>();
+    for (Operation.Set set : pairs(in)) {
+      int shard = in.context().shardOf(set.key());
+      shards.computeIfAbsent(shard, _ -> new ArrayList<>()).add(set);
+    }
+    if (shards.size() > 1) {
+      in.context().requireRoom(); // check first, or some shards would execute their part
+    }
+    List<Step> steps = shards.values().stream().map(StringCommands::batched).toList();
+    return new StepPlan(steps, StepAnswers::ok);
+  }
+
+  private static Step batched(List<Operation.Change> changes) {
+    return changes.size() == 1
+        ? new Step.Make(changes.getFirst())
+        : new Step.Together(new Operation.Batch(List.of(), changes));
+  }
+
+  private static StepPlan msetnx(Words in) {
+    List<Operation.Set> sets = pairs(in);
+    List<Key> keys = sets.stream().map(Operation.Set::key).toList();
+    in.context().inOneShard(keys);
+    List<Operation.Check> checks =
+        keys.stream().map(key -> new Operation.Check(key, Condition.ABSENT)).toList();
+    Step step = new Step.Together(new Operation.Batch(checks, List.copyOf(sets)));
+    return StepPlan.one(step, StepAnswers::oneIfHeld);
+  }
+
+  private static List<Operation.Set> pairs(Words in) {
+    if (in.size() % 2 == 0) {
+      throw CommandException.arity(in.command());
+    }
+    List<Operation.Set> sets = new ArrayList<>();
+    for (int i = 1; i < in.size(); i += 2) {
+      sets.add(Operation.Set.of(in.key(i), in.word(i + 1)));
+    }
+    return sets;
+  }
+
+  private static StepPlan splice(Words in, long offset, Bytes bytes) {
+    return StepPlan.one(
+        new Step.Splice(in.key(1), offset, bytes),
+        answers -> ReplyValue.integer(answers.counted(0)));
+  }
+
+  private static StepPlan setrange(Words in) {
+    long offset = in.integer(2);
+    if (offset < 0) {
+      throw new CommandException("ERR offset is out of range");
+    }
+    return splice(in, offset, in.word(3));
+  }
+
+  private static StepPlan strlen(Words in) {
+    return StepPlan.one(
+        new Step.Look(in.key(1)), answers -> ReplyValue.integer(valueOf(answers).length()));
+  }
+
+  private static Bytes valueOf(StepAnswers answers) {
+    return answers.result(0) instanceof Result.Found found ? found.value() : Bytes.EMPTY;
+  }
+
+  private static StepPlan getrange(Words in) {
+    long start = in.integer(2);
+    long end = in.integer(3);
+    return StepPlan.one(
+        new Step.Look(in.key(1)), answers -> ReplyValue.bulk(range(valueOf(answers), start, end)));
+  }
+
+  /** Both ends are inclusive; negative positions count from the end of the value. */
+  private static Bytes range(Bytes value, long start, long end) {
+    if (start < 0 && end < 0 && start > end) {
+      return Bytes.EMPTY;
+    }
+    long length = value.length();
+    long from = Math.max(start < 0 ? length + start : start, 0);
+    long to = Math.min(Math.max(end < 0 ? length + end : end, 0), length - 1);
+    return from > to || length == 0
+        ? Bytes.EMPTY
+        : Bytes.wrap(Arrays.copyOfRange(value.array(), (int) from, (int) to + 1));
+  }
+}

@@ -1,0 +1,5 @@
+/** Commands on strings and numbers. */
+@NullMarked
+package dev.memdi.command.string;
+
+import org.jspecify.annotations.NullMarked;
