@@ -166,6 +166,7 @@ final class TinyHistory {
                   which ? found.revision() : other(found.revision()),
                   found.ttl().map(ttl -> random.nextInt(3) > 0 ? ttl : ttl.plusMillis(7)));
       case Result.Versions versions -> throw new IllegalArgumentException("there are leaders");
+      case Result.Replied replied -> throw new IllegalArgumentException("there are no calls");
       case Result.Missing missing ->
           new Result.Found(value(), new Revision(1 + random.nextInt(calls)), Optional.empty());
       case Result.Written written ->
