@@ -16,6 +16,7 @@ import dev.memdi.command.key.MemoryCommands;
 import dev.memdi.command.key.ObjectCommands;
 import dev.memdi.command.list.ListCommands;
 import dev.memdi.command.set.SetTypeCommands;
+import dev.memdi.command.stream.StreamCommands;
 import dev.memdi.command.string.NumberCommands;
 import dev.memdi.command.string.StringCommands;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ public final class DataCommands {
     add("hash", "hash", HashCommands.rows());
     add("set", "set", SetTypeCommands.rows());
     add("list", "list", ListCommands.rows());
+    add("stream", "stream", StreamCommands.rows());
   }
 
   private DataCommands() {}

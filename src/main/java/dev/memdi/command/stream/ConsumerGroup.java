@@ -1,0 +1,396 @@
+package dev.memdi.command.stream;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.Element;
+import dev.memdi.command.CollectionView.Part;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Keys;
+import dev.memdi.command.Words;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer group of a stream. Groups and consumers have numbers, so that a pending entry is small
+ * whatever their names are. The layout is a stored format, written with a {@link Packer}:
+ *
+ * <ul>
+ *   <li>Part 2, by the group's name: its number, the last delivered ID, the read entries plus 1,
+ *       and the numbers of pending entries, of consumers and of consumers ever created.
+ *   <li>Part 3, by group and a consumer's name: the consumer's number.
+ *   <li>Part 4, by group and consumer: the number of its pending entries, the seen time, the active
+ *       time plus 1, and its name.
+ *   <li>Part 5, by group and ID: a pending entry's consumer, delivery time and delivery count.
+ *   <li>Part 6, by group, consumer and ID: nothing. It is the index of a consumer's pending
+ *       entries.
+ * </ul>
+ */
+final class ConsumerGroup {
+  /** The active time of a consumer that has never got an entry. */
+  static final long NEVER = -1;
+
+  private static final int GROUPS = 2;
+  private static final int CONSUMER_NAMES = 3;
+  private static final int CONSUMERS = 4;
+  private static final int PENDING = 5;
+  private static final int OWNED = 6;
+
+  /** A consumer. Its group stores changes of the fields in {@link #changed}. */
+  static final class Consumer {
+    final long number;
+    final Bytes name;
+    long pending;
+    long seenAt;
+    long activeAt = NEVER;
+
+    private Consumer(long number, Bytes name) {
+      this.number = number;
+      this.name = name;
+    }
+  }
+
+  /** An entry that was delivered to the consumer with that number, and not acknowledged. */
+  record Pending(EntryId id, long owner, long deliveredAt, long deliveries) {
+    /** Not negative, although the clocks of nodes differ. */
+    long idle(long now) {
+      return Math.max(0, now - deliveredAt);
+    }
+  }
+
+  private final StreamView stream;
+  private final Bytes name;
+  private final long number;
+  private final Map<Long, Consumer> loaded = new LinkedHashMap<>();
+  private EntryId lastDelivered = EntryId.MIN;
+  private long read;
+  private long pending;
+  private long consumers;
+  private long consumersCreated;
+  private boolean isDirty;
+
+  private ConsumerGroup(StreamView stream, Bytes name, long number) {
+    this.stream = stream;
+    this.name = name;
+    this.number = number;
+  }
+
+  /** The stream must have no group of that name. */
+  static ConsumerGroup create(StreamView stream, Bytes name) {
+    ConsumerGroup group = new ConsumerGroup(stream, name, stream.groupCreated());
+    group.isDirty = true;
+    return group;
+  }
+
+  static @Nullable ConsumerGroup find(StreamView stream, Bytes name) {
+    Bytes stored = stream.part(GROUPS).get(name);
+    return stored == null ? null : decode(stream, name, stored);
+  }
+
+  /** The group of a command whose first arguments are the key and the group. */
+  static ConsumerGroup of(Words in, Keys keys) {
+    ConsumerGroup group = find(new StreamView(keys, in.key(1)), in.word(2));
+    if (group == null) {
+      throw new CommandException(
+          "NOGROUP No such key '%s' or consumer group '%s'".formatted(in.word(1), in.word(2)));
+    }
+    return group;
+  }
+
+  /** The group of a subcommand whose first arguments are the stream's key and the group. */
+  static ConsumerGroup ofSubcommand(Words in, StreamView stream) {
+    ConsumerGroup group = find(stream, in.word(3));
+    if (group == null) {
+      throw new CommandException(
+          "NOGROUP No such consumer group '%s' for key name '%s'"
+              .formatted(in.word(3), in.word(2)));
+    }
+    return group;
+  }
+
+  /** In the order of their names. */
+  static List<ConsumerGroup> all(StreamView stream) {
+    List<ConsumerGroup> all = new ArrayList<>();
+    stream
+        .part(GROUPS)
+        .scan(null, null, false, group -> all.add(decode(stream, group.name(), group.value())));
+    return all;
+  }
+
+  private static ConsumerGroup decode(StreamView stream, Bytes name, Bytes stored) {
+    Unpacker in = new Unpacker(stored);
+    ConsumerGroup group = new ConsumerGroup(stream, name, in.number());
+    group.lastDelivered = in.id();
+    group.read = in.number() - 1;
+    group.pending = in.number();
+    group.consumers = in.number();
+    group.consumersCreated = in.number();
+    return group;
+  }
+
+  /** Stores the group and the consumers that this command has used. */
+  void changed(Cause cause) {
+    if (isDirty) {
+      Packer out = prefix().id(lastDelivered).number(read + 1).number(pending);
+      stream.part(GROUPS).put(name, out.number(consumers).number(consumersCreated).done());
+      isDirty = false;
+    }
+    for (Consumer each : loaded.values()) {
+      Packer out = new Packer().number(each.pending).number(each.seenAt).number(each.activeAt + 1);
+      stream.part(CONSUMERS).put(prefix(each.number).done(), out.rest(each.name).done());
+    }
+    stream.changed(cause);
+  }
+
+  /** Removes a group of any size. */
+  void destroy() {
+    for (int part = CONSUMER_NAMES; part <= OWNED; part++) {
+      stream.part(part).removeRange(prefix().done(), end());
+    }
+    stream.part(GROUPS).remove(name);
+    stream.groupDestroyed();
+    stream.changed(Cause.XGROUP_DESTROY);
+  }
+
+  StreamView stream() {
+    return stream;
+  }
+
+  Bytes name() {
+    return name;
+  }
+
+  EntryId lastDelivered() {
+    return lastDelivered;
+  }
+
+  /** The position of the last delivered entry among all that were ever added, or unknown. */
+  long read() {
+    return read;
+  }
+
+  long pendingCount() {
+    return pending;
+  }
+
+  long consumerCount() {
+    return consumers;
+  }
+
+  void moveTo(EntryId id, long entriesRead) {
+    lastDelivered = id;
+    read = entriesRead;
+    isDirty = true;
+  }
+
+  /** The group delivers its next entry. */
+  void advanceTo(EntryId id) {
+    moveTo(id, canCountOn() ? read + 1 : stream.addedUpTo(id));
+  }
+
+  /** The number of entries that the group has yet to deliver; null if the counters do not tell. */
+  @Nullable Long lag() {
+    if (stream.length() == 0
+        || (stream.first().isAfter(lastDelivered) && !stream.hasGapFrom(stream.first()))) {
+      return stream.length();
+    }
+    long position =
+        read != StreamView.UNKNOWN && !stream.hasGapFrom(lastDelivered)
+            ? read
+            : stream.addedUpTo(lastDelivered);
+    return position == StreamView.UNKNOWN ? null : stream.added() - position;
+  }
+
+  private boolean canCountOn() {
+    return read != StreamView.UNKNOWN
+        && !stream.first().isAfter(lastDelivered)
+        && !stream.hasGapFrom(lastDelivered);
+  }
+
+  @Nullable Consumer consumer(Bytes consumerName) {
+    Bytes found = stream.part(CONSUMER_NAMES).get(prefix().rest(consumerName).done());
+    return found == null ? null : consumer(new Unpacker(found).number());
+  }
+
+  Consumer consumer(long consumerNumber) {
+    Consumer consumer = loaded.get(consumerNumber);
+    if (consumer == null) {
+      Bytes stored = stream.part(CONSUMERS).get(prefix(consumerNumber).done());
+      Unpacker in = new Unpacker(Objects.requireNonNull(stored));
+      long owned = in.number();
+      long seenAt = in.number();
+      long activeAt = in.number() - 1;
+      consumer = new Consumer(consumerNumber, in.rest());
+      consumer.pending = owned;
+      consumer.seenAt = seenAt;
+      consumer.activeAt = activeAt;
+      loaded.put(consumerNumber, consumer);
+    }
+    return consumer;
+  }
+
+  /** In the order of their names. */
+  List<Consumer> consumers() {
+    List<Long> numbers = new ArrayList<>();
+    stream
+        .part(CONSUMER_NAMES)
+        .scan(prefix().done(), end(), false, at -> numbers.add(new Unpacker(at.value()).number()));
+    return numbers.stream().map(this::consumer).toList();
+  }
+
+  /** Notes that a consumer was seen. A new one is created, with its event. */
+  Consumer seen(Bytes consumerName, long now) {
+    Consumer known = consumer(consumerName);
+    if (known != null) {
+      known.seenAt = now;
+      return known;
+    }
+    Consumer created = new Consumer(consumersCreated++, consumerName);
+    created.seenAt = now;
+    loaded.put(created.number, created);
+    stream
+        .part(CONSUMER_NAMES)
+        .put(prefix().rest(consumerName).done(), new Packer().number(created.number).done());
+    consumers++;
+    isDirty = true;
+    changed(Cause.XGROUP_CREATECONSUMER);
+    return created;
+  }
+
+  /**
+   * Removes a consumer with its pending entries. If they must be removed one by one and are more
+   * than {@code most}, it only removes the oldest of them, and returns false.
+   */
+  boolean remove(Consumer consumer, int most) {
+    Bytes from = prefix(consumer.number).done();
+    Bytes to = prefix(consumer.number + 1).done();
+    if (consumer.pending == pending) {
+      stream.part(PENDING).removeRange(prefix().done(), end());
+    } else {
+      List<EntryId> ids = owned(consumer, EntryId.MIN, most);
+      for (EntryId id : ids) {
+        stream.part(PENDING).remove(prefix().id(id).done());
+      }
+      if (ids.size() < consumer.pending) {
+        to = Part.after(prefix(consumer.number).id(ids.getLast()).done());
+      }
+    }
+    count(consumer, -stream.part(OWNED).removeRange(from, to));
+    if (consumer.pending > 0) {
+      return false;
+    }
+    stream.part(CONSUMER_NAMES).remove(prefix().rest(consumer.name).done());
+    stream.part(CONSUMERS).remove(from);
+    loaded.remove(consumer.number);
+    consumers--;
+    return true;
+  }
+
+  @Nullable Pending pending(EntryId id) {
+    return decodePending(id, stream.part(PENDING).get(prefix().id(id).done()));
+  }
+
+  /** The oldest pending entry from an ID on, or the newest if {@code backward}. */
+  @Nullable Pending firstPending(EntryId start, boolean backward) {
+    Element found = stream.part(PENDING).first(prefix().id(start).done(), end(), backward);
+    return found == null ? null : decodePending(found);
+  }
+
+  /** Visits the pending entries of an interval: those of one consumer, or all if it is null. */
+  void scanPending(
+      @Nullable Consumer consumer, EntryId start, EntryId end, Predicate<Pending> visitor) {
+    if (consumer == null) {
+      Bytes to = Part.after(prefix().id(end).done());
+      stream
+          .part(PENDING)
+          .scan(prefix().id(start).done(), to, false, at -> visitor.test(decodePending(at)));
+    } else {
+      scanOwned(consumer, start, end, id -> visitor.test(Objects.requireNonNull(pending(id))));
+    }
+  }
+
+  /** The IDs of at most {@code most} pending entries of a consumer; that number is positive. */
+  List<EntryId> owned(Consumer consumer, EntryId start, long most) {
+    List<EntryId> ids = new ArrayList<>();
+    scanOwned(consumer, start, EntryId.MAX, id -> ids.add(id) && ids.size() < most);
+    return ids;
+  }
+
+  private void scanOwned(
+      Consumer consumer, EntryId start, EntryId end, Predicate<EntryId> visitor) {
+    Bytes prefix = prefix(consumer.number).done();
+    stream
+        .part(OWNED)
+        .scan(
+            prefix.concat(start.packed()),
+            Part.after(prefix.concat(end.packed())),
+            false,
+            at -> visitor.test(new Unpacker(at.name(), prefix.length()).id()));
+  }
+
+  /** Makes an entry pending for a consumer. If another one has it, that one loses it. */
+  void assign(EntryId id, Consumer consumer, long deliveredAt, long deliveries) {
+    Bytes value =
+        new Packer().number(consumer.number).number(deliveredAt).number(deliveries).done();
+    Pending before = decodePending(id, stream.part(PENDING).put(prefix().id(id).done(), value));
+    if (before != null) {
+      if (before.owner == consumer.number) {
+        return;
+      }
+      disown(before);
+    }
+    stream.part(OWNED).put(prefix(consumer.number).id(id).done(), Bytes.EMPTY);
+    count(consumer, 1);
+  }
+
+  /** Returns whether the entry was pending. */
+  boolean acknowledge(EntryId id) {
+    Pending before = decodePending(id, stream.part(PENDING).remove(prefix().id(id).done()));
+    if (before != null) {
+      disown(before);
+    }
+    return before != null;
+  }
+
+  private void disown(Pending entry) {
+    stream.part(OWNED).remove(prefix(entry.owner).id(entry.id).done());
+    count(consumer(entry.owner), -1);
+  }
+
+  private void count(Consumer consumer, long more) {
+    consumer.pending += more;
+    pending += more;
+    isDirty = true;
+  }
+
+  private static Pending decodePending(Element stored) {
+    Unpacker name = new Unpacker(stored.name());
+    var _ = name.number();
+    return Objects.requireNonNull(decodePending(name.id(), stored.value()));
+  }
+
+  private static @Nullable Pending decodePending(EntryId id, @Nullable Bytes stored) {
+    if (stored == null) {
+      return null;
+    }
+    Unpacker in = new Unpacker(stored);
+    return new Pending(id, in.number(), in.number(), in.number());
+  }
+
+  private Packer prefix() {
+    return new Packer().number(number);
+  }
+
+  private Packer prefix(long consumerNumber) {
+    return prefix().number(consumerNumber);
+  }
+
+  /** The first name after those of this group. */
+  private Bytes end() {
+    return new Packer().number(number + 1).done();
+  }
+}

@@ -1,0 +1,147 @@
+package dev.memdi.command.stream;
+
+import dev.memdi.api.Cause;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.KeySpec;
+import dev.memdi.command.Keys;
+import dev.memdi.command.Words;
+import dev.memdi.command.stream.ConsumerGroup.Consumer;
+import java.util.List;
+
+/** The subcommands of {@code XGROUP}. */
+final class ConsumerGroupCommands {
+  /** The pending entries that one {@code DELCONSUMER} removes one by one. */
+  private static final int MOST_REMOVALS = 100_000;
+
+  private record Options(boolean createsStream, long entriesRead) {}
+
+  private ConsumerGroupCommands() {}
+
+  static List<DataCommand> rows() {
+    return List.of(
+        row(
+                "create",
+                -5,
+                ConsumerGroupCommands::create,
+                "Creates a consumer group; MKSTREAM, ENTRIESREAD")
+            .denyOom(),
+        row(
+            "setid",
+            -5,
+            ConsumerGroupCommands::setId,
+            "Sets the last delivered ID of a group; ENTRIESREAD"),
+        row("destroy", 4, ConsumerGroupCommands::destroy, "Deletes a consumer group"),
+        row(
+                "createconsumer",
+                5,
+                ConsumerGroupCommands::createConsumer,
+                "Adds a consumer to a group")
+            .denyOom(),
+        row(
+            "delconsumer",
+            5,
+            ConsumerGroupCommands::deleteConsumer,
+            "Deletes a consumer and its pending entries"));
+  }
+
+  private static DataCommand row(
+      String name, int arity, DataCommand.Action action, String summary) {
+    return DataCommand.write("xgroup|" + name, arity, action, summary)
+        .keys(KeySpec.at(2, KeySpec.Access.WRITE));
+  }
+
+  /** The error for invalid options of a subcommand. */
+  static CommandException badOptions(Words in) {
+    return new CommandException(
+        "ERR unknown subcommand or wrong number of arguments for '%s'. Try %s HELP."
+            .formatted(in.word(1), in.option(0)));
+  }
+
+  private static ReplyValue create(Words in, Keys keys) {
+    Options options = options(in, true);
+    StreamView stream = options.createsStream ? new StreamView(keys, in.key(2)) : stream(in, keys);
+    if (in.size() > 8) {
+      throw badOptions(in);
+    }
+    EntryId id = EntryId.is(in.word(4), '$') ? stream.last() : EntryId.of(in.word(4));
+    if (ConsumerGroup.find(stream, in.word(3)) != null) {
+      throw new CommandException("BUSYGROUP Consumer Group name already exists");
+    }
+    ConsumerGroup group = ConsumerGroup.create(stream, in.word(3));
+    group.moveTo(id, options.entriesRead);
+    group.changed(Cause.XGROUP_CREATE);
+    return ReplyValue.OK;
+  }
+
+  private static ReplyValue setId(Words in, Keys keys) {
+    Options options = options(in, false);
+    StreamView stream = stream(in, keys);
+    ConsumerGroup group = ConsumerGroup.ofSubcommand(in, stream);
+    if (in.size() > 7) {
+      throw badOptions(in);
+    }
+    EntryId id = EntryId.is(in.word(4), '$') ? stream.last() : EntryId.orExtreme(in.word(4), 0);
+    group.moveTo(id, options.entriesRead);
+    group.changed(Cause.XGROUP_SETID);
+    return ReplyValue.OK;
+  }
+
+  private static Options options(Words in, boolean mayCreate) {
+    boolean createsStream = false;
+    long entriesRead = StreamView.UNKNOWN;
+    for (int at = 5; at < in.size(); at++) {
+      String option = in.option(at);
+      if (mayCreate && option.equals("MKSTREAM")) {
+        createsStream = true;
+      } else if (option.equals("ENTRIESREAD") && at + 1 < in.size()) {
+        entriesRead = in.integer(++at);
+        if (entriesRead < StreamView.UNKNOWN) {
+          throw new CommandException("ERR value for ENTRIESREAD must be positive or -1");
+        }
+      } else {
+        throw badOptions(in);
+      }
+    }
+    return new Options(createsStream, entriesRead);
+  }
+
+  private static ReplyValue destroy(Words in, Keys keys) {
+    ConsumerGroup group = ConsumerGroup.find(stream(in, keys), in.word(3));
+    if (group != null) {
+      group.destroy();
+    }
+    return ReplyValue.flag(group != null);
+  }
+
+  private static ReplyValue createConsumer(Words in, Keys keys) {
+    ConsumerGroup group = ConsumerGroup.ofSubcommand(in, stream(in, keys));
+    boolean isNew = group.consumer(in.word(4)) == null;
+    if (isNew) {
+      var _ = group.seen(in.word(4), in.epochMillis());
+    }
+    return ReplyValue.flag(isNew);
+  }
+
+  private static ReplyValue deleteConsumer(Words in, Keys keys) {
+    ConsumerGroup group = ConsumerGroup.ofSubcommand(in, stream(in, keys));
+    Consumer consumer = group.consumer(in.word(4));
+    long before = group.pendingCount();
+    if (consumer != null) {
+      boolean isGone = group.remove(consumer, MOST_REMOVALS);
+      group.changed(isGone ? Cause.XGROUP_DELCONSUMER : Cause.XGROUP_PROGRESS);
+    }
+    return ReplyValue.integer(before - group.pendingCount());
+  }
+
+  private static StreamView stream(Words in, Keys keys) {
+    StreamView stream = new StreamView(keys, in.key(2));
+    if (!stream.exists()) {
+      throw new CommandException(
+          "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want"
+              + " to use the MKSTREAM option to create an empty stream automatically.");
+    }
+    return stream;
+  }
+}

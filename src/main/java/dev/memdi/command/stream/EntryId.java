@@ -1,0 +1,118 @@
+package dev.memdi.command.stream;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Words;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The ID of an entry of a stream. Both numbers are unsigned. */
+record EntryId(long millis, long sequence) {
+  static final EntryId MIN = new EntryId(0, 0);
+  static final EntryId MAX = new EntryId(-1, -1);
+
+  private static final int LONGEST = 127;
+
+  /** Parses {@code 5-1} or {@code 5}, which is {@code 5-0}. */
+  static EntryId of(Bytes word) {
+    return valid(parse(word, 0, word.length(), 0));
+  }
+
+  /** Parses all words from that position on. */
+  static List<EntryId> allOf(Words in, int from) {
+    List<EntryId> ids = new ArrayList<>();
+    for (int at = from; at < in.size(); at++) {
+      ids.add(of(in.word(at)));
+    }
+    return ids;
+  }
+
+  /** Parses an ID, {@code -} or {@code +}. */
+  static EntryId orExtreme(Bytes word, long missingSequence) {
+    if (is(word, '-')) {
+      return MIN;
+    }
+    return is(word, '+') ? MAX : valid(parse(word, 0, word.length(), missingSequence));
+  }
+
+  /** The first ID of an interval. A parenthesis excludes the ID behind it. */
+  static EntryId start(Bytes word) {
+    if (!isExclusive(word)) {
+      return orExtreme(word, 0);
+    }
+    EntryId id = valid(parse(word, 1, word.length(), 0));
+    if (id.equals(MAX)) {
+      throw new CommandException("ERR invalid start ID for the interval");
+    }
+    return id.next();
+  }
+
+  /** The last ID of an interval. */
+  static EntryId end(Bytes word) {
+    if (!isExclusive(word)) {
+      return orExtreme(word, -1);
+    }
+    EntryId id = valid(parse(word, 1, word.length(), -1));
+    if (id.equals(MIN)) {
+      throw new CommandException("ERR invalid end ID for the interval");
+    }
+    return new EntryId(id.sequence == 0 ? id.millis - 1 : id.millis, id.sequence - 1);
+  }
+
+  /** Parses a part of a word; null if that is no ID. */
+  static @Nullable EntryId parse(Bytes word, int from, int to, long missingSequence) {
+    if (to - from > LONGEST) {
+      return null;
+    }
+    String text = Words.latin1(word);
+    int dash = text.indexOf('-', from, to);
+    try {
+      return new EntryId(
+          Long.parseUnsignedLong(text, from, dash < 0 ? to : dash, 10),
+          dash < 0 ? missingSequence : Long.parseUnsignedLong(text, dash + 1, to, 10));
+    } catch (NumberFormatException e) {
+      return null;
+    }
+  }
+
+  static EntryId valid(@Nullable EntryId id) {
+    if (id == null) {
+      throw new CommandException("ERR Invalid stream ID specified as stream command argument");
+    }
+    return id;
+  }
+
+  /** Whether the word is a symbol such as {@code $}. */
+  static boolean is(Bytes word, char symbol) {
+    return word.length() == 1 && word.at(0) == symbol;
+  }
+
+  private static boolean isExclusive(Bytes word) {
+    return word.length() > 1 && word.at(0) == '(';
+  }
+
+  /** The ID after this one, which must not be {@link #MAX}. */
+  EntryId next() {
+    return new EntryId(sequence == -1 ? millis + 1 : millis, sequence + 1);
+  }
+
+  boolean isAfter(EntryId other) {
+    return millis == other.millis
+        ? Long.compareUnsigned(sequence, other.sequence) > 0
+        : Long.compareUnsigned(millis, other.millis) > 0;
+  }
+
+  Bytes packed() {
+    return new Packer().id(this).done();
+  }
+
+  Bytes word() {
+    return Bytes.utf8(Long.toUnsignedString(millis) + "-" + Long.toUnsignedString(sequence));
+  }
+
+  ReplyValue reply() {
+    return ReplyValue.bulk(word());
+  }
+}

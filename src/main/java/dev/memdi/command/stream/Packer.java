@@ -1,0 +1,58 @@
+package dev.memdi.command.stream;
+
+import dev.memdi.api.Bytes;
+import java.util.Arrays;
+
+/**
+ * Writes the names and values of a stream's elements. This is a stored format.
+ *
+ * <p>A number is unsigned. Up to 247 it is one byte. A larger one is 247 plus its length, and then
+ * its bytes, the highest first. So numbers sort as their bytes do, and none is a prefix of another.
+ * An ID is two numbers. A string is its length and its bytes.
+ */
+final class Packer {
+  static final int LARGEST_SHORT = 247;
+
+  private byte[] bytes = new byte[48];
+  private int size;
+
+  Packer number(long number) {
+    reserve(1 + Long.BYTES);
+    if (number >= 0 && number <= LARGEST_SHORT) {
+      bytes[size++] = (byte) number;
+      return this;
+    }
+    int length = Long.BYTES - Long.numberOfLeadingZeros(number) / Byte.SIZE;
+    bytes[size++] = (byte) (LARGEST_SHORT + length);
+    for (int i = length - 1; i >= 0; i--) {
+      bytes[size++] = (byte) (number >>> (i * Byte.SIZE));
+    }
+    return this;
+  }
+
+  Packer id(EntryId id) {
+    return number(id.millis()).number(id.sequence());
+  }
+
+  Packer string(Bytes string) {
+    return number(string.length()).rest(string);
+  }
+
+  /** The last string, which needs no length. */
+  Packer rest(Bytes string) {
+    reserve(string.length());
+    System.arraycopy(string.array(), 0, bytes, size, string.length());
+    size += string.length();
+    return this;
+  }
+
+  Bytes done() {
+    return Bytes.wrap(Arrays.copyOf(bytes, size));
+  }
+
+  private void reserve(int more) {
+    if (more > bytes.length - size) {
+      bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(size, more)));
+    }
+  }
+}

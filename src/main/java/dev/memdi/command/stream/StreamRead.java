@@ -1,0 +1,264 @@
+package dev.memdi.command.stream;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.Element;
+import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.KeySpec;
+import dev.memdi.command.Keys;
+import dev.memdi.command.Words;
+import dev.memdi.command.stream.ConsumerGroup.Consumer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One run of {@code XREAD} or {@code XREADGROUP}. */
+final class StreamRead {
+  private static final long NO_BLOCK = -1;
+
+  private final Words in;
+  private final Keys keys;
+  private final boolean isOfGroup;
+  private final List<ReplyValue> found = new ArrayList<>(); // keys and their entries in turn
+  private long count = Long.MAX_VALUE;
+  private long timeout = NO_BLOCK;
+  private boolean needsAck = true;
+  private int groupAt; // the consumer follows the group
+  private int keysAt;
+  private int streams;
+
+  private StreamRead(Words in, Keys keys, boolean isOfGroup) {
+    this.in = in;
+    this.keys = keys;
+    this.isOfGroup = isOfGroup;
+    for (int at = 1; keysAt == 0; ) {
+      at = readOption(at);
+    }
+  }
+
+  static List<DataCommand> rows() {
+    return List.of(
+        DataCommand.read(
+                "xread",
+                -4,
+                (in, keys) -> new StreamRead(in, keys, false).read(),
+                "Returns the entries of streams after given IDs; COUNT, BLOCK")
+            .keys(KeySpec.movable(words -> findKeys(words, KeySpec.Access.READ)))
+            .blocking(),
+        DataCommand.update(
+                "xreadgroup",
+                -7,
+                (in, keys) -> new StreamRead(in, keys, true).readInGroup(),
+                "Delivers new or pending entries to a consumer of a group; COUNT, BLOCK, NOACK")
+            .keys(KeySpec.movable(words -> findKeys(words, KeySpec.Access.READ_WRITE)))
+            .blocking());
+  }
+
+  /** Steps over the options with their arguments, since a name may be {@code streams} too. */
+  private static List<KeySpec.Use> findKeys(List<Bytes> words, KeySpec.Access access) {
+    for (int at = 1; at < words.size(); at++) {
+      switch (Words.latin1(words.get(at)).toUpperCase(Locale.ROOT)) {
+        case "COUNT", "BLOCK" -> at++;
+        case "GROUP" -> at += 2;
+        case "STREAMS" -> {
+          int rest = words.size() - at - 1;
+          return rest % 2 == 0 ? KeySpec.uses(at + 1, at + rest / 2, 1, access) : List.of();
+        }
+        default -> {}
+      }
+    }
+    return List.of();
+  }
+
+  /** Returns the position of the next option. */
+  private int readOption(int at) {
+    switch (in.option(at)) {
+      case "COUNT" -> {
+        long given = in.integer(at + 1);
+        count = given > 0 ? given : Long.MAX_VALUE;
+        return at + 2;
+      }
+      case "BLOCK" -> {
+        timeout = timeout(at + 1);
+        return at + 2;
+      }
+      case "GROUP" -> {
+        var _ = in.word(at + 2);
+        checkIsOfGroup("GROUP");
+        groupAt = at + 1;
+        return at + 3;
+      }
+      case "NOACK" -> {
+        checkIsOfGroup("NOACK");
+        needsAck = false;
+        return at + 1;
+      }
+      case "STREAMS" -> {
+        var _ = in.word(at + 1);
+        keysAt = at + 1;
+        streams = (in.size() - keysAt) / 2;
+        if ((in.size() - keysAt) % 2 != 0) {
+          throw new CommandException(
+              "ERR Unbalanced '%s' list of streams: for each stream key an ID or '%s' must be specified."
+                  .formatted(in.command(), isOfGroup ? ">" : "$"));
+        }
+        return in.size();
+      }
+      default -> throw CommandException.syntax();
+    }
+  }
+
+  private long timeout(int at) {
+    long millis =
+        in.integer(
+            at, Long.MIN_VALUE, Long.MAX_VALUE, "ERR timeout is not an integer or out of range");
+    if (millis < 0) {
+      throw new CommandException("ERR timeout is negative");
+    }
+    if (millis > Long.MAX_VALUE - in.epochMillis()) {
+      throw new CommandException("ERR timeout is out of range");
+    }
+    return millis;
+  }
+
+  private void checkIsOfGroup(String option) {
+    if (!isOfGroup) {
+      throw new CommandException(
+          "ERR The %s option is only supported by XREADGROUP. You called XREAD instead."
+              .formatted(option));
+    }
+  }
+
+  private ReplyValue read() {
+    List<Bytes> retry = new ArrayList<>(in.all());
+    for (int at = keysAt; at < keysAt + streams; at++) {
+      StreamView stream = new StreamView(keys, in.key(at));
+      Bytes word = in.word(at + streams);
+      if (EntryId.is(word, '>')) {
+        throw new CommandException(
+            "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.");
+      }
+      if (EntryId.is(word, '$')) {
+        retry.set(at + streams, stream.last().word());
+        continue;
+      }
+      EntryBatch batch = new EntryBatch(count, streams);
+      var _ = collect(stream, EntryId.of(word), batch);
+      if (!batch.isEmpty()) {
+        answer(at, batch);
+      }
+    }
+    return reply(retry);
+  }
+
+  /** An error at a later stream undoes the deliveries of earlier ones. */
+  private ReplyValue readInGroup() {
+    if (groupAt == 0) {
+      throw new CommandException("ERR Missing GROUP option for XREADGROUP");
+    }
+    Map<Key, ConsumerGroup> groups = new HashMap<>(); // a key may be named twice
+    for (int at = keysAt; at < keysAt + streams; at++) {
+      int keyAt = at;
+      ConsumerGroup group = groups.computeIfAbsent(in.key(at), _ -> group(keyAt));
+      EntryId after = historyStart(in.word(at + streams));
+      Consumer consumer = group.seen(in.word(groupAt + 1), in.epochMillis());
+      EntryBatch batch = new EntryBatch(count, streams);
+      if (after == null) {
+        deliverNew(group, consumer, batch);
+      } else if (!after.equals(EntryId.MAX)) {
+        deliverAgain(group, consumer, after.next(), batch);
+      }
+      group.changed(Cause.XGROUP_PROGRESS);
+      if (after != null || !batch.isEmpty()) {
+        answer(at, batch);
+      }
+    }
+    return reply(in.all());
+  }
+
+  private ConsumerGroup group(int keyAt) {
+    ConsumerGroup group = ConsumerGroup.find(new StreamView(keys, in.key(keyAt)), in.word(groupAt));
+    if (group == null) {
+      throw new CommandException(
+          "NOGROUP No such key '%s' or consumer group '%s' in XREADGROUP with GROUP option"
+              .formatted(in.word(keyAt), in.word(groupAt)));
+    }
+    return group;
+  }
+
+  /** The ID after which pending entries are wanted; null if new entries are. */
+  private static @Nullable EntryId historyStart(Bytes word) {
+    if (EntryId.is(word, '$')) {
+      throw new CommandException(
+          "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history"
+              + " of this consumer by specifying a proper ID, or use the > ID to get new messages."
+              + " The $ ID would just return an empty result set.");
+    }
+    return EntryId.is(word, '>') ? null : EntryId.of(word);
+  }
+
+  private void deliverNew(ConsumerGroup group, Consumer consumer, EntryBatch batch) {
+    for (EntryId id : collect(group.stream(), group.lastDelivered(), batch)) {
+      group.advanceTo(id);
+      if (needsAck) {
+        group.assign(id, consumer, in.epochMillis(), 1);
+        consumer.activeAt = in.epochMillis();
+      }
+    }
+  }
+
+  private void deliverAgain(
+      ConsumerGroup group, Consumer consumer, EntryId start, EntryBatch batch) {
+    for (EntryId id : group.owned(consumer, start, batch.room())) {
+      if (batch.room() == 0) {
+        return;
+      }
+      Element entry = group.stream().get(id);
+      if (entry == null) {
+        batch.add(ReplyValue.array(id.reply(), ReplyValue.NULL_ARRAY));
+      } else {
+        batch.add(group.stream().reply(entry));
+        long deliveries = Objects.requireNonNull(group.pending(id)).deliveries();
+        group.assign(id, consumer, in.epochMillis(), deliveries + 1);
+      }
+    }
+  }
+
+  /** Fills a batch with the entries after an ID, and returns their IDs. */
+  private static List<EntryId> collect(StreamView stream, EntryId after, EntryBatch batch) {
+    List<EntryId> ids = new ArrayList<>();
+    if (stream.last().isAfter(after)) {
+      stream.scan(
+          after.next(),
+          EntryId.MAX,
+          false,
+          entry -> {
+            ids.add(StreamView.idOf(entry));
+            batch.add(stream.reply(entry));
+            return batch.room() > 0;
+          });
+    }
+    return ids;
+  }
+
+  private void answer(int keyAt, EntryBatch batch) {
+    found.add(ReplyValue.bulk(in.word(keyAt)));
+    found.add(batch.reply());
+  }
+
+  private ReplyValue reply(List<Bytes> retry) {
+    if (!found.isEmpty()) {
+      return new ReplyValue.Aggregate(ReplyValue.Shape.MAP_OF_PAIRS, found);
+    }
+    return timeout == NO_BLOCK
+        ? ReplyValue.NULL_ARRAY
+        : keys.block(ReplyValue.NULL_ARRAY, timeout, retry);
+  }
+}

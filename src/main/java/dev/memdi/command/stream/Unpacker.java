@@ -1,0 +1,52 @@
+package dev.memdi.command.stream;
+
+import dev.memdi.api.Bytes;
+import java.util.Arrays;
+
+/** Reads what a {@link Packer} has written. */
+final class Unpacker {
+  private final byte[] bytes;
+  private int at;
+
+  Unpacker(Bytes packed) {
+    this(packed, 0);
+  }
+
+  Unpacker(Bytes packed, int from) {
+    this.bytes = packed.array();
+    this.at = from;
+  }
+
+  boolean hasMore() {
+    return at < bytes.length;
+  }
+
+  long number() {
+    int first = Byte.toUnsignedInt(bytes[at++]);
+    if (first <= Packer.LARGEST_SHORT) {
+      return first;
+    }
+    long number = 0;
+    for (int i = Packer.LARGEST_SHORT; i < first; i++) {
+      number = (number << Byte.SIZE) | Byte.toUnsignedInt(bytes[at++]);
+    }
+    return number;
+  }
+
+  EntryId id() {
+    return new EntryId(number(), number());
+  }
+
+  Bytes string() {
+    return take((int) number());
+  }
+
+  Bytes rest() {
+    return take(bytes.length - at);
+  }
+
+  private Bytes take(int length) {
+    at += length;
+    return Bytes.wrap(Arrays.copyOfRange(bytes, at - length, at));
+  }
+}

@@ -1,0 +1,5 @@
+/** Streams, their consumer groups, and their commands. */
+@NullMarked
+package dev.memdi.command.stream;
+
+import org.jspecify.annotations.NullMarked;
