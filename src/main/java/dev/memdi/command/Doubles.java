@@ -8,11 +8,8 @@ import java.util.regex.Pattern;
 
 /** Parses and prints floating-point numbers as Redis does. */
 public final class Doubles {
-  private static final Pattern DECIMAL =
-      Pattern.compile("[+-]?+(\\d++\\.?+\\d*+|\\.\\d++)([eE][+-]?+\\d++)?+");
   private static final Pattern HEXADECIMAL =
-      Pattern.compile(
-          "[+-]?+0[xX](\\p{XDigit}++\\.?+\\p{XDigit}*+|\\.\\p{XDigit}++)([pP][+-]?+\\d++)?+");
+      Pattern.compile("[+-]?+0x(\\p{XDigit}++\\.?+\\p{XDigit}*+|\\.\\p{XDigit}++)(p[+-]?+\\d++)?+");
   private static final int LONGEST = 5120;
 
   /** Whole numbers up to this size are printed with all their digits. */
@@ -32,33 +29,61 @@ public final class Doubles {
     if (digits > 0 && digits == word.length()) {
       return (double) whole;
     }
-    return word.length() > LONGEST ? Double.NaN : parse(Words.latin1(word));
+    if (word.length() > LONGEST) {
+      return Double.NaN;
+    }
+    String text = Words.latin1(word).toLowerCase(Locale.ROOT);
+    double number = parse(text);
+    boolean overflows = Double.isInfinite(number) && !text.contains("inf");
+    return overflows || (number == 0 && !isZero(text)) ? Double.NaN : number;
   }
 
   private static double parse(String text) {
-    var form = DECIMAL.matcher(text);
-    String valid = text;
-    if (!form.matches()) {
-      form = HEXADECIMAL.matcher(text);
-      if (!form.matches()) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-          case "inf", "+inf", "infinity", "+infinity" -> Double.POSITIVE_INFINITY;
-          case "-inf", "-infinity" -> Double.NEGATIVE_INFINITY;
-          default -> Double.NaN;
-        };
-      }
-      valid = form.group(2) == null ? text + "p0" : text;
+    boolean isDecimal = true;
+    for (int at = 0; at < text.length(); at++) {
+      isDecimal &= "0123456789.+-e".indexOf(text.charAt(at)) >= 0;
     }
-    double number = Double.parseDouble(valid);
-    boolean underflows = number == 0 && form.group(1).chars().anyMatch(c -> c != '0' && c != '.');
-    return underflows || Double.isInfinite(number) ? Double.NaN : number;
+    if (isDecimal) {
+      try {
+        return Double.parseDouble(text);
+      } catch (NumberFormatException e) {
+        return Double.NaN;
+      }
+    }
+    return switch (text) {
+      case "inf", "+inf", "infinity", "+infinity" -> Double.POSITIVE_INFINITY;
+      case "-inf", "-infinity" -> Double.NEGATIVE_INFINITY;
+      default ->
+          HEXADECIMAL.matcher(text).matches()
+              ? Double.parseDouble(text.contains("p") ? text : text + "p0")
+              : Double.NaN;
+    };
+  }
+
+  /**
+   * Parses a bound of a range; NaN if it is no number. An empty word is 0, spaces may come first,
+   * and a number that is out of range is rounded.
+   */
+  public static double parseLeniently(Bytes word) {
+    double number = word.isEmpty() ? 0 : parse(word);
+    return Double.isNaN(number) && word.length() <= LONGEST
+        ? parse(Words.latin1(word).toLowerCase(Locale.ROOT).replaceFirst("^\\s+", ""))
+        : number;
+  }
+
+  /** Whether a valid number has only zeros before its exponent. */
+  private static boolean isZero(String text) {
+    int exponent = text.indexOf(text.contains("x") ? 'p' : 'e');
+    return text.chars()
+        .limit(exponent < 0 ? text.length() : exponent)
+        .allMatch(c -> "+-0.x".indexOf(c) >= 0);
   }
 
   public static ReplyValue reply(double number) {
     return new ReplyValue.Real(Bytes.utf8(format(number)));
   }
 
-  /** The shortest text that gives the same number. */
+  /** A short text that gives the same number. */
   public static String format(double number) {
     if (!Double.isFinite(number)) {
       return Double.isNaN(number) ? "nan" : number > 0 ? "inf" : "-inf";
@@ -69,17 +94,14 @@ public final class Doubles {
     if (Math.abs(number) <= WHOLE && number == (double) (long) number) {
       return Long.toString((long) number);
     }
-    BigDecimal shortest = BigDecimal.valueOf(number).stripTrailingZeros();
-    int digits = shortest.precision();
-    int exponent = digits - shortest.scale() - 1;
-    boolean plain =
-        shortest.scale() <= 0
-            ? exponent < digits + 7
-            : shortest.scale() < 7 || Math.abs(exponent) < 4;
-    return plain
-        ? shortest.toPlainString()
-        : shortest.movePointLeft(exponent).stripTrailingZeros().toPlainString()
-            + (exponent < 0 ? "e" : "e+")
-            + exponent;
+    Grisu decimal = Grisu.of(Math.abs(number));
+    String sign = number < 0 ? "-" : "";
+    String digits = Long.toString(decimal.digits());
+    int exponent = digits.length() + decimal.exponent() - 1;
+    if (Math.abs(exponent) < 4 || (decimal.exponent() > -7 && decimal.exponent() < 8)) {
+      return sign + BigDecimal.valueOf(decimal.digits(), -decimal.exponent()).toPlainString();
+    }
+    String fraction = digits.length() == 1 ? "" : "." + digits.substring(1);
+    return sign + digits.charAt(0) + fraction + (exponent < 0 ? "e" : "e+") + exponent;
   }
 }

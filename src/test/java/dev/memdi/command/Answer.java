@@ -23,7 +23,8 @@ public record Answer(char kind, String text, List<Answer> items) {
 
   /** Without the strings and numbers, for replies that are random. Errors keep their text. */
   public Answer shape() {
-    boolean keeps = kind == '-' || !items.isEmpty() || text.equals("-1");
+    boolean keeps =
+        kind == '-' || !items.isEmpty() || ("$*".indexOf(kind) >= 0 && text.equals("-1"));
     return new Answer(kind, keeps ? text : "", items.stream().map(Answer::shape).toList());
   }
 

@@ -9,6 +9,7 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Words;
+import dev.memdi.command.geo.GeoCommands;
 import dev.memdi.command.hash.HashCommands;
 import dev.memdi.command.key.ExpiryCommands;
 import dev.memdi.command.key.KeyCommands;
@@ -16,6 +17,7 @@ import dev.memdi.command.key.MemoryCommands;
 import dev.memdi.command.key.ObjectCommands;
 import dev.memdi.command.list.ListCommands;
 import dev.memdi.command.set.SetTypeCommands;
+import dev.memdi.command.sortedset.SortedSetCommands;
 import dev.memdi.command.stream.StreamCommands;
 import dev.memdi.command.string.NumberCommands;
 import dev.memdi.command.string.StringCommands;
@@ -52,6 +54,8 @@ public final class DataCommands {
     add("set", "set", SetTypeCommands.rows());
     add("list", "list", ListCommands.rows());
     add("stream", "stream", StreamCommands.rows());
+    add("sorted-set", "sortedset", SortedSetCommands.rows());
+    add("geo", "geo", GeoCommands.rows());
   }
 
   private DataCommands() {}

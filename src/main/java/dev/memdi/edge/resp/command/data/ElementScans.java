@@ -10,6 +10,7 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.command.sortedset.Scores;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
@@ -56,7 +57,10 @@ public final class ElementScans {
             if (options.match().matches(element.name())) {
               replies.add(ReplyValue.bulk(element.name()));
               if (type != CollectionType.SET && options.withValues()) {
-                replies.add(ReplyValue.bulk(element.value()));
+                Bytes value = element.value();
+                replies.add(
+                    ReplyValue.bulk(
+                        type == CollectionType.SORTED_SET ? Scores.text(value) : value));
               }
             }
           }

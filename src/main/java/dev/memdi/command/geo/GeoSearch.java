@@ -1,0 +1,264 @@
+package dev.memdi.command.geo;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.KeySpec;
+import dev.memdi.command.Keys;
+import dev.memdi.command.Words;
+import dev.memdi.command.sortedset.Scored;
+import dev.memdi.command.sortedset.SortedSetView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** One search for the members in an area: {@code GEOSEARCH}, {@code GEORADIUS} and their kin. */
+final class GeoSearch {
+  /** The work for the distance of a place, and for printing its details. */
+  private static final int DISTANCE_WORK = 1;
+
+  private static final int DETAILS_WORK = 2;
+
+  private record Hit(Scored scored, double meters) {}
+
+  private final Words in;
+  private final Keys keys;
+  private final SortedSetView set;
+  private Place centre = new Place(0, 0);
+  private String from = ""; // the option that gave the centre
+  private String by = ""; // the option that gave the size
+  private double halfWidth;
+  private double halfHeight;
+  private double metersPerUnit = 1;
+  private int direction; // 1 is nearest first, and -1 farthest first
+  private long count;
+  private boolean takesAny;
+  private boolean withDistance;
+  private boolean withScore;
+  private boolean withPlace;
+  private int target; // the position of the key to store in; 0 if there is none
+  private boolean storesDistance;
+
+  private GeoSearch(Words in, Keys keys, int source) {
+    this.in = in;
+    this.keys = keys;
+    this.set = new SortedSetView(keys, in.key(source));
+  }
+
+  /** {@code GEORADIUS} and {@code GEORADIUSBYMEMBER}. */
+  static DataCommand.Action radius(boolean byMember, boolean mayStore) {
+    return (in, keys) -> {
+      GeoSearch search = new GeoSearch(in, keys, 1);
+      int size = byMember ? search.fromMember(2) : search.fromPlace(2);
+      int at = byMember && !search.set.exists() ? size + 2 : search.byRadius(size);
+      while (at < in.size()) {
+        if (mayStore && isStore(in.all(), at)) {
+          search.storesDistance = in.option(at).equals("STOREDIST");
+          search.target = at + 1;
+          at += 2;
+        } else {
+          at = search.option(at);
+        }
+      }
+      search.checkStore("STORE option in GEORADIUS");
+      return search.run(Cause.GEORADIUSSTORE);
+    };
+  }
+
+  /** The keys of a radius command whose options start there. Its last {@code STORE} counts. */
+  static KeySpec radiusKeys(int options) {
+    return KeySpec.at(1, KeySpec.Access.READ)
+        .then(
+            KeySpec.movable(words -> {
+              List<KeySpec.Use> last = List.of();
+              int at = options;
+              while (at < words.size()) {
+                if (isStore(words, at++)) {
+                  last = List.of(new KeySpec.Use(at++, KeySpec.Access.WRITE));
+                }
+              }
+              return last;
+            }));
+  }
+
+  private static boolean isStore(List<Bytes> words, int at) {
+    String option = Words.latin1(words.get(at));
+    return at + 1 < words.size()
+        && (option.equalsIgnoreCase("STORE") || option.equalsIgnoreCase("STOREDIST"));
+  }
+
+  /** {@code GEOSEARCH} and {@code GEOSEARCHSTORE}. */
+  static ReplyValue search(Words in, Keys keys, boolean stores) {
+    int at = stores ? 2 : 1;
+    GeoSearch search = new GeoSearch(in, keys, at++);
+    search.target = stores ? 1 : 0;
+    while (at < in.size()) {
+      at = search.searchOption(at);
+    }
+    search.checkStore("GEOSEARCHSTORE");
+    if (search.from.isEmpty() || search.by.isEmpty()) {
+      String choice = search.from.isEmpty() ? "FROMMEMBER or FROMLONLAT" : "BYRADIUS and BYBOX";
+      throw new CommandException(
+          "ERR exactly one of " + choice + " can be specified for " + Words.latin1(in.word(0)));
+    }
+    return search.run(Cause.GEOSEARCHSTORE);
+  }
+
+  /** Parses an option of {@code GEOSEARCH}. All parsers return the position of the next word. */
+  private int searchOption(int at) {
+    String option = in.option(at);
+    int left = in.size() - at - 1;
+    if (option.equals("STOREDIST") && target != 0) {
+      storesDistance = true;
+      return at + 1;
+    }
+    if ((option.equals("FROMMEMBER") && left >= 1) || (option.equals("FROMLONLAT") && left >= 2)) {
+      from = onlyKind(from, option);
+      return option.equals("FROMMEMBER") ? fromMember(at + 1) : fromPlace(at + 1);
+    }
+    if ((option.equals("BYRADIUS") && left >= 2) || (option.equals("BYBOX") && left >= 3)) {
+      by = onlyKind(by, option);
+      return option.equals("BYBOX") ? byBox(at + 1) : byRadius(at + 1);
+    }
+    return option(at);
+  }
+
+  private static String onlyKind(String earlier, String option) {
+    if (!earlier.isEmpty() && !earlier.equals(option)) {
+      throw CommandException.syntax();
+    }
+    return option;
+  }
+
+  private int option(int at) {
+    switch (in.option(at)) {
+      case "WITHDIST" -> withDistance = true;
+      case "WITHHASH" -> withScore = true;
+      case "WITHCOORD" -> withPlace = true;
+      case "ANY" -> takesAny = true;
+      case "ASC" -> direction = 1;
+      case "DESC" -> direction = -1;
+      case "COUNT" -> {
+        count = in.integer(at + 1);
+        if (count <= 0) {
+          throw new CommandException("ERR COUNT must be > 0");
+        }
+        return at + 2;
+      }
+      default -> throw CommandException.syntax();
+    }
+    return at + 1;
+  }
+
+  private int fromPlace(int at) {
+    centre = Place.parse(in, at);
+    return at + 2;
+  }
+
+  private int fromMember(int at) {
+    if (set.exists()) {
+      double score = set.score(in.word(at));
+      if (Double.isNaN(score)) {
+        throw new CommandException("ERR could not decode requested zset member");
+      }
+      centre = Place.of(score);
+    }
+    return at + 1;
+  }
+
+  private int byRadius(int at) {
+    double radius = in.real(at, "ERR need numeric radius");
+    if (radius < 0) {
+      throw new CommandException("ERR radius cannot be negative");
+    }
+    metersPerUnit = Distances.metersPerUnit(in, at + 1);
+    halfWidth = radius * metersPerUnit;
+    halfHeight = halfWidth;
+    return at + 2;
+  }
+
+  private int byBox(int at) {
+    double width = in.real(at, "ERR need numeric width");
+    double height = in.real(at + 1, "ERR need numeric height");
+    if (width < 0 || height < 0) {
+      throw new CommandException("ERR height or width cannot be negative");
+    }
+    metersPerUnit = Distances.metersPerUnit(in, at + 2);
+    halfWidth = width * metersPerUnit / 2;
+    halfHeight = height * metersPerUnit / 2;
+    return at + 3;
+  }
+
+  private boolean hasDetails() {
+    return withDistance || withScore || withPlace;
+  }
+
+  private void checkStore(String subject) {
+    if (target != 0 && hasDetails()) {
+      throw new CommandException(
+          "ERR " + subject + " is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
+    }
+  }
+
+  private ReplyValue run(Cause cause) {
+    if (takesAny && count == 0) {
+      throw new CommandException("ERR the ANY argument requires COUNT argument");
+    }
+    List<Hit> hits = find(takesAny ? count : Long.MAX_VALUE);
+    if (direction != 0 || (count != 0 && !takesAny)) {
+      keys.spend(hits.size());
+      hits.sort(Comparator.comparingDouble(hit -> direction < 0 ? -hit.meters : hit.meters));
+    }
+    if (count != 0 && count < hits.size()) {
+      hits = hits.subList(0, (int) count);
+    }
+    if (target != 0) {
+      return SortedSetView.store(
+          keys, in.key(target), hits.stream().map(this::stored).toList(), cause);
+    }
+    keys.spend(hasDetails() ? (long) DETAILS_WORK * hits.size() : 0);
+    return ReplyValue.array(hits.stream().map(this::reply).toList());
+  }
+
+  private List<Hit> find(long most) {
+    SearchArea area = new SearchArea(centre, by.equals("BYBOX"), halfWidth, halfHeight);
+    List<Hit> hits = new ArrayList<>();
+    for (SearchArea.Cells cells : area.cells()) {
+      if (hits.size() == most) {
+        break;
+      }
+      set.scan(
+          (double) cells.min(),
+          (double) cells.max(),
+          each -> {
+            keys.spend(DISTANCE_WORK);
+            double meters = area.metersTo(Place.of(each.score()));
+            return Double.isNaN(meters) || (hits.add(new Hit(each, meters)) && hits.size() < most);
+          });
+    }
+    return hits;
+  }
+
+  private Scored stored(Hit hit) {
+    return storesDistance
+        ? new Scored(hit.scored.member(), hit.meters / metersPerUnit)
+        : hit.scored;
+  }
+
+  private ReplyValue reply(Hit hit) {
+    List<ReplyValue> items = new ArrayList<>();
+    items.add(ReplyValue.bulk(hit.scored.member()));
+    if (withDistance) {
+      items.add(Distances.reply(hit.meters / metersPerUnit));
+    }
+    if (withScore) {
+      items.add(ReplyValue.integer((long) hit.scored.score()));
+    }
+    if (withPlace) {
+      items.add(Place.of(hit.scored.score()).reply());
+    }
+    return hasDetails() ? ReplyValue.array(items) : items.getFirst();
+  }
+}

@@ -1,0 +1,109 @@
+package dev.memdi.command.geo;
+
+import static dev.memdi.command.geo.Place.EARTH_RADIUS_METERS;
+import static dev.memdi.command.geo.Place.MOST_LATITUDE;
+import static dev.memdi.command.geo.Place.MOST_LONGITUDE;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A circle or a box, and the cells of scores that cover it.
+ *
+ * @param halfWidth in meters; the radius of a circle
+ * @param halfHeight in meters; the radius of a circle
+ */
+record SearchArea(Place centre, boolean isBox, double halfWidth, double halfHeight) {
+  /** More cells fit the area better, but each costs a search in the tree. */
+  private static final int MOST_CELLS = 16;
+
+  /** In degrees; more than all rounding errors. */
+  private static final double MARGIN = 1e-6;
+
+  /** Above this, an arcsine is too sensitive to rounding. */
+  private static final double MOST_SINE = 0.999;
+
+  /** The scores from {@code min} on and below {@code max}. */
+  record Cells(long min, long max) {}
+
+  /** Columns or rows, both inclusive. */
+  private record Band(long first, long last) {
+    static Band of(double from, double to, double most) {
+      return new Band(Place.index(from, most), Place.index(to, most));
+    }
+
+    long count(int shift) {
+      return (last >> shift) - (first >> shift) + 1;
+    }
+  }
+
+  /** The distance from the centre in meters; NaN for a place outside. */
+  double metersTo(Place place) {
+    if (isBox) {
+      boolean isInside =
+          place.metersToLatitudeOf(centre) <= halfHeight
+              && place.metersTo(new Place(centre.longitude(), place.latitude())) <= halfWidth;
+      return isInside ? centre.metersTo(place) : Double.NaN;
+    }
+    double meters = centre.metersTo(place);
+    return meters <= halfWidth ? meters : Double.NaN;
+  }
+
+  /** Ranges of scores that do not overlap. Those in the centre's hemisphere come first. */
+  List<Cells> cells() {
+    double height = StrictMath.toDegrees(halfHeight / EARTH_RADIUS_METERS) + MARGIN;
+    Band rows = Band.of(centre.latitude() - height, centre.latitude() + height, MOST_LATITUDE);
+    List<Band> columns = columns(longitudes(Math.abs(centre.latitude()) + height) + MARGIN);
+    int shift = 0;
+    while (rows.count(shift) * count(columns, shift) > MOST_CELLS) {
+      shift++;
+    }
+    long hemisphere = centre.score() & (1L << (2 * Place.BITS - 1));
+    Set<Long> starts = new TreeSet<>(Comparator.comparingLong(start -> start ^ hemisphere));
+    for (Band band : columns) {
+      for (long column = band.first >> shift; column <= band.last >> shift; column++) {
+        for (long row = rows.first >> shift; row <= rows.last >> shift; row++) {
+          starts.add(Place.cell(column << shift, row << shift));
+        }
+      }
+    }
+    List<Cells> cells = new ArrayList<>();
+    for (long start : starts) {
+      boolean continues = !cells.isEmpty() && cells.getLast().max == start;
+      long min = continues ? cells.removeLast().min : start;
+      cells.add(new Cells(min, start + (1L << (2 * shift))));
+    }
+    return cells;
+  }
+
+  /** The degrees that the area reaches to the east and to the west, up to its highest latitude. */
+  private double longitudes(double highest) {
+    double angle = halfWidth / EARTH_RADIUS_METERS / (isBox ? 2 : 1);
+    double latitude = isBox ? Math.min(highest, MOST_LATITUDE) : centre.latitude();
+    double sine =
+        StrictMath.sin(Math.min(angle, Math.PI / 2)) / StrictMath.cos(Place.radians(latitude));
+    // A circle that contains a pole has a sine of at least 1.
+    return sine > MOST_SINE
+        ? MOST_LONGITUDE
+        : StrictMath.toDegrees(StrictMath.asin(sine)) * (isBox ? 2 : 1);
+  }
+
+  /** Two bands if the area crosses 180 degrees. */
+  private List<Band> columns(double reach) {
+    double west = centre.longitude() - reach;
+    double east = centre.longitude() + reach;
+    Band near = Band.of(west, east, MOST_LONGITUDE);
+    if (west > -MOST_LONGITUDE && east < MOST_LONGITUDE) {
+      return List.of(near);
+    }
+    double turn = west <= -MOST_LONGITUDE ? 360 : -360;
+    return List.of(near, Band.of(west + turn, east + turn, MOST_LONGITUDE));
+  }
+
+  private static long count(List<Band> bands, int shift) {
+    return bands.stream().mapToLong(band -> band.count(shift)).sum();
+  }
+}

@@ -1,0 +1,236 @@
+package dev.memdi.command.sortedset;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CollectionView;
+import dev.memdi.command.Keys;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * A sorted set. Its scores are stored in the form of {@link Scores}.
+ *
+ * <pre>
+ *   part 0:  member         -&gt; score
+ *   part 1:  score | member -&gt; nothing
+ * </pre>
+ */
+public final class SortedSetView {
+  /** Up to this many members are counted or skipped one by one, since a rank may need a scan. */
+  private static final int FEW = 256;
+
+  private final CollectionView collection;
+  private final CollectionView.Part byName;
+  private final CollectionView.Part byScore;
+
+  public SortedSetView(Keys keys, Key key) {
+    this(keys.collection(key, CollectionType.SORTED_SET));
+  }
+
+  private SortedSetView(CollectionView collection) {
+    this.collection = collection;
+    this.byName = collection.part(0);
+    this.byScore = collection.part(1);
+  }
+
+  /** Replaces a key of any type with these distinct members, and replies with their number. */
+  public static ReplyValue store(Keys keys, Key key, List<Scored> members, Cause cause) {
+    SortedSetView set = new SortedSetView(keys.replacement(key, CollectionType.SORTED_SET));
+    for (Scored each : members) {
+      set.put(each.member(), each.score());
+    }
+    set.changed(cause);
+    return ReplyValue.integer(members.size());
+  }
+
+  public boolean exists() {
+    return collection.exists();
+  }
+
+  public long size() {
+    return byName.size();
+  }
+
+  /** NaN if there is no such member. */
+  public double score(Bytes member) {
+    Bytes stored = byName.get(member);
+    return stored == null ? Double.NaN : Scores.decode(stored);
+  }
+
+  /** Adds a member, or changes its score. */
+  public void put(Bytes member, double score) {
+    Bytes stored = Scores.encode(score);
+    Bytes before = byName.put(member, stored);
+    if (before != null) {
+      byScore.remove(before.concat(member));
+    }
+    byScore.put(stored.concat(member), Bytes.EMPTY);
+  }
+
+  /** See {@link CollectionView#changed}. */
+  public void changed(Cause cause) {
+    collection.changed(cause);
+  }
+
+  /** The members with these ranks, both inclusive. A negative rank counts from the other end. */
+  public List<Scored> range(long start, long stop, boolean reverse) {
+    long size = start == 0 && stop >= 0 ? Long.MAX_VALUE : size();
+    long first = firstRank(start, size);
+    long count = lastRank(stop, size) - first + 1;
+    if (count <= 0) {
+      return List.of();
+    }
+    Span span =
+        first == 0 ? Span.ALL : startingAt(Span.ALL, reverse ? size - 1 - first : first, reverse);
+    return range(span, reverse, 0, count);
+  }
+
+  /**
+   * Visits the scores from {@code min} on and below {@code max} until the visitor returns false.
+   */
+  public void scan(double min, double max, Predicate<Scored> visitor) {
+    byScore.scan(
+        Scores.encode(min), Scores.encode(max), false, each -> visitor.test(scored(each, false)));
+  }
+
+  /** At most {@code limit} members of a span, after the first {@code offset}. */
+  List<Scored> range(Span span, boolean reverse, long offset, long limit) {
+    if (limit == 0 || offset < 0) {
+      return List.of();
+    }
+    if (offset > FEW) {
+      long start = rankOfStart(span);
+      long end = rankOfEnd(span);
+      return offset >= end - start
+          ? List.of()
+          : range(
+              startingAt(span, reverse ? end - 1 - offset : start + offset, reverse),
+              reverse,
+              0,
+              limit);
+    }
+    List<Scored> found = new ArrayList<>();
+    long[] skipped = {0};
+    part(span)
+        .scan(
+            span.from(),
+            span.to(),
+            reverse,
+            each ->
+                skipped[0]++ < offset
+                    || (found.add(scored(each, span.byName())) && found.size() < limit));
+    return found;
+  }
+
+  long count(Span span) {
+    if (span.equals(Span.ALL)) {
+      return size();
+    }
+    long[] count = {0};
+    part(span).scan(span.from(), span.to(), false, _ -> ++count[0] <= FEW);
+    return count[0] <= FEW ? count[0] : rankOfEnd(span) - rankOfStart(span);
+  }
+
+  long rank(Scored member) {
+    return byScore.rank(name(member, false));
+  }
+
+  List<Scored> sample(long seed, long count, boolean distinct) {
+    return byName.sample(seed, count, distinct).stream().map(each -> scored(each, true)).toList();
+  }
+
+  boolean remove(Bytes member) {
+    Bytes before = byName.remove(member);
+    return before != null && byScore.remove(before.concat(member)) != null;
+  }
+
+  /** Removes and returns the members at one end. */
+  List<Scored> pop(long count, boolean highest) {
+    List<Scored> taken = range(Span.ALL, highest, 0, count);
+    removeRun(highest ? taken.reversed() : taken, false);
+    return taken;
+  }
+
+  /** Returns the number of removed members. {@link #changed} must be the next call. */
+  long removeRange(long start, long stop) {
+    long size = size();
+    return firstRank(start, size) == 0 && lastRank(stop, size) == size - 1
+        ? clear()
+        : removeRun(range(start, stop, false), false);
+  }
+
+  /** Returns the number of removed members. {@link #changed} must be the next call. */
+  long removeRange(Span span) {
+    boolean isAll =
+        (span.to() == null || part(span).first(span.to(), null, false) == null)
+            && (span.from() == null || part(span).first(null, span.from(), false) == null);
+    return isAll ? clear() : removeRun(range(span, false, 0, Long.MAX_VALUE), span.byName());
+  }
+
+  /** Part 1 is deleted with the key. */
+  private long clear() {
+    return byName.removeRange(null, null);
+  }
+
+  /** Removes members that follow each other in one of the orders. */
+  private long removeRun(List<Scored> run, boolean isByName) {
+    CollectionView.Part ordered = isByName ? byName : byScore;
+    for (Scored each : run) {
+      (isByName ? byScore : byName).remove(name(each, !isByName));
+    }
+    if (run.size() == 1) {
+      ordered.remove(name(run.getFirst(), isByName));
+    } else if (!run.isEmpty()) {
+      ordered.removeRange(
+          name(run.getFirst(), isByName), CollectionView.Part.after(name(run.getLast(), isByName)));
+    }
+    return run.size();
+  }
+
+  /** The rest of a span from a rank on, in the direction of a scan. */
+  private Span startingAt(Span span, long rank, boolean reverse) {
+    Bytes name = part(span).at(rank).name();
+    return reverse
+        ? new Span(span.byName(), span.from(), CollectionView.Part.after(name))
+        : new Span(span.byName(), name, span.to());
+  }
+
+  private long rankOfStart(Span span) {
+    return span.from() == null ? 0 : part(span).rank(span.from());
+  }
+
+  private long rankOfEnd(Span span) {
+    return span.to() == null ? size() : part(span).rank(span.to());
+  }
+
+  private CollectionView.Part part(Span span) {
+    return span.byName() ? byName : byScore;
+  }
+
+  private static long firstRank(long start, long size) {
+    return start < 0 ? Math.max(0, size + start) : Math.min(start, size);
+  }
+
+  private static long lastRank(long stop, long size) {
+    return stop < 0 ? Math.max(-1, size + stop) : Math.min(stop, size - 1);
+  }
+
+  private static Bytes name(Scored each, boolean isByName) {
+    return isByName ? each.member() : Scores.encode(each.score()).concat(each.member());
+  }
+
+  private static Scored scored(Element element, boolean isByName) {
+    Bytes name = element.name();
+    return isByName
+        ? new Scored(name, Scores.decode(element.value()))
+        : new Scored(
+            Bytes.wrap(Arrays.copyOfRange(name.array(), Scores.length(name), name.length())),
+            Scores.decode(name));
+  }
+}
