@@ -302,6 +302,7 @@ final class BruteForce {
       case Operation.Names _,
           Operation.Elements _,
           Operation.ReadEach _,
+          Operation.Call _,
           Operation.UnchangedSince _ ->
           throw new IllegalArgumentException("no history here has collections");
       case Operation.Count count ->
@@ -351,7 +352,7 @@ final class BruteForce {
             }
             case Step.Splice splice -> spliced(world, splice, own, revision, before);
             case Step.AddDecimal add -> added(world, add, own, revision, before);
-            case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _ ->
+            case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _, Step.Call _ ->
                 throw new IllegalArgumentException("no history here has collections");
             case Step.Copy copy -> copied(world, copy, own, revision, before);
           };
