@@ -59,6 +59,7 @@ class SortedSetsTest {
 
     assertThat(call("GEOSEARCH k FROMMEMBER here BYRADIUS 1400 km ASC"))
         .isEqualTo("here corner across");
+    assertThat(call("GEOSEARCH k FROMMEMBER corner BYRADIUS 0 m")).isEqualTo("corner");
   }
 
   @Test

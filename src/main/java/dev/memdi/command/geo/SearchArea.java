@@ -57,7 +57,7 @@ record SearchArea(Place centre, boolean isBox, double halfWidth, double halfHeig
     double height = StrictMath.toDegrees(halfHeight / EARTH_RADIUS_METERS) + MARGIN;
     Band rows = Band.of(centre.latitude() - height, centre.latitude() + height, MOST_LATITUDE);
     List<Band> columns = columns(longitudes(Math.abs(centre.latitude()) + height) + MARGIN);
-    int shift = 0;
+    int shift = 1; // the bounds of smaller cells at 180 degrees do not fit into a double
     while (rows.count(shift) * count(columns, shift) > MOST_CELLS) {
       shift++;
     }
