@@ -70,7 +70,9 @@ public enum Cause {
   XGROUP_CREATECONSUMER(60, "xgroup-createconsumer", 't'),
   XGROUP_DELCONSUMER(61, "xgroup-delconsumer", 't'),
   /** A consumer group has read, claimed or acknowledged entries. Redis has no event for that. */
-  XGROUP_PROGRESS(62, "", 't');
+  XGROUP_PROGRESS(62, "", 't'),
+  /** Elements of a backup were written. */
+  RESTORE(63, "restore", 'g');
 
   private static final Cause[] ALL = values();
 
@@ -92,6 +94,11 @@ public enum Cause {
   /** Whether the key does not exist afterwards. */
   public boolean removes() {
     return this == DELETE || this == EXPIRED || this == RENAME_FROM || this == MOVE_FROM;
+  }
+
+  /** Whether a collection may have taken the place of a value. */
+  boolean replaces() {
+    return this == RENAME_TO || this == COPY_TO || (isOfCollection() && event.endsWith("store"));
   }
 
   public int code() {

@@ -32,7 +32,7 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
    * of a value is reported as deleted, and other changes of collections are left out.
    */
   public Changes ofValues() {
-    return events.stream().noneMatch(Event::isAboutCollection)
+    return events.stream().noneMatch(Event::isUnknownToValues)
         ? this
         : new Changes(
             shard, from, next, gap, events.stream().flatMap(event -> event.ofValue()).toList());
@@ -50,8 +50,9 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
       causes = List.copyOf(causes);
     }
 
-    private boolean isAboutCollection() {
-      return holdsCollection() || causes.stream().anyMatch(Cause::isOfCollection);
+    private boolean isUnknownToValues() {
+      return holdsCollection()
+          || causes.stream().anyMatch(cause -> cause.code() > Cause.COPY_TO.code());
     }
 
     private boolean holdsCollection() {
@@ -60,16 +61,23 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
 
     private Stream<Event> ofValue() {
       if (!holdsCollection()) {
-        List<Cause> known = causes.stream().filter(cause -> !cause.isOfCollection()).toList();
+        List<Cause> known = causes.stream().flatMap(Event::ofValue).toList();
         return Stream.of(new Event(key, revision, value, known));
       }
-      boolean replaces =
-          causes.stream()
-              .anyMatch(
-                  cause -> cause.removes() || cause == Cause.RENAME_TO || cause == Cause.COPY_TO);
+      boolean replaces = causes.stream().anyMatch(cause -> cause.removes() || cause.replaces());
       return replaces
           ? Stream.of(new Event(key, revision, Optional.empty(), List.of(Cause.DELETE)))
           : Stream.empty();
+    }
+
+    /** The nearest cause that clients of all releases can decode. */
+    private static Stream<Cause> ofValue(Cause cause) {
+      return switch (cause) {
+        case SETBIT, PFADD -> Stream.of(Cause.OVERWRITE);
+        case MOVE_FROM -> Stream.of(Cause.RENAME_FROM);
+        case MOVE_TO -> Stream.of(Cause.RENAME_TO);
+        default -> cause.code() > Cause.COPY_TO.code() ? Stream.empty() : Stream.of(cause);
+      };
     }
   }
 

@@ -51,4 +51,24 @@ public sealed interface ElementEdit {
       ttl.ifPresent(Expiry.After::new); // has the same limits
     }
   }
+
+  /**
+   * Adds elements of a backup, in the layout that the commands of their type store. Only a restore
+   * may use it. Returns {@link Result.Counted}: 1, or 0 if the key does not exist afterwards.
+   *
+   * @param part of the layout
+   * @param first whether these elements create the key; they are of part 0. Others are ignored
+   *     without the key, since they are not a whole collection
+   */
+  record Restore(int part, boolean first, List<Element> elements) implements ElementEdit {
+    /** The number of parts that a collection may have. */
+    public static final int PARTS = 8;
+
+    public Restore {
+      if (part < 0 || part >= PARTS || (first && part != 0)) {
+        throw new IllegalArgumentException("a collection can't begin or go on with part " + part);
+      }
+      elements = List.copyOf(elements);
+    }
+  }
 }

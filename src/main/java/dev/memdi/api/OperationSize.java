@@ -60,14 +60,18 @@ public final class OperationSize {
 
   private static int of(ElementEdit edit) {
     return switch (edit) {
-      case ElementEdit.Put put ->
-          sum(put.elements(), e -> BASE + e.name().length() + e.value().length());
+      case ElementEdit.Put put -> ofElements(put.elements());
+      case ElementEdit.Restore restore -> ofElements(restore.elements());
       case ElementEdit.Remove(List<Bytes> names) -> ofNames(names);
       case ElementEdit.Take ignored -> BASE;
       case ElementEdit.Retime ignored -> BASE;
       case ElementEdit.Increase increase -> BASE + increase.name().length();
       case ElementEdit.IncreaseDecimal increase -> BASE + increase.name().length();
     };
+  }
+
+  private static int ofElements(List<Element> elements) {
+    return sum(elements, e -> BASE + e.name().length() + e.value().length());
   }
 
   private static int ofNames(List<Bytes> names) {

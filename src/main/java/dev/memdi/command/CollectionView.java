@@ -3,6 +3,7 @@ package dev.memdi.command;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface CollectionView {
   /** The number of parts that a collection may have. */
-  int PARTS = 8;
+  int PARTS = ElementEdit.Restore.PARTS;
 
   /** Whether the key exists with this collection, as of the last {@link #changed}. */
   boolean exists();

@@ -5,6 +5,7 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Durability;
+import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
@@ -54,6 +55,7 @@ public final class FeatureCheck {
   private static int level(Step step) {
     return switch (step) {
       case Step.Inspect inspect -> level(inspect.read());
+      case Step.Alter(_, _, ElementEdit.Restore _) -> ClusterView.Node.COMMANDS;
       case Step.Alter alter -> level(alter.type());
       case Step.OnStrings(Step inner) -> Math.max(ClusterView.Node.COLLECTIONS, level(inner));
       case Step.Call call -> Math.max(ClusterView.Node.COMMANDS, call.call().level());

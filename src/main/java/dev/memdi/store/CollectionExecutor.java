@@ -14,9 +14,11 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
+import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
@@ -65,7 +67,7 @@ final class CollectionExecutor {
     if (stored != null && !(stored.isCollection() && stored.type() == type)) {
       return wrongType(key, stored);
     }
-    if (type.needsCommands()) {
+    if (type.needsCommands() && !(edit instanceof ElementEdit.Restore)) {
       return new Outcome.Refused(
           new Refusal.Invalid("only its Redis commands change a " + type.text()));
     }
@@ -83,7 +85,20 @@ final class CollectionExecutor {
       case ElementEdit.IncreaseDecimal(Bytes name, BigDecimal delta) ->
           increase(target, name, Sums.add(key, target.value(name), delta), Causes.HINCRBYFLOAT);
       case ElementEdit.Retime(Optional<Duration> ttl) -> retime(target, ttl);
+      case ElementEdit.Restore restore -> restore(target, restore);
     };
+  }
+
+  private Outcome restore(Target target, ElementEdit.Restore restore) {
+    transaction.noteCommands();
+    boolean exists = target.stored != null || (restore.first() && !restore.elements().isEmpty());
+    if (exists) {
+      for (Element element : restore.elements()) {
+        target.put(restore.part(), element.name(), element.value());
+      }
+      target.changed(Causes.of(Cause.RESTORE));
+    }
+    return WriteTransaction.done(new Result.Counted(exists ? 1 : 0));
   }
 
   private Outcome retime(Target target, Optional<Duration> ttl) {
@@ -95,20 +110,29 @@ final class CollectionExecutor {
     return WriteTransaction.done(new Result.Counted(target.stored == null ? 0 : 1));
   }
 
-  /** Copies all elements to another key. */
+  /** Copies the elements of all parts to another key. */
   Outcome.@Nullable Refused copy(Step.Copy copy, StoredValue from) {
-    ElementReader source = transaction.elements().of(from.number());
+    OrderedCells cells = transaction.elements().cells();
+    byte[] source = Elements.prefix(from.number());
+    long weight = cells.totalWeight(source);
     long limit = transaction.bounds().operation();
-    Result all = source.read(new ElementQuery.All(true), limit, limit);
-    if (all instanceof Result.Failed(Refusal refusal)) {
-      return new Outcome.Refused(refusal);
+    if (weight > limit) {
+      return new Outcome.Refused(new Refusal.TooLarge("the answer", weight, limit));
+    }
+    // Logs have larger copies of hashes and sets.
+    if (from.type().needsCommands() && cells.count(source) > CommandKeys.MOST_WORK / 2) {
+      return new Outcome.Refused(
+          Refusal.Invalid.ofCommand(
+              "ERR this key has too many elements to be copied at once: copy it in ranges"));
     }
     if (!transaction.elements().canCreate()) {
       return new Outcome.Refused(new Refusal.Invalid("one write creates too many collections"));
     }
     Target target = new Target(copy.to(), from.type(), null);
-    for (Element element : ((Result.Elements) all).elements()) {
-      target.put(element.name(), element.value());
+    List<StoredValue> all = new ArrayList<>();
+    cells.scan(source, OrderedCells.behind(source), all::add);
+    for (StoredValue element : all) {
+      target.put(Elements.partOf(element), Elements.nameOf(element), element.value());
     }
     target.changed(from.deadline(), Causes.COPY_TO);
     return null;
@@ -192,10 +216,12 @@ final class CollectionExecutor {
     }
 
     void put(Bytes name, Bytes value) {
+      put(Elements.MAIN, name, value);
+    }
+
+    void put(int part, Bytes name, Bytes value) {
       transaction.setWritten(transaction.written() + value.length());
-      transaction
-          .elements()
-          .put(transaction.size(), Elements.key(number, Elements.MAIN, name), value);
+      transaction.elements().put(transaction.size(), Elements.key(number, part, name), value);
     }
 
     void remove(Bytes name) {

@@ -73,6 +73,7 @@ final class CommandKeys implements Keys {
         transaction.revision().index(),
         steps,
         transaction);
+    transaction.noteCommands();
   }
 
   private CommandKeys(

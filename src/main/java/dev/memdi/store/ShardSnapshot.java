@@ -33,12 +33,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The version is 1 if there are no collections, so that earlier versions can read it, and else
  * 2. Version 3 is only on disk, for a table in a storage engine. In place of keys and elements, it
- * has the pieces of a {@link DeltaEncoder}, each as the only row of a chunk.
+ * has the pieces of a {@link DeltaEncoder}, each as the only row of a chunk. Once the log had a
+ * command, keys and outcomes may be new to earlier versions: then 4 replaces 1 and 2, and 5
+ * replaces 3.
  */
 public final class ShardSnapshot {
   static final int PLAIN = 1;
   static final int WITH_COLLECTIONS = 2;
   static final int WITH_DELTA = 3;
+  static final int WITH_COMMANDS = 4;
+  static final int WITH_COMMANDS_AND_DELTA = 5;
   static final int ROW_CLOSED = 1;
   static final int ROW_SESSION = 2;
   static final int ROW_KEPT = 3;
@@ -72,13 +76,20 @@ public final class ShardSnapshot {
   private final int chunkBytes;
   private final List<Row> sessions;
   private final Table.View table;
+  private final boolean usesCommands;
   private final Optional<Delta> only; // what is encoded in place of the table
   private final SnapshotPages pages;
   private volatile @Nullable Cut cut; // computed on first use, outside the store's thread
 
   ShardSnapshot(
-      int shard, long index, long stamp, int chunkBytes, List<Row> sessions, Table.View table) {
-    this(shard, index, stamp, chunkBytes, sessions, table, Optional.empty());
+      int shard,
+      long index,
+      long stamp,
+      int chunkBytes,
+      List<Row> sessions,
+      Table.View table,
+      boolean usesCommands) {
+    this(shard, index, stamp, chunkBytes, sessions, table, usesCommands, Optional.empty());
   }
 
   private ShardSnapshot(
@@ -88,6 +99,7 @@ public final class ShardSnapshot {
       int chunkBytes,
       List<Row> sessions,
       Table.View table,
+      boolean usesCommands,
       Optional<Delta> only) {
     if (chunkBytes < 1) {
       throw new IllegalArgumentException("a chunk has at least one byte: " + chunkBytes);
@@ -98,6 +110,7 @@ public final class ShardSnapshot {
     this.chunkBytes = chunkBytes;
     this.sessions = List.copyOf(sessions);
     this.table = table;
+    this.usesCommands = usesCommands;
     this.only = only;
     this.pages = new SnapshotPages(table);
   }
@@ -123,7 +136,8 @@ public final class ShardSnapshot {
 
   /** The snapshot for this replica's own disk. Its chunks need no storage engine and no release. */
   public ShardSnapshot forDisk() {
-    return new ShardSnapshot(shard, index, stamp, chunkBytes, sessions, table, delta());
+    return new ShardSnapshot(
+        shard, index, stamp, chunkBytes, sessions, table, usesCommands, delta());
   }
 
   /** Ends the reads of chunks and pages. With a storage engine, all three wait for the disk. */
@@ -184,6 +198,10 @@ public final class ShardSnapshot {
     return pages.at(position, maxBytes, shardTime);
   }
 
+  boolean usesCommands() {
+    return usesCommands;
+  }
+
   List<Row> sessions() {
     return sessions;
   }
@@ -238,7 +256,7 @@ public final class ShardSnapshot {
   private Cut cutTable() {
     Section elements = section(table.elementPieces(chunkBytes), true);
     return new Cut(
-        elements.chunks == 0 ? PLAIN : WITH_COLLECTIONS,
+        usesCommands ? WITH_COMMANDS : elements.chunks == 0 ? PLAIN : WITH_COLLECTIONS,
         List.of(cutSessions(), section(table.keyPieces(chunkBytes), false), elements));
   }
 
@@ -257,7 +275,8 @@ public final class ShardSnapshot {
               out.putByte(ROW_DELTA);
               encoder.encode(piece, out);
             });
-    return new Cut(WITH_DELTA, List.of(cutSessions(), pieces));
+    return new Cut(
+        usesCommands ? WITH_COMMANDS_AND_DELTA : WITH_DELTA, List.of(cutSessions(), pieces));
   }
 
   private Section cutSessions() {

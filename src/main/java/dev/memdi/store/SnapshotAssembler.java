@@ -32,7 +32,7 @@ public final class SnapshotAssembler {
   private @Nullable Header first;
   private int next;
 
-  private record Header(int shard, long index, long stamp, int chunkBytes, int of) {}
+  private record Header(int version, int shard, long index, long stamp, int chunkBytes, int of) {}
 
   /**
    * Accepts only snapshots of that shard.
@@ -57,15 +57,15 @@ public final class SnapshotAssembler {
   }
 
   public void add(Bytes chunk) {
-    ByteReader in = checked(chunk, ShardSnapshot.WITH_DELTA);
-    Header header = header(in);
+    ByteReader in = checked(chunk);
+    Header header = header(chunk.at(0), in);
     // Reads the whole chunk before any of it takes effect.
     List<ShardSnapshot.Row> newSessions = new ArrayList<>();
     List<StoredValue> newEntries = new ArrayList<>();
     List<StoredValue> newElements = new ArrayList<>();
     while (in.remaining() > 0) {
       int tag = in.takeByte();
-      if (tag == ShardSnapshot.ROW_DELTA && chunk.at(0) == ShardSnapshot.WITH_DELTA) {
+      if (tag == ShardSnapshot.ROW_DELTA && hasDelta(chunk)) {
         delta.add(in); // from this node's disk, where no right chunk follows a wrong one
       } else if (tag == ShardSnapshot.ROW_ELEMENT) {
         newElements.add(StoredValue.read(in));
@@ -103,7 +103,8 @@ public final class SnapshotAssembler {
         first.stamp,
         first.chunkBytes,
         sessions,
-        delta.hasBegun() ? LayeredView.of(delta.open()) : table.build(first.index));
+        delta.hasBegun() ? LayeredView.of(delta.open()) : table.build(first.index),
+        first.version >= ShardSnapshot.WITH_COMMANDS);
   }
 
   /** Frees what was assembled. The snapshot must not have been installed. */
@@ -114,14 +115,20 @@ public final class SnapshotAssembler {
   /** Whether a chunk of another replica arrived intact, whether or not it is the next one. */
   public static boolean isSound(Bytes chunk) {
     try {
-      checked(chunk, ShardSnapshot.WITH_COLLECTIONS);
-      return true;
+      checked(chunk);
+      return !hasDelta(chunk);
     } catch (MalformedBytesException e) {
       return false;
     }
   }
 
-  private static ByteReader checked(Bytes chunk, int latestVersion) {
+  private static boolean hasDelta(Bytes chunk) {
+    return chunk.at(0) == ShardSnapshot.WITH_DELTA
+        || chunk.at(0) == ShardSnapshot.WITH_COMMANDS_AND_DELTA;
+  }
+
+  private static ByteReader checked(Bytes chunk) {
+    int latestVersion = ShardSnapshot.WITH_COMMANDS_AND_DELTA;
     int length = chunk.length() - Integer.BYTES;
     if (length < 1) {
       throw new MalformedBytesException(
@@ -141,14 +148,14 @@ public final class SnapshotAssembler {
     return new ByteReader(chunk.array(), 1, length - 1);
   }
 
-  private Header header(ByteReader in) {
+  private Header header(int version, ByteReader in) {
     int ofShard = (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
     long index = in.takeUpTo(Long.MAX_VALUE, "an index");
     long stamp = in.takeSigned();
     int chunkBytes = (int) in.takeUpTo(Integer.MAX_VALUE, "a chunk's size");
     int number = (int) in.takeUpTo(Integer.MAX_VALUE, "a chunk's number");
     int of = (int) in.takeUpTo(Integer.MAX_VALUE, "a number of chunks");
-    Header header = new Header(ofShard, index, stamp, chunkBytes, of);
+    Header header = new Header(version, ofShard, index, stamp, chunkBytes, of);
     if (ofShard != shard) {
       throw new MalformedBytesException(
           "a chunk of shard %d; shard %d is being assembled".formatted(ofShard, shard));

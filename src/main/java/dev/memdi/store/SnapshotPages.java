@@ -1,12 +1,13 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Element;
 import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.engine.EngineException;
 import dev.memdi.table.BPlusTree;
-import dev.memdi.table.ElementReader;
+import dev.memdi.table.Elements;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ final class SnapshotPages {
   /** The weight of the keys that one page looks at. An engine reads their values too. */
   private static final int MOST_SCANNED = 4 << 20;
 
-  /** The key at which a page begins, and the last of its elements that was read. */
+  /** The key at which a page begins, and the key of its last element that was read. */
   private record Cursor(Bytes key, Optional<Bytes> after) {}
 
   private final Table.View table;
@@ -83,22 +84,24 @@ final class SnapshotPages {
     if (stored == null) {
       throw missingRows();
     }
-    return new Cursor(
-        stored.key(),
-        page.offset == 0 ? Optional.empty() : Optional.of(reader(stored).name(page.offset - 1)));
+    if (page.offset == 0) {
+      return new Cursor(stored.key(), Optional.empty());
+    }
+    StoredValue last = table.elements().at(Elements.prefix(stored.number()), page.offset - 1);
+    if (last == null) {
+      throw missingRows();
+    }
+    return new Cursor(stored.key(), Optional.of(last.key()));
   }
 
   private static EngineException missingRows() {
     return EngineException.damage("the store has other keys than were written to it", null);
   }
 
-  private ElementReader reader(StoredValue stored) {
-    return new ElementReader(table.elements(), stored.number());
-  }
-
   /** Collects one page from the keys that it visits. */
   private final class PageReader {
     final List<Result.Entry> entries = new ArrayList<>();
+    final List<Element> elements = new ArrayList<>(); // of the next entry
     final long firstRank;
     final int maxBytes;
     final long shardTime;
@@ -106,6 +109,7 @@ final class SnapshotPages {
     long offset;
     long bytes;
     long scanned;
+    int part; // of these elements
     Optional<Bytes> after = Optional.empty();
     @Nullable Bytes next; // the key at which the next page begins
 
@@ -135,18 +139,14 @@ final class SnapshotPages {
       }
       scanned += BPlusTree.weight(stored.cell());
       if (stored.isCollection() && !stored.isDue(shardTime)) {
-        ElementReader reader = reader(stored);
-        var query = new ElementQuery.Page(after, Integer.MAX_VALUE);
-        var found = (Result.Elements) reader.read(query, maxBytes - bytes, Long.MAX_VALUE);
-        Bytes part = new CollectionPart(stored.type(), offset == 0, found.elements()).toBytes();
-        entries.add(TableReader.entry(stored, part, shardTime));
-        bytes += part.length();
-        offset += found.elements().size();
-        if (found.more()) {
-          after = Optional.of(found.elements().getLast().name());
-          return endAt(stored);
+        byte[] prefix = Elements.prefix(stored.number());
+        byte[] from = after.map(last -> OrderedCells.after(last.array())).orElse(prefix);
+        table.elements().scan(from, OrderedCells.behind(prefix), row -> element(stored, row));
+        endEntry(stored);
+        if (next != null) {
+          return false;
         }
-        if (offset != reader.count()) {
+        if (offset != table.elements().count(prefix)) {
           throw missingRows();
         }
       }
@@ -154,6 +154,30 @@ final class SnapshotPages {
       offset = 0;
       after = Optional.empty();
       return true;
+    }
+
+    private boolean element(StoredValue owner, StoredValue row) {
+      Element element = new Element(Elements.nameOf(row), row.value());
+      if (bytes > 0 && bytes + SizeEstimate.of(element) > maxBytes) {
+        return endAt(owner);
+      }
+      if (Elements.partOf(row) != part) {
+        endEntry(owner);
+        part = Elements.partOf(row);
+      }
+      bytes += SizeEstimate.of(element);
+      after = Optional.of(row.key());
+      return elements.add(element);
+    }
+
+    private void endEntry(StoredValue owner) {
+      if (!elements.isEmpty()) {
+        Bytes value = new CollectionPart(owner.type(), part, offset == 0, elements).toBytes();
+        entries.add(TableReader.entry(owner, value, shardTime));
+        bytes += owner.key().length();
+        offset += elements.size();
+        elements.clear();
+      }
     }
 
     private boolean endAt(StoredValue stored) {

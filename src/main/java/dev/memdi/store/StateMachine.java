@@ -224,7 +224,13 @@ public final class StateMachine {
       sessions.open().forEach((incarnation, one) -> addTo(sessionRows, incarnation, one));
     }
     return new ShardSnapshot(
-        shard, appliedIndex, stamp, chunkBytes, sessionRows, table.view(appliedIndex));
+        shard,
+        appliedIndex,
+        stamp,
+        chunkBytes,
+        sessionRows,
+        table.view(appliedIndex),
+        executor.transaction().usesCommands());
   }
 
   /**
@@ -245,6 +251,9 @@ public final class StateMachine {
       table.add(snapshot.table());
     }
     restoreSessions(snapshot);
+    if (snapshot.usesCommands()) {
+      executor.transaction().noteCommands();
+    }
     appliedIndex = snapshot.index();
     stamp = snapshot.stampMillis();
     if (rules.historyRestartsAtInstall()) {

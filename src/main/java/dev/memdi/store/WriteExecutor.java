@@ -161,6 +161,10 @@ final class WriteExecutor {
         : tooLarge;
   }
 
+  WriteTransaction transaction() {
+    return transaction;
+  }
+
   private void removeDueOf(Operation.Write write) {
     switch (write) {
       case Operation.Change change -> removeIfDue(change.key());

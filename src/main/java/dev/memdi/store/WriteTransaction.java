@@ -43,6 +43,8 @@ final class WriteTransaction {
   private Outcome.@Nullable Done replaced; // the outcome of each set that replaces a value
   private boolean twice; // whether a key may have been changed more than once
 
+  private boolean usesCommands;
+
   private record Change(
       Key key, @Nullable StoredValue before, @Nullable StoredValue after, List<Cause> causes) {}
 
@@ -60,6 +62,15 @@ final class WriteTransaction {
     written = 0;
     replaced = null;
     elements.begin(atIndex);
+  }
+
+  /** From now on, the state may hold what nodes below the level of commands can't read. */
+  void noteCommands() {
+    usesCommands = true;
+  }
+
+  boolean usesCommands() {
+    return usesCommands;
   }
 
   long stamp() {

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +68,11 @@ public final class ElementReader {
   public Result read(ElementQuery query, long pageBytes, long answerBytes) {
     return switch (query) {
       case ElementQuery.Size _ -> new Result.Counted(count());
-      case ElementQuery.Memory _ -> new Result.Counted(Elements.footprint(weight(), count()));
+      case ElementQuery.Memory _ -> {
+        byte[] allParts = Elements.prefix(number);
+        yield new Result.Counted(
+            Elements.footprint(cells.totalWeight(allParts), cells.count(allParts)));
+      }
       case ElementQuery.Named(List<Bytes> names) -> named(names, answerBytes);
       case ElementQuery.All(boolean values) -> all(values, answerBytes);
       case ElementQuery.Page(Optional<Bytes> after, int limit) ->
@@ -177,11 +180,6 @@ public final class ElementReader {
       taken.add(rank);
     }
     return rank;
-  }
-
-  /** The name of the element with that rank in the collection. */
-  public Bytes name(long rank) {
-    return Elements.nameOf(Objects.requireNonNull(cells.at(start, rank)));
   }
 
   /** Spreads the bits of a seed, as in SplitMix64. */

@@ -43,6 +43,10 @@ public abstract class Elements {
     return Bytes.wrap(Arrays.copyOfRange(cell, at, Cell.valueAt(cell)));
   }
 
+  public static int partOf(StoredValue stored) {
+    return stored.cell()[Cell.keyAt(stored.cell()) + Long.BYTES];
+  }
+
   /** The key below all elements of a part; the next part follows its last element. */
   public static byte[] start(long number, int part) {
     return key(number, part, Bytes.EMPTY);

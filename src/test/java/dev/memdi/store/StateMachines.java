@@ -39,7 +39,8 @@ public final class StateMachines {
             snapshot.stampMillis(),
             CHUNK_BYTES,
             snapshot.sessions(),
-            snapshot.delta().isEmpty() ? snapshot.table() : inMemory(snapshot).table());
+            snapshot.delta().isEmpty() ? snapshot.table() : inMemory(snapshot).table(),
+            snapshot.usesCommands());
     long digest = ODD;
     for (int i = 0; i < same.chunkCount(); i++) {
       Bytes chunk = same.chunk(i);

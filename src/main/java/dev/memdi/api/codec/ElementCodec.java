@@ -29,6 +29,7 @@ final class ElementCodec {
   private static final int INCREASE = 4;
   private static final int INCREASE_DECIMAL = 5;
   private static final int RETIME = 6;
+  private static final int RESTORE = 7;
 
   private ElementCodec() {}
 
@@ -116,6 +117,10 @@ final class ElementCodec {
         out.putByte(RETIME);
         out.putVarint(ttl.map(Duration::toMillis).orElse(0L));
       }
+      case ElementEdit.Restore(int part, boolean first, List<Element> elements) -> {
+        out.putByte(RESTORE);
+        putPiece(part, first, elements, out);
+      }
     }
   }
 
@@ -136,8 +141,23 @@ final class ElementCodec {
         yield new ElementEdit.Retime(
             millis == 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis)));
       }
+      case RESTORE -> takePiece(in);
       default -> throw new MalformedBytesException("unknown tag of an edit: " + tag);
     };
+  }
+
+  /** Earlier versions know only part 0, and read the first byte as a boolean. */
+  static void putPiece(int part, boolean first, List<Element> elements, ByteWriter out) {
+    out.putByte(first ? 1 : 2 * part);
+    putElements(elements, out);
+  }
+
+  static ElementEdit.Restore takePiece(ByteReader in) {
+    int place = in.takeByte();
+    if (place >= 2 * ElementEdit.Restore.PARTS || (place > 1 && place % 2 == 1)) {
+      throw new MalformedBytesException("unknown part of a collection: " + place);
+    }
+    return new ElementEdit.Restore(place / 2, place == 1, takeElements(in));
   }
 
   static void putElements(List<Element> elements, ByteWriter out) {

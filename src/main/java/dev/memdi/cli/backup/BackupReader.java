@@ -72,11 +72,11 @@ public final class BackupReader {
       throw new DamagedException(file, "cut short before its first record");
     }
     int number = ((version[0] & 0xFF) << 8) | (version[1] & 0xFF);
-    if (number < PartCodec.OLDEST || number > PartCodec.WITH_SETTINGS) {
+    if (number < PartCodec.OLDEST || number > PartCodec.WITH_PARTS) {
       throw new DamagedException(
           file,
           "a backup of format version %d; this memdi reads versions %d to %d: use a newer one"
-              .formatted(number, PartCodec.OLDEST, PartCodec.WITH_SETTINGS));
+              .formatted(number, PartCodec.OLDEST, PartCodec.WITH_PARTS));
     }
   }
 

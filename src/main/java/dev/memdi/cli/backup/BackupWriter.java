@@ -1,6 +1,7 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.compression.Zstandard;
 import dev.memdi.config.DurableFile;
 import java.io.Closeable;
@@ -29,15 +30,14 @@ public final class BackupWriter implements Closeable {
   private long shardBegan; // where in the file
   private long shardNumber; // of its record
   private long shardKeys;
-  private boolean shardHasCollections;
-  private boolean hasCollections;
-  private final boolean hasSettings;
+  private int shardVersion;
+  private int version; // the oldest format that has all that was written
 
-  private BackupWriter(Path file, Path partial, FileChannel channel, boolean hasSettings) {
+  private BackupWriter(Path file, Path partial, FileChannel channel, int version) {
     this.file = file;
     this.partial = partial;
     this.channel = channel;
-    this.hasSettings = hasSettings;
+    this.version = version;
   }
 
   /**
@@ -71,9 +71,9 @@ public final class BackupWriter implements Closeable {
             whole,
             partial,
             FileChannel.open(partial, StandardOpenOption.WRITE),
-            header.hasSettings());
+            header.hasSettings() ? PartCodec.WITH_SETTINGS : PartCodec.VERSION);
     writer.put(ByteBuffer.wrap(PartCodec.MAGIC));
-    writer.put(version(header.hasSettings() ? PartCodec.WITH_SETTINGS : PartCodec.VERSION));
+    writer.put(version(writer.version));
     writer.write(header);
     return writer;
   }
@@ -87,18 +87,23 @@ public final class BackupWriter implements Closeable {
     shardBegan = channel.position();
     shardNumber = number;
     shardKeys = 0;
-    shardHasCollections = false;
+    shardVersion = version;
     write(shard);
   }
 
   public void page(Part.Page page) throws IOException {
     write(page);
     shardKeys += page.keys();
-    shardHasCollections |= page.collections();
+    if (page.collections()) {
+      boolean parts =
+          page.entries().stream().anyMatch(it -> CollectionPart.of(it.value()).needsCommands());
+      shardVersion =
+          Math.max(shardVersion, parts ? PartCodec.WITH_PARTS : PartCodec.WITH_COLLECTIONS);
+    }
   }
 
   public void endShard() throws IOException {
-    hasCollections |= shardHasCollections;
+    version = shardVersion;
     write(new Part.ShardEnd(shardKeys));
     keys += shardKeys;
   }
@@ -120,9 +125,7 @@ public final class BackupWriter implements Closeable {
   public void finish() throws IOException {
     write(new Part.End(keys));
     flush();
-    if (hasCollections && !hasSettings) {
-      channel.write(version(PartCodec.WITH_COLLECTIONS), PartCodec.MAGIC.length);
-    }
+    channel.write(version(version), PartCodec.MAGIC.length);
     channel.force(true);
     channel.close();
     target(file); // check again: this may have changed during a long backup

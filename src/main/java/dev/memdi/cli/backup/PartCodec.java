@@ -29,6 +29,9 @@ final class PartCodec {
   /** The format of a backup that has the settings of keyspaces, and perhaps collections. */
   static final int WITH_SETTINGS = 4;
 
+  /** The format of a backup that has lists, sorted sets, streams or TTLs of fields. */
+  static final int WITH_PARTS = 5;
+
   /** The oldest format that can be read. Its backups have a single keyspace. */
   static final int OLDEST = 1;
 

@@ -66,6 +66,7 @@ final class CollectionOperations {
         }
         yield new Result.Counted(exists ? 1 : 0);
       }
+      case ElementEdit.Restore _ -> throw new IllegalArgumentException("needs a leader");
       case ElementEdit.Take _, ElementEdit.IncreaseDecimal _ ->
           throw new IllegalArgumentException("needs the sequencer: " + alter.edit().getClass());
     };

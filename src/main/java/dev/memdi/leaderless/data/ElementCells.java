@@ -90,7 +90,8 @@ public final class ElementCells implements OrderedCells {
   }
 
   private Bytes row(byte[] key) {
-    return start.concat(Bytes.wrap(Arrays.copyOfRange(key, NAME_AT, key.length)));
+    return start.concat(
+        Bytes.wrap(Arrays.copyOfRange(key, Math.min(NAME_AT, key.length), key.length)));
   }
 
   private Optional<StoredValue> element(Key row, List<Version> versions) {

@@ -83,7 +83,11 @@ enum RequestKind {
     return switch (alter.edit()) {
       case ElementEdit.Put put -> alter.type() == CollectionType.HASH && !put.replace();
       case ElementEdit.Take _, ElementEdit.IncreaseDecimal _ -> true;
-      case ElementEdit.Remove _, ElementEdit.Increase _, ElementEdit.Retime _ -> false;
+      case ElementEdit.Remove _,
+          ElementEdit.Increase _,
+          ElementEdit.Retime _,
+          ElementEdit.Restore _ ->
+          false;
     };
   }
 

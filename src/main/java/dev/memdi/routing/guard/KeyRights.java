@@ -155,7 +155,8 @@ record KeyRights(
   /** An edit that returns a value needs the right to read too. */
   private Optional<Denial> altering(Step.Alter alter) {
     return switch (alter.edit()) {
-      case ElementEdit.Put _, ElementEdit.Remove _, ElementEdit.Retime _ -> writing(alter.key());
+      case ElementEdit.Put _, ElementEdit.Remove _, ElementEdit.Retime _, ElementEdit.Restore _ ->
+          writing(alter.key());
       case ElementEdit.Take _, ElementEdit.Increase _, ElementEdit.IncreaseDecimal _ ->
           writing(alter.key()).or(() -> reading(alter.key()));
     };

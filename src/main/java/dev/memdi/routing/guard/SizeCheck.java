@@ -97,6 +97,11 @@ public final class SizeCheck {
     CollectionType type = alter.type();
     return switch (alter.edit()) {
       case ElementEdit.Put put -> elements(type, put.elements(), limits);
+      // Other parts, and the entries of a stream, join several words that each had the limit.
+      case ElementEdit.Restore restore ->
+          restore.part() == 0 && type != CollectionType.STREAM
+              ? elements(type, restore.elements(), limits)
+              : null;
       case ElementEdit.Increase increase -> name(type, increase.name(), limits);
       case ElementEdit.IncreaseDecimal increase -> name(type, increase.name(), limits);
       case ElementEdit.Remove _, ElementEdit.Take _, ElementEdit.Retime _ -> null;

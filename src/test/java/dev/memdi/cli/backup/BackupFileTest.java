@@ -218,11 +218,11 @@ class BackupFileTest {
   @Test
   void aNewerVersionIsRefusedByItsName() throws IOException {
     byte[] newer = Files.readAllBytes(sample());
-    newer[PartCodec.MAGIC.length + 1] = 5;
+    newer[PartCodec.MAGIC.length + 1] = 6;
     Path file = file(newer);
     assertThatThrownBy(() -> keys(file))
         .isInstanceOf(BackupReader.DamagedException.class)
-        .hasMessageContaining("format version 5; this memdi reads versions 1 to 4");
+        .hasMessageContaining("format version 6; this memdi reads versions 1 to 5");
   }
 
   @Test

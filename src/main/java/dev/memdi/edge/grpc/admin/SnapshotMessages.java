@@ -41,7 +41,7 @@ final class SnapshotMessages {
 
   private void addValue(Result.Entry entry) {
     begin(entry, SnapshotResponse.Type.TYPE_VALUE);
-    add(new Element(Bytes.EMPTY, entry.value()));
+    add(0, new Element(Bytes.EMPTY, entry.value()));
   }
 
   private void addCollection(Result.Entry entry) {
@@ -57,7 +57,7 @@ final class SnapshotMessages {
             case STREAM -> SnapshotResponse.Type.TYPE_STREAM;
           });
     }
-    part.elements().forEach(this::add);
+    part.elements().forEach(element -> add(part.part(), element));
   }
 
   private void begin(Result.Entry entry, SnapshotResponse.Type type) {
@@ -70,7 +70,7 @@ final class SnapshotMessages {
     head = next.build();
   }
 
-  private void add(Element element) {
+  private void add(int part, Element element) {
     ByteString name = ResultMessages.bytes(element.name());
     ByteString value = ResultMessages.bytes(element.value());
     do {
@@ -78,6 +78,7 @@ final class SnapshotMessages {
       int ofValue = Math.min(value.size(), PIECE - ofName);
       Item.Builder item =
           Item.newBuilder()
+              .setPart(part)
               .setName(name.substring(0, ofName))
               .setValue(value.substring(0, ofValue));
       name = name.substring(ofName);

@@ -3,7 +3,6 @@ package dev.memdi.edge.http.data;
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
-import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -24,6 +23,7 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
+import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.guard.SizeCheck;
@@ -116,7 +116,7 @@ public final class BackupRoutes {
   }
 
   /**
-   * Writes the hashes and sets of a backup, as {@link #copy} sends them. The first part of a key
+   * Writes the collections of a backup, as {@link #copy} sends them. The first part of a key
    * replaces it; later parts add to it.
    */
   private static CompletionStage<HttpResponse> restore(RequestContext context) {
@@ -164,7 +164,10 @@ public final class BackupRoutes {
             .<Operation>map(steps -> new Operation.Steps(List.of(), steps))
             .toList();
     // before the first write, since a refused request must have changed nothing
-    writes.forEach(write -> context.rejectIf(SizeCheck.refuse(write, context.limits())));
+    for (Operation write : writes) {
+      context.rejectIf(SizeCheck.refuse(write, context.limits()));
+      context.rejectIf(FeatureCheck.ofCluster(sending.router(), write));
+    }
     return writes;
   }
 
@@ -184,7 +187,7 @@ public final class BackupRoutes {
     if (part.first()) {
       steps.add(new Step.Make(new Operation.Delete(key, replaced)));
     }
-    steps.add(new Step.Alter(key, part.type(), new ElementEdit.Put(part.elements(), true)));
+    steps.add(new Step.Alter(key, part.type(), part.toEdit()));
     entry.ttl().ifPresent(_ -> steps.add(new Step.Retime(key, entry.ttl(), Step.When.ALWAYS)));
     return steps;
   }

@@ -41,6 +41,7 @@ record RequestCheck(Limits limits) {
   private static boolean isEdit(Operation.Steps steps) {
     List<Step> all = steps.steps();
     return steps.checks().isEmpty()
+        && all.stream().noneMatch(step -> step instanceof Step.Alter(_, _, ElementEdit.Restore _))
         && switch (all.size()) {
           case 1 -> all.getFirst() instanceof Step.Alter || all.getFirst() instanceof Step.Retime;
           case 2 ->
