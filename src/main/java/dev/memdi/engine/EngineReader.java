@@ -24,4 +24,7 @@ public interface EngineReader {
    * A key that is written meanwhile may appear in its old or its new state.
    */
   void scan(byte[] from, byte[] to, Visitor visitor);
+
+  /** Like {@link #scan}, from the last key of the range to its first. */
+  void scanBackward(byte[] from, byte[] to, Visitor visitor);
 }

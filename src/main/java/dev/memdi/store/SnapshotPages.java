@@ -8,6 +8,7 @@ import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.engine.EngineException;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Elements;
+import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.ArrayList;

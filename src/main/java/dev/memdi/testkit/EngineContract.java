@@ -173,6 +173,8 @@ public final class EngineContract {
     closer.join();
     requireClosed(() -> store.get(LAST), "get on a closed store");
     requireClosed(() -> store.scan(FIRST, END, (_, _) -> true), "scan on a closed store");
+    requireClosed(
+        () -> store.scanBackward(FIRST, END, (_, _) -> true), "scanBackward on a closed store");
     requireClosed(() -> store.write(List.of(new Change(LAST, null))), "write on a closed store");
     requireClosed(() -> store.deleteRange(FIRST, END), "deleteRange on a closed store");
     requireClosed(store::sync, "sync on a closed store");
@@ -272,9 +274,26 @@ public final class EngineContract {
       byte[] to,
       int most,
       String when) {
-    var left = rows.subMap(from, to).entrySet().stream().limit(most).iterator();
+    compareScan(reader, reader::scan, rows.subMap(from, true, to, false), from, to, most, when);
+    var backward = rows.subMap(from, true, to, false).descendingMap();
+    compareScan(reader, reader::scanBackward, backward, from, to, most, when + ", backward");
+  }
+
+  private interface Scan {
+    void run(byte[] from, byte[] to, EngineReader.Visitor visitor);
+  }
+
+  private static void compareScan(
+      EngineReader reader,
+      Scan scan,
+      NavigableMap<byte[], byte[]> rows,
+      byte[] from,
+      byte[] to,
+      int most,
+      String when) {
+    var left = rows.entrySet().stream().limit(most).iterator();
     int[] visits = {0};
-    reader.scan(
+    scan.run(
         from,
         to,
         (key, value) -> {

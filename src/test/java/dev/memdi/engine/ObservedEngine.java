@@ -107,6 +107,18 @@ public final class ObservedEngine implements Engine {
     }
 
     @Override
+    public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
+      use.call("scan");
+      rows.scanBackward(
+          from,
+          to,
+          (key, value) -> {
+            use.returned.add(new String(key, ISO_8859_1));
+            return visitor.visit(key, value);
+          });
+    }
+
+    @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {
       use.call("scan");
       rows.scan(

@@ -7,8 +7,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,7 @@ public final class SimEngine implements Engine {
   private static final class Files {
     NavigableMap<byte[], byte[]> durable = new TreeMap<>(Arrays::compareUnsigned);
     NavigableMap<byte[], byte[]> present = new TreeMap<>(Arrays::compareUnsigned);
+    final NavigableSet<byte[]> tombstones = new TreeSet<>(Arrays::compareUnsigned);
     final List<EngineStore.Change> unsynced = new ArrayList<>();
   }
 
@@ -49,6 +52,7 @@ public final class SimEngine implements Engine {
   private final RandomGenerator random;
   private Faults faults = Faults.NONE;
   private int views;
+  private long touched;
 
   public SimEngine(RandomGenerator random) {
     this.random = random;
@@ -83,6 +87,11 @@ public final class SimEngine implements Engine {
   /** Whether a store has a row of the lowest kind, which marks that a flush has begun. */
   public boolean isMarked(String store) {
     return stores.get(store).present.lowerKey(new byte[] {1}) != null;
+  }
+
+  /** The rows that reads have touched, with the tombstones that scans of an LSM tree would pass. */
+  public long touched() {
+    return touched;
   }
 
   /** The number of views that are not closed. */
@@ -142,6 +151,7 @@ public final class SimEngine implements Engine {
 
     private NavigableMap<byte[], byte[]> read() {
       faults.before(Call.READ, name);
+      touched++;
       return rows();
     }
 
@@ -153,12 +163,37 @@ public final class SimEngine implements Engine {
     }
 
     @Override
+    public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
+      byte[] at = to;
+      while (true) {
+        var row = read().lowerEntry(at);
+        boolean ends = row == null || Arrays.compareUnsigned(row.getKey(), from) < 0;
+        pass(ends ? from : row.getKey(), at);
+        if (ends || !visitor.visit(row.getKey(), row.getValue())) {
+          return;
+        }
+        at = row.getKey();
+      }
+    }
+
+    @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {
-      var row = read().ceilingEntry(from);
-      while (row != null
-          && Arrays.compareUnsigned(row.getKey(), to) < 0
-          && visitor.visit(row.getKey(), row.getValue())) {
-        row = read().higherEntry(row.getKey());
+      byte[] at = from;
+      while (true) {
+        var row = read().ceilingEntry(at);
+        boolean ends = row == null || Arrays.compareUnsigned(row.getKey(), to) >= 0;
+        pass(at, ends ? to : row.getKey());
+        if (ends || !visitor.visit(row.getKey(), row.getValue())) {
+          return;
+        }
+        at = Arrays.copyOf(row.getKey(), row.getKey().length + 1);
+      }
+    }
+
+    private void pass(byte[] from, byte[] to) {
+      Files files = stores.get(name);
+      if (files != null && Arrays.compareUnsigned(from, to) < 0) {
+        touched += files.tombstones.subSet(from, to).size();
       }
     }
   }
@@ -192,6 +227,11 @@ public final class SimEngine implements Engine {
         faults.before(Call.WRITE, name);
         apply(change, rows());
         files.unsynced.add(change);
+        if (change.value() == null) {
+          files.tombstones.add(change.key());
+        } else {
+          files.tombstones.remove(change.key());
+        }
       }
     }
 

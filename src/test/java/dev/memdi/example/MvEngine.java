@@ -107,6 +107,13 @@ public final class MvEngine implements Engine {
     }
 
     @Override
+    public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
+      try (View now = view()) {
+        now.scanBackward(from, to, visitor);
+      }
+    }
+
+    @Override
     public void write(List<Change> ascending) {
       for (Change change : ascending) {
         String key = text(change.key());
@@ -164,6 +171,18 @@ public final class MvEngine implements Engine {
           String key = rows.next();
           if (key.compareTo(end) >= 0
               || !visitor.visit(key.getBytes(ISO_8859_1), rows.getValue())) {
+            return;
+          }
+        }
+      }
+
+      @Override
+      public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
+        String end = text(to);
+        var rows = read(() -> map.cursor(root, end, text(from), true));
+        while (read(rows::hasNext)) {
+          String key = rows.next();
+          if (!key.equals(end) && !visitor.visit(key.getBytes(ISO_8859_1), rows.getValue())) {
             return;
           }
         }

@@ -18,6 +18,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.command.RandomCalls;
 import dev.memdi.engine.EngineException;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.table.layered.Delta;
@@ -312,7 +313,11 @@ class LayeredTablePropertyTest {
     }
 
     private Step step() {
-      return switch (random.nextInt(12)) {
+      return switch (random.nextInt(24)) {
+        case 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22 -> RandomCalls.write(random);
+        case 23 ->
+            new Step.Copy(
+                RandomCalls.key(random), RandomCalls.key(random), random.nextBoolean(), true);
         case 0 -> new Step.Make(change());
         case 1 -> new Step.Together(batch());
         case 2 -> new Step.Copy(key(), key(), random.nextBoolean(), random.nextBoolean());
@@ -334,7 +339,8 @@ class LayeredTablePropertyTest {
 
     Operation.Read read() {
       Optional<Key> after = Optional.of(key()).filter(_ -> random.nextBoolean());
-      return switch (random.nextInt(10)) {
+      return switch (random.nextInt(16)) {
+        case 10, 11, 12, 13, 14, 15 -> RandomCalls.read(random);
         case 0 -> new Operation.Get(key());
         case 1 -> new Operation.Contains(key());
         case 2 -> new Operation.GetMany(some(3, this::key));

@@ -92,7 +92,8 @@ class ShardSnapshotTest {
     for (int bit = 0; bit < good.length() * 8; bit++) {
       byte[] damaged = good.array().clone();
       damaged[bit / 8] ^= (byte) (1 << bit % 8);
-      boolean isUnknownVersion = damaged[0] < 1 || damaged[0] > ShardSnapshot.WITH_COMMANDS_AND_DELTA;
+      boolean isUnknownVersion =
+          damaged[0] < 1 || damaged[0] > ShardSnapshot.WITH_COMMANDS_AND_DELTA;
       assertThatThrownBy(() -> assembler.add(Bytes.wrap(damaged)))
           .isInstanceOf(MalformedBytesException.class)
           .hasMessageMatching(isUnknownVersion ? ".*version.*" : ".*damaged chunk.*");

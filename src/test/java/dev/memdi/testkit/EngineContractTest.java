@@ -24,6 +24,7 @@ class EngineContractTest {
     SIGNED_ORDER("a scan has a wrong row after writes"),
     SCAN_INCLUDES_ITS_END("a scan goes past its end"),
     SCAN_IGNORES_STOP("a scan goes past its end, or its visitor's stop"),
+    BACKWARD_SCAN_INCLUDES_ITS_END("backward"),
     SCAN_ENDS_EARLY("a scan ends early"),
     EMPTY_VALUE_IS_MISSING("get is wrong"),
     RANGE_INCLUDES_ITS_END("a scan has a wrong row after writes"),
@@ -112,6 +113,13 @@ class EngineContractTest {
     }
 
     @Override
+    public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
+      byte[] end =
+          Arrays.copyOf(to, to.length + (fault == Fault.BACKWARD_SCAN_INCLUDES_ITS_END ? 1 : 0));
+      store.scanBackward(from, end, visitor);
+    }
+
+    @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {
       int[] visits = {0};
       switch (fault) {
@@ -162,6 +170,11 @@ class EngineContractTest {
             @Override
             public void scan(byte[] from, byte[] to, Visitor visitor) {
               store.scan(from, to, visitor);
+            }
+
+            @Override
+            public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
+              store.scanBackward(from, to, visitor);
             }
 
             @Override

@@ -85,7 +85,12 @@ final class RocksStore implements EngineStore {
 
   @Override
   public void scan(byte[] from, byte[] to, Visitor visitor) {
-    scan(null, from, to, visitor);
+    scan(new Cursor(null, from, to, false), visitor);
+  }
+
+  @Override
+  public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
+    scan(new Cursor(null, from, to, true), visitor);
   }
 
   @Override
@@ -170,8 +175,8 @@ final class RocksStore implements EngineStore {
     unflushedBytes = 0;
   }
 
-  private void scan(@Nullable RocksView view, byte[] from, byte[] to, Visitor visitor) {
-    Cursor cursor = new Cursor(view, from, to);
+  private void scan(Cursor cursor, Visitor visitor) {
+    RocksView view = cursor.view;
     NativeGuard.Call<Boolean> step =
         view == null ? cursor::next : () -> view.own.call(cursor::next);
     try {
@@ -211,7 +216,12 @@ final class RocksStore implements EngineStore {
 
     @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {
-      RocksStore.this.scan(this, from, to, visitor);
+      RocksStore.this.scan(new Cursor(this, from, to, false), visitor);
+    }
+
+    @Override
+    public void scanBackward(byte[] from, byte[] to, Visitor visitor) {
+      RocksStore.this.scan(new Cursor(this, from, to, true), visitor);
     }
 
     @Override
@@ -230,15 +240,19 @@ final class RocksStore implements EngineStore {
 
   private final class Cursor implements Borrowed {
     private final @Nullable RocksView view;
+    private final byte[] from;
     private final byte[] to;
+    private final boolean backward;
     private @Nullable Rows rows;
     private long cacheLeft = CACHED_SCAN_BYTES;
     private boolean caches = true;
     private byte[] key;
     private byte[] value = {};
 
-    Cursor(@Nullable RocksView view, byte[] from, byte[] to) {
+    Cursor(@Nullable RocksView view, byte[] from, byte[] to, boolean backward) {
       this.view = view;
+      this.from = from;
+      this.backward = backward;
       this.key = from;
       this.to = to;
     }
@@ -249,11 +263,14 @@ final class RocksStore implements EngineStore {
         if (Arrays.compareUnsigned(key, to) >= 0) {
           return false;
         }
-        iterator = borrow(this).seek(key);
+        iterator = borrow(this).seek(from, to);
       } else if (caches && cacheLeft <= 0) {
         caches = false;
         free();
-        iterator = seek(Arrays.copyOf(key, key.length + 1));
+        iterator = backward ? seek(from, key) : seek(Arrays.copyOf(key, key.length + 1), to);
+      } else if (backward) {
+        iterator = rows.iterator();
+        iterator.prev();
       } else {
         iterator = rows.iterator();
         iterator.next();
@@ -268,13 +285,22 @@ final class RocksStore implements EngineStore {
       return true;
     }
 
-    private RocksIterator seek(byte[] from) {
-      Slice end = new Slice(to);
+    /** The bounds keep RocksDB from passing tombstones outside the range. */
+    private RocksIterator seek(byte[] first, byte[] behind) {
+      Slice start = backward ? new Slice(first) : null;
+      Slice end = new Slice(behind);
       ReadOptions reads = new ReadOptions().setIterateUpperBound(end).setFillCache(caches);
+      if (start != null) {
+        reads.setIterateLowerBound(start);
+      }
       RocksIterator iterator =
           db.newIterator(view == null ? reads : reads.setSnapshot(view.snapshot));
-      rows = new Rows(iterator, reads, end);
-      iterator.seek(from);
+      rows = new Rows(iterator, reads, start, end);
+      if (backward) {
+        iterator.seekToLast();
+      } else {
+        iterator.seek(first);
+      }
       return iterator;
     }
 
@@ -284,9 +310,13 @@ final class RocksStore implements EngineStore {
         rows.iterator().close();
         rows.reads().close();
         rows.end().close();
+        if (rows.start() instanceof Slice start) {
+          start.close();
+        }
       }
     }
   }
 
-  private record Rows(RocksIterator iterator, ReadOptions reads, Slice end) {}
+  private record Rows(
+      RocksIterator iterator, ReadOptions reads, @Nullable Slice start, Slice end) {}
 }

@@ -4,8 +4,8 @@ import dev.memdi.engine.EngineException;
 import dev.memdi.engine.EngineStore;
 import dev.memdi.engine.EngineStore.Change;
 import dev.memdi.table.BPlusTree;
-import dev.memdi.table.OrderedCells;
 import dev.memdi.table.RowCodec;
+import dev.memdi.table.StoredValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class Delta {
   private static final byte[] BEGUN = RowKind.MARKER.row(new byte[] {1});
   private static final byte[] WRITTEN = RowKind.MARKER.row(new byte[] {2});
 
-  /** Many range deletions slow down an LSM tree, so smaller collections are deleted by key. */
+  /** Many range deletions slow down an LSM tree, so smaller ranges are deleted by key. */
   private static final int MOST_DELETED_BY_KEY = 1000;
 
   private static final long BATCH_BYTES = 1 << 20;
@@ -85,13 +85,18 @@ public final class Delta {
     if (stores.rules().syncsFlush()) {
       store.store().sync();
     }
+    stores.setFlushedRanges(cells(RowKind.REMOVED_RANGE));
   }
 
   /** Writes the changes, without markers and without a sync. */
   void write() {
-    cells(RowKind.REMOVED_COLLECTION)
-        .scan(number -> {
-          deleteAll(RowKind.ELEMENT.row(number));
+    cells(RowKind.REMOVED_RANGE)
+        .scan(cell -> {
+          // The heap may no longer hide a range that the last flush has deleted and filled again.
+          StoredValue done = stores.flushedRanges().get(cell.key().array());
+          if (done == null || !stores.rules().isFlushed(cell, done)) {
+            deleteAll(RemovedRanges.rangeOf(cell));
+          }
           return true;
         });
     for (RowKind kind : List.of(RowKind.KEY, RowKind.ELEMENT, RowKind.SIZE, RowKind.DEADLINE)) {
@@ -138,16 +143,17 @@ public final class Delta {
     }
   }
 
-  private void deleteAll(byte[] prefix) {
+  private void deleteAll(KeyRange range) {
     EngineStore rows = store.store();
-    byte[] end = Objects.requireNonNull(OrderedCells.behind(prefix));
+    byte[] first = RowKind.ELEMENT.row(range.from());
+    byte[] end = RowKind.ELEMENT.row(range.to());
     List<Change> found = new ArrayList<>();
     rows.scan(
-        prefix,
+        first,
         end,
         (key, _) -> found.add(new Change(key, null)) && found.size() <= MOST_DELETED_BY_KEY);
     if (found.size() > MOST_DELETED_BY_KEY) {
-      rows.deleteRange(prefix, end);
+      rows.deleteRange(first, end);
     } else {
       write(found);
     }

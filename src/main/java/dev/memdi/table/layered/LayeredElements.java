@@ -10,27 +10,44 @@ import org.jspecify.annotations.Nullable;
 
 /** The elements of a {@link LayeredTable}. Each collection also has a row with its size. */
 final class LayeredElements extends Elements {
+  /** A range of at most this weight is removed element by element. */
+  private static final long MOST_REMOVED_BY_KEY = 16 << 10;
+
+  private static final byte[] ALL = {};
+
   private final LayeredStore store;
   private final LayeredTree rows;
   private final LayeredTree sizes;
+  private final Gaps gaps;
   private Size total = Size.NONE;
 
   LayeredElements(LayeredStore store) {
     this.store = store;
     this.rows = store.tree(RowKind.ELEMENT);
     this.sizes = store.tree(RowKind.SIZE);
+    this.gaps = new Gaps(rows, PREFIX);
   }
 
   /** Elements whose total size, and that of each collection, is known without a scan. */
-  static OrderedCells cells(OrderedCells rows, OrderedCells sizes, Size total) {
+  static SizedCells cells(OrderedCells rows, OrderedCells sizes, Size total) {
     return new SizedCells(
         rows,
         prefix ->
             switch (prefix.length) {
               case 0 -> total;
+              case Long.BYTES -> ofParts(sizes, prefix);
               case PREFIX -> Size.of(sizes.get(prefix));
               default -> null;
             });
+  }
+
+  private static Size ofParts(OrderedCells sizes, byte[] collection) {
+    Size[] sum = {Size.NONE};
+    sizes.scan(
+        collection,
+        OrderedCells.behind(collection),
+        part -> (sum[0] = sum[0].plus(Size.of(part))) != null);
+    return sum[0];
   }
 
   Size total() {
@@ -39,11 +56,12 @@ final class LayeredElements extends Elements {
 
   void restore(Size restored) {
     total = restored;
+    gaps.forget(KeyRange.of(ALL, null));
   }
 
   @Override
-  public OrderedCells cells() {
-    return cells(rows, sizes, total);
+  public SizedCells cells() {
+    return cells(gaps, sizes, total);
   }
 
   @Override
@@ -51,6 +69,9 @@ final class LayeredElements extends Elements {
     byte[] key = stored.key().array();
     StoredValue before = rows.put(key, stored);
     count(key, before, stored);
+    if (before == null) {
+      gaps.added(key);
+    }
     return before;
   }
 
@@ -65,8 +86,30 @@ final class LayeredElements extends Elements {
     StoredValue before = rows.remove(key);
     if (before != null) {
       count(key, before, null);
+      gaps.removed(new KeyRange(key, OrderedCells.after(key)), 1);
     }
     return before;
+  }
+
+  @Override
+  public Removed removeRange(byte[] from, byte[] to) {
+    KeyRange range = new KeyRange(from, to);
+    Size size = cells().measure(Arrays.copyOf(from, PREFIX), range);
+    if (size.weight() <= MOST_REMOVED_BY_KEY) {
+      return super.removeRange(from, to);
+    }
+    Runnable back = store.markElements();
+    store.removeRange(range);
+    gaps.removed(range, size.count());
+    grow(from, Size.NONE.minus(size));
+    return new Removed(
+        size.count(),
+        size.weight(),
+        () -> {
+          back.run();
+          gaps.forget(range);
+          grow(from, size);
+        });
   }
 
   @Override
@@ -80,12 +123,17 @@ final class LayeredElements extends Elements {
     if (!parts.isEmpty()) {
       store.removeCollection(number);
     }
+    gaps.forget(new KeyRange(prefix(number), prefix(number + 1)));
   }
 
   private void count(byte[] key, @Nullable StoredValue before, @Nullable StoredValue after) {
-    total = total.replacing(before, after);
+    grow(key, Size.NONE.replacing(before, after));
+  }
+
+  private void grow(byte[] key, Size growth) {
+    total = total.plus(growth);
     byte[] collection = Arrays.copyOf(key, PREFIX);
-    Size size = Size.of(sizes.get(collection)).replacing(before, after);
+    Size size = Size.of(sizes.get(collection)).plus(growth);
     if (size.count() == 0) {
       sizes.delete(collection);
     } else {

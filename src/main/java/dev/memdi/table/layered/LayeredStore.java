@@ -1,6 +1,5 @@
 package dev.memdi.table.layered;
 
-import dev.memdi.api.Bytes;
 import dev.memdi.engine.EngineReader;
 import dev.memdi.engine.EngineStore;
 import dev.memdi.table.BPlusTree;
@@ -28,13 +27,16 @@ public final class LayeredStore {
 
         @Override
         public void scan(byte[] from, byte[] to, Visitor visitor) {}
+
+        @Override
+        public void scanBackward(byte[] from, byte[] to, Visitor visitor) {}
       };
 
   /** All rows at one moment. Thread-safe. It keeps old data on disk until it is released. */
   public record View(Delta delta, EngineReader store) {
     public OrderedCells rows(RowKind kind) {
-      OrderedCells removed =
-          kind == RowKind.ELEMENT ? delta.cells(RowKind.REMOVED_COLLECTION) : null;
+      RemovedRanges removed =
+          kind == RowKind.ELEMENT ? new RemovedRanges(delta.cells(RowKind.REMOVED_RANGE)) : null;
       return new Overlay(kind, delta.cells(kind), removed, store);
     }
 
@@ -59,7 +61,7 @@ public final class LayeredStore {
       delta.put(kind, new BPlusTree());
     }
     for (RowKind kind : RowKind.values()) {
-      BPlusTree removed = kind == RowKind.ELEMENT ? delta(RowKind.REMOVED_COLLECTION) : null;
+      RemovedRanges removed = kind == RowKind.ELEMENT ? removed() : null;
       trees.put(kind, new LayeredTree(kind, delta(kind), removed, NO_STORE));
     }
   }
@@ -130,29 +132,61 @@ public final class LayeredStore {
 
   /** Drops the cells that the store has got. */
   void drop(Delta flushed) {
-    delta.forEach((kind, tree) -> drop(flushed.cells(kind), tree));
+    drop(flushed, RowKind.REMOVED_RANGE); // first, since the others depend on what stays of it
+    delta.keySet().stream()
+        .filter(kind -> kind != RowKind.REMOVED_RANGE)
+        .forEach(kind -> drop(flushed, kind));
     flushedIndex = Math.max(flushedIndex, flushed.index());
     use(flushed.store());
   }
 
   /** Removes all elements of a collection, without reading them. */
   public void removeCollection(long number) {
-    byte[] prefix = Elements.prefix(number);
-    delta(RowKind.ELEMENT).removeRange(prefix, Elements.prefix(number + 1));
-    delta(RowKind.REMOVED_COLLECTION).put(StoredValue.removal(Bytes.wrap(prefix), 0));
+    removeRange(new KeyRange(Elements.prefix(number), Elements.prefix(number + 1)));
+  }
+
+  /** Removes elements, without reading them. */
+  void removeRange(KeyRange range) {
+    delta(RowKind.ELEMENT).removeRange(range.from(), range.to());
+    RemovedRanges.add(range, delta(RowKind.REMOVED_RANGE));
+    rereadElements();
+  }
+
+  /** Returns what brings back the present elements, as long as no delta is captured or dropped. */
+  Runnable markElements() {
+    BPlusTree.View elements = delta(RowKind.ELEMENT).view();
+    BPlusTree.View ranges = delta(RowKind.REMOVED_RANGE).view();
+    return () -> {
+      delta(RowKind.ELEMENT).restore(elements);
+      delta(RowKind.REMOVED_RANGE).restore(ranges);
+      rereadElements();
+    };
+  }
+
+  private void rereadElements() {
     tree(RowKind.ELEMENT).readFrom(current == null ? NO_STORE : current.store());
+  }
+
+  private RemovedRanges removed() {
+    return new RemovedRanges(delta(RowKind.REMOVED_RANGE));
   }
 
   BPlusTree delta(RowKind kind) {
     return Objects.requireNonNull(delta.get(kind));
   }
 
-  private void drop(BPlusTree.View flushed, BPlusTree tree) {
+  /** A range that has grown since the flush stays, and would hide what was put into it before. */
+  private void drop(Delta flushed, RowKind kind) {
+    BPlusTree tree = delta(kind);
+    RemovedRanges removed = removed();
     BPlusTree.View all = tree.view();
     tree.clear();
     all.scan(present -> {
-      StoredValue written = flushed.get(present.key().array());
-      if (written == null || !stores.rules().isFlushed(present, written)) {
+      byte[] key = present.key().array();
+      StoredValue written = flushed.cells(kind).get(key);
+      if (written == null
+          || !stores.rules().isFlushed(present, written)
+          || (kind == RowKind.ELEMENT && removed.hides(key))) {
         tree.putLast(present);
       }
       return true;

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 public final class LayeredTree implements OrderedCells {
   private final RowKind kind;
   private final BPlusTree delta;
-  private final @Nullable BPlusTree removed;
+  private final @Nullable RemovedRanges removed;
   private Overlay rows;
 
   // The latest read of the store: a write often looks at its key several times.
   private byte @Nullable [] readKey;
   private @Nullable StoredValue read;
 
-  LayeredTree(RowKind kind, BPlusTree delta, @Nullable BPlusTree removed, EngineReader store) {
+  LayeredTree(RowKind kind, BPlusTree delta, @Nullable RemovedRanges removed, EngineReader store) {
     this.kind = kind;
     this.delta = delta;
     this.removed = removed;
@@ -34,6 +34,11 @@ public final class LayeredTree implements OrderedCells {
   @Override
   public void scan(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
     rows.scan(from, to, visitor);
+  }
+
+  @Override
+  public void scanBackward(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
+    rows.scanBackward(from, to, visitor);
   }
 
   /** Returns the previous value, which may take a read of the store. */

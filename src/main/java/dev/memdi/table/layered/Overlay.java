@@ -9,7 +9,6 @@ import dev.memdi.table.OrderedCells;
 import dev.memdi.table.RowCodec;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Reads the rows of one kind: those of the delta, and those of the store that it does not hide. A
  * flush may write to the store meanwhile, because the delta hides all that it writes.
  *
- * @param removed the numbers of collections whose rows in the store are hidden, for elements
+ * @param removed what else is hidden in the store, for elements
  */
-record Overlay(RowKind kind, OrderedCells delta, @Nullable OrderedCells removed, EngineReader store)
+record Overlay(
+    RowKind kind, OrderedCells delta, @Nullable RemovedRanges removed, EngineReader store)
     implements OrderedCells {
 
   @Override
@@ -34,25 +34,41 @@ record Overlay(RowKind kind, OrderedCells delta, @Nullable OrderedCells removed,
   /** The entry of a key that is not in the delta. */
   @Nullable StoredValue stored(byte[] key) {
     byte[] row = kind.row(key);
-    byte[] value = isHidden(row) ? null : store.get(row);
+    byte[] value = removed != null && removed.hides(key) ? null : store.get(row);
     return value == null ? null : decode(row, value);
   }
 
   @Override
   public void scan(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
-    byte[] first = kind.row(from);
-    byte[] end = to == null ? kind.end() : kind.row(to);
-    Merge merge = new Merge(from, to, visitor);
-    if (Arrays.compareUnsigned(first, end) < 0) {
-      store.scan(first, end, (row, value) -> isHidden(row) || merge.visit(decode(row, value)));
-    }
-    merge.finish();
+    scan(from, to, false, visitor);
   }
 
-  private boolean isHidden(byte[] row) {
-    return removed != null
-        && row.length > Long.BYTES
-        && removed.get(Arrays.copyOfRange(row, 1, 1 + Long.BYTES)) != null;
+  @Override
+  public void scanBackward(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
+    scan(from, to, true, visitor);
+  }
+
+  private void scan(
+      byte[] from, byte @Nullable [] to, boolean backward, BPlusTree.Visitor visitor) {
+    Merge merge = new Merge(from, to, backward, visitor);
+    RemovedRanges hidden = removed;
+    if (hidden == null) {
+      merge.read(kind.row(from), to == null ? kind.end() : kind.row(to));
+    } else {
+      // The store may have only tombstones behind an element of the delta, so look there later.
+      KeyRange recent = merge.firstRecent();
+      KeyRange.of(from, to)
+          .around(
+              backward,
+              _ -> recent,
+              side ->
+                  merge.passBefore(side)
+                      && side.around(
+                          backward,
+                          rest -> hidden.first(rest, backward),
+                          piece -> merge.read(kind.row(piece.from()), kind.row(piece.to()))));
+    }
+    merge.finish();
   }
 
   private static StoredValue decode(byte[] row, byte[] value) {
@@ -67,29 +83,55 @@ record Overlay(RowKind kind, OrderedCells delta, @Nullable OrderedCells removed,
   /** Puts the cells of the delta between the rows that the store passes on. */
   private final class Merge {
     private final Queue<StoredValue> ahead = new ArrayDeque<>();
-    private final byte @Nullable [] to;
+    private final boolean backward;
     private final BPlusTree.Visitor visitor;
-    private byte @Nullable [] next; // where the delta goes on; null at its end
+    private byte[] from; // of what is left of the delta
+    private byte @Nullable [] to;
+    private boolean more = true; // whether it may have any
     private int batch = 2;
     private boolean goesOn = true;
 
-    Merge(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
-      this.next = from;
+    Merge(byte[] from, byte @Nullable [] to, boolean backward, BPlusTree.Visitor visitor) {
+      this.from = from;
       this.to = to;
+      this.backward = backward;
       this.visitor = visitor;
     }
 
-    boolean visit(StoredValue stored) {
+    /** Merges a range of the store's rows. Returns whether to go on. */
+    boolean read(byte[] first, byte[] end) {
+      if (KeyRange.isBelow(first, end)) {
+        EngineReader.Visitor each = (row, value) -> visit(decode(row, value));
+        if (backward) {
+          store.scanBackward(first, end, each);
+        } else {
+          store.scan(first, end, each);
+        }
+      }
+      return goesOn;
+    }
+
+    /** The key of an element among the first cells of the delta, if they have one. */
+    @Nullable KeyRange firstRecent() {
+      peek();
+      for (StoredValue recent : ahead) {
+        if (!recent.isRemoval()) {
+          byte[] key = recent.key().array();
+          return new KeyRange(key, OrderedCells.after(key));
+        }
+      }
+      return null;
+    }
+
+    /** Passes the cells of the delta that come before a range. Returns whether to go on. */
+    boolean passBefore(KeyRange range) {
       for (StoredValue recent = peek(); goesOn && recent != null; recent = peek()) {
-        if (stored.isBefore(recent)) {
+        byte[] key = recent.key().array();
+        if (backward ? KeyRange.isBelow(key, range.to()) : !KeyRange.isBelow(key, range.from())) {
           break;
         }
         pass(ahead.remove());
-        if (!recent.isBefore(stored)) {
-          return goesOn; // the same key
-        }
       }
-      pass(stored);
       return goesOn;
     }
 
@@ -99,24 +141,49 @@ record Overlay(RowKind kind, OrderedCells delta, @Nullable OrderedCells removed,
       }
     }
 
+    private boolean visit(StoredValue stored) {
+      for (StoredValue recent = peek(); goesOn && recent != null; recent = peek()) {
+        if (precedes(stored, recent)) {
+          break;
+        }
+        pass(ahead.remove());
+        if (!precedes(recent, stored)) {
+          return goesOn; // the same key
+        }
+      }
+      pass(stored);
+      return goesOn;
+    }
+
+    private boolean precedes(StoredValue one, StoredValue other) {
+      return backward ? other.isBefore(one) : one.isBefore(other);
+    }
+
     private void pass(StoredValue stored) {
       goesOn = goesOn && (stored.isRemoval() || visitor.visit(stored));
     }
 
     private @Nullable StoredValue peek() {
-      byte[] from = next;
-      if (ahead.isEmpty() && from != null) {
-        next = null;
+      if (ahead.isEmpty() && more) {
+        more = false;
         batch = Math.min(2 * batch, 256);
-        delta.scan(
-            from,
-            to,
-            stored -> {
-              next = ahead.size() == batch ? stored.key().array() : null;
-              return next == null && ahead.add(stored);
-            });
+        if (backward) {
+          delta.scanBackward(from, to, this::take);
+        } else {
+          delta.scan(from, to, this::take);
+        }
       }
       return ahead.peek();
+    }
+
+    private boolean take(StoredValue stored) {
+      more = ahead.size() == batch;
+      if (more && backward) {
+        to = OrderedCells.after(stored.key().array());
+      } else if (more) {
+        from = stored.key().array();
+      }
+      return !more && ahead.add(stored);
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.table.layered;
 import dev.memdi.engine.Engine;
 import dev.memdi.engine.EngineException;
 import dev.memdi.engine.EngineStore;
+import dev.memdi.table.BPlusTree;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Queue;
@@ -34,6 +35,7 @@ public final class ReplicaStores {
   private final Queue<EngineStore> abandoned = new ConcurrentLinkedQueue<>();
   private volatile boolean unusedAreObsolete;
   private volatile boolean quarantined;
+  private volatile BPlusTree.View flushedRanges = new BPlusTree().view();
 
   /**
    * @param engineName the value of the setting {@code engine}
@@ -55,6 +57,15 @@ public final class ReplicaStores {
 
   public FlushRules rules() {
     return rules;
+  }
+
+  /** The removed ranges of the latest flush that has ended. */
+  BPlusTree.View flushedRanges() {
+    return flushedRanges;
+  }
+
+  void setFlushedRanges(BPlusTree.View ranges) {
+    flushedRanges = ranges;
   }
 
   /** The size of the open stores on disk. */

@@ -12,8 +12,8 @@ public enum RowKind {
   /** The number and the weight of a collection's elements. */
   SIZE(3),
   DEADLINE(4),
-  /** The number of a collection that hides its elements in the store. Only in a delta. */
-  REMOVED_COLLECTION(5);
+  /** A range of elements that is hidden in the store. Only in a delta. */
+  REMOVED_RANGE(6);
 
   final int code;
 

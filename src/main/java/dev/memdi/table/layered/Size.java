@@ -34,6 +34,10 @@ record Size(long count, long weight) {
         weight + weight(after) - weight(before));
   }
 
+  Size plus(Size other) {
+    return new Size(count + other.count, weight + other.weight);
+  }
+
   Size minus(Size other) {
     return new Size(count - other.count, weight - other.weight);
   }

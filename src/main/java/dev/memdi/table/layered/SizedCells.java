@@ -24,6 +24,46 @@ record SizedCells(OrderedCells rows, Function<byte[], @Nullable Size> sizes)
   }
 
   @Override
+  public void scanBackward(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
+    rows.scanBackward(from, to, visitor);
+  }
+
+  @Override
+  public long rank(byte[] prefix, byte[] key) {
+    return measure(prefix, new KeyRange(prefix, key)).count();
+  }
+
+  /** Scans from the nearer end. */
+  @Override
+  public @Nullable StoredValue at(byte[] prefix, long rank) {
+    Size size = sizes.apply(prefix);
+    if (size == null || rank < size.count() / 2) {
+      return rows.at(prefix, rank);
+    }
+    long[] left = {size.count() - rank};
+    @Nullable StoredValue[] found = new StoredValue[1];
+    if (left[0] > 0) {
+      rows.scanBackward(
+          prefix, OrderedCells.behind(prefix), row -> (found[0] = row) != null && --left[0] > 0);
+    }
+    return left[0] == 0 ? found[0] : null;
+  }
+
+  /** The size of a range of a part. It scans the range and the rest in turn, until one ends. */
+  Size measure(byte[] part, KeyRange range) {
+    Tally inside = new Tally(rows, range);
+    Tally below = new Tally(rows, new KeyRange(part, range.from()));
+    Tally above = new Tally(rows, KeyRange.of(range.to(), OrderedCells.behind(part)));
+    Size all = sizes.apply(part);
+    for (int step = 16; !inside.ends(step); step = Math.min(2 * step, 1 << 14)) {
+      if (all != null && below.ends(step) && above.ends(step)) {
+        return all.minus(below.size).minus(above.size);
+      }
+    }
+    return inside.size;
+  }
+
+  @Override
   public boolean isEmpty(byte[] prefix) {
     Size size = sizes.apply(prefix);
     return size == null ? rows.isEmpty(prefix) : size.count() == 0;
@@ -39,5 +79,34 @@ record SizedCells(OrderedCells rows, Function<byte[], @Nullable Size> sizes)
   public long totalWeight(byte[] prefix) {
     Size size = sizes.apply(prefix);
     return size == null ? rows.totalWeight(prefix) : size.weight();
+  }
+
+  /** Adds up a range, in steps. */
+  private static final class Tally {
+    private final OrderedCells rows;
+    private KeyRange rest;
+    private Size size = Size.NONE;
+
+    Tally(OrderedCells rows, KeyRange range) {
+      this.rows = rows;
+      this.rest = range;
+    }
+
+    /** Adds up to that many rows. Returns whether these were the last. */
+    boolean ends(int step) {
+      long until = size.count() + step;
+      if (!rest.isEmpty() && rest.scan(rows, false, row -> add(row, until))) {
+        rest = new KeyRange(rest.to(), rest.to());
+      }
+      return rest.isEmpty();
+    }
+
+    private boolean add(StoredValue row, long until) {
+      size = size.replacing(null, row);
+      if (size.count() == until) {
+        rest = new KeyRange(OrderedCells.after(row.key().array()), rest.to());
+      }
+      return size.count() < until;
+    }
   }
 }

@@ -22,6 +22,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.cli.backup.BackupCommand;
 import dev.memdi.cli.backup.RestoreCommand;
+import dev.memdi.command.RandomCalls;
 import dev.memdi.testkit.MemdiTestKit;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -174,6 +176,31 @@ class BackupRestoreTest {
       for (int i = 0; i < 300; i++) {
         submit(cluster, Operation.Delete.of(Key.utf8("s" + i)));
       }
+    }
+  }
+
+  @Test
+  void allTypesAreRestored() throws Exception {
+    Random random = new Random(1);
+    for (int i = 0; i < 10; i++) {
+      List<Step> calls = Stream.<Step>generate(() -> RandomCalls.write(random)).limit(30).toList();
+      submit(source, new Operation.Steps(List.of(), calls));
+    }
+
+    Path file = directory.resolve("types");
+    backup(file);
+    assertThat(Files.readAllBytes(file)[13]).isEqualTo((byte) 5); // earlier releases refuse it
+    assertThat(restore(file).out()).contains("keys were written");
+
+    for (int i = 0; i < 100; i++) {
+      // As a step, since a refusal is then a result too.
+      Step read = new Step.Call(RandomCalls.read(random).call(), false);
+      Operation steps = new Operation.Steps(List.of(), List.of(read));
+      assertThat(submit(target, steps)).as("%s", read).isEqualTo(submit(source, steps));
+    }
+    for (Key key : RandomCalls.KEYS) {
+      submit(source, Operation.Delete.of(key));
+      submit(target, Operation.Delete.of(key));
     }
   }
 

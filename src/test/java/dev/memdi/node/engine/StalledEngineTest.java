@@ -70,6 +70,9 @@ class StalledEngineTest {
     }
 
     @Override
+    public void scanBackward(byte[] from, byte[] to, Visitor visitor) {}
+
+    @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {}
 
     @Override

@@ -1,0 +1,102 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Step;
+import dev.memdi.command.registry.DataCommands;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/**
+ * Random calls of all types on a few keys. In a pattern, {@code #} is a small number, {@code $} a
+ * name, and {@code %} a value that may be large. Some calls fail.
+ */
+public final class RandomCalls {
+  private static final long EPOCH_MILLIS = 1_700_000_000_000L;
+  public static final List<Key> KEYS =
+      Stream.of("l", "m", "z", "x", "h", "s").map(name -> Key.utf8("{t}" + name)).toList();
+
+  private static final List<String> WRITES =
+      """
+      RPUSH {t}l % % % % % $
+      LPUSH {t}l % % % $
+      RPUSH {t}l % % % % % %
+      LPOP {t}l
+      RPOP {t}l #
+      LTRIM {t}l # -1
+      LTRIM {t}l 1 #
+      LINSERT {t}l BEFORE $ %
+      LREM {t}l 0 $
+      LSET {t}l # %
+      LMOVE {t}l {t}m LEFT RIGHT
+      LMOVE {t}m {t}z LEFT RIGHT
+      XADD {t}x * $ % f %
+      XADD {t}x * f % g %
+      XADD {t}x MAXLEN # * f %
+      XTRIM {t}x MAXLEN #
+      XDEL {t}x 1700000000000-#
+      XGROUP CREATE {t}x g 0 MKSTREAM
+      XREADGROUP GROUP g $ COUNT # STREAMS {t}x >
+      XACK {t}x g 1700000000000-# 1700000000000-#
+      XAUTOCLAIM {t}x g $ 0 0 COUNT #
+      XGROUP DELCONSUMER {t}x g $
+      """
+          .lines()
+          .toList();
+
+  private static final List<String> READS =
+      """
+      LRANGE {t}l 0 -1
+      LRANGE {t}m # -2
+      LINDEX {t}l #
+      LINDEX {t}l -#
+      LPOS {t}l $ RANK -1
+      XRANGE {t}x - +
+      XREVRANGE {t}x + - COUNT #
+      XPENDING {t}x g
+      XINFO STREAM {t}x FULL
+      """
+          .lines()
+          .toList();
+
+  private RandomCalls() {}
+
+  public static Key key(Random random) {
+    return KEYS.get(random.nextInt(KEYS.size()));
+  }
+
+  public static Step.Call write(Random random) {
+    return draw(WRITES, random);
+  }
+
+  public static Operation.Call read(Random random) {
+    return new Operation.Call(draw(READS, random).call());
+  }
+
+  /** The call of a command whose words have no spaces. */
+  public static Step.Call of(String line) {
+    return of(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 1);
+  }
+
+  private static Step.Call of(List<Bytes> words, long seed) {
+    return DataCommands.of(words).step(words, 0, EPOCH_MILLIS, seed);
+  }
+
+  private static Step.Call draw(List<String> patterns, Random random) {
+    String pattern = patterns.get(random.nextInt(patterns.size()));
+    return of(
+        Stream.of(pattern.split(" ")).map(word -> Bytes.utf8(fill(word, random))).toList(),
+        random.nextLong());
+  }
+
+  private static String fill(String word, Random random) {
+    String name = "n" + random.nextInt(12);
+    return switch (word) {
+      case "$" -> name;
+      case "%" -> random.nextInt(3) == 0 ? name.repeat(3000) : name;
+      default -> word.replace("#", Integer.toString(1 + random.nextInt(12)));
+    };
+  }
+}

@@ -1,0 +1,160 @@
+package dev.memdi.store;
+
+import static dev.memdi.store.TestShard.bytes;
+import static dev.memdi.store.TestShard.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.Changes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
+import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.command.RandomCalls;
+import dev.memdi.table.layered.FlushRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Collections with several parts in backups, copies and snapshots, and for earlier releases. */
+class AllTypesTest {
+  private final TestShard shard = new TestShard();
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 300, 1 << 20})
+  void aRestoredShardAnswersAsItsSourceDoes(int pageBytes) {
+    Random random = new Random(pageBytes);
+    IntStream.range(0, 300).forEach(_ -> apply(shard, RandomCalls.write(random)));
+    TestShard restored = new TestShard();
+    for (Result.Entry entry : collections(shard, pageBytes)) {
+      CollectionPart part = CollectionPart.of(entry.value());
+      apply(restored, new Step.Alter(entry.key(), part.type(), part.toEdit()));
+    }
+
+    for (int i = 0; i < 200; i++) {
+      Operation.Call read = RandomCalls.read(random);
+      assertThat(restored.state.read(read, 0)).as("%s", read).isEqualTo(shard.state.read(read, 0));
+    }
+  }
+
+  @Test
+  void theRestOfAKeyThatIsGoneIsNotRestored() {
+    List<Element> elements = List.of(Element.named(bytes("a")));
+    for (int part = 0; part < 2; part++) {
+      ElementEdit edit = new ElementEdit.Restore(part, false, elements);
+      assertThat(apply(shard, new Step.Alter(key("z"), CollectionType.SORTED_SET, edit)))
+          .isEqualTo(new Result.Counted(0));
+    }
+    assertThat(shard.state.bytes()).isZero();
+  }
+
+  @Test
+  void aCopyHasAllPartsAndMemoryCountsThem() {
+    run("XADD x 1-1 f v");
+    long entries = memory("x");
+    run("XGROUP CREATE x " + "g".repeat(1000) + " 0");
+    apply(shard, new Step.Copy(key("x"), key("y"), false, false));
+
+    assertThat(memory("y")).isEqualTo(memory("x")).isGreaterThan(entries + 1000);
+    assertThat(run("XINFO STREAM y FULL"))
+        .isInstanceOf(Result.Replied.class)
+        .isEqualTo(run("XINFO STREAM x FULL"));
+  }
+
+  @Test
+  void aHugeListIsNotCopied() {
+    Step push = RandomCalls.of("RPUSH l" + " v".repeat(50_001));
+    IntStream.range(0, 4).forEach(_ -> apply(shard, push));
+
+    assertThat(apply(shard, new Step.Copy(key("l"), key("m"), false, false)))
+        .asString()
+        .contains("too many elements");
+    assertThat(shard.state.keys()).isEqualTo(1);
+  }
+
+  @Test
+  void snapshotsHaveANewVersionFromTheFirstCommandOn() {
+    TwinShards twins = new TwinShards(new Random(1), FlushRules.SOUND);
+    twins.apply(TestShard.set("k", "v"));
+    assertThat(twins.memory.capture(100).chunk(0).at(0)).isEqualTo((byte) 1);
+    assertThat(twins.flush().getFirst().at(0)).isEqualTo((byte) 3);
+
+    // It leaves no key, but its outcome is in a session.
+    twins.apply(new Operation.Steps(List.of(), List.of(RandomCalls.of("LPOP l"))));
+    List<Bytes> onDisk = twins.flush();
+    twins.restart(onDisk);
+
+    assertThat(onDisk).allMatch(chunk -> chunk.at(0) == 5).noneMatch(SnapshotAssembler::isSound);
+    for (TestShard each : List.of(twins.layered, twins.memory.copy(StoreRules.SOUND))) {
+      assertThat(TwinShards.chunks(each.capture(100)))
+          .allMatch(chunk -> chunk.at(0) == 4)
+          .allMatch(SnapshotAssembler::isSound);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void watchesGetOnlyCausesThatEveryReleaseKnows(Cause cause) {
+    for (Optional<Bytes> value : List.of(Optional.of(Bytes.EMPTY), Optional.<Bytes>empty())) {
+      assertThat(watched(value, cause))
+          .flatMap(Changes.Event::causes)
+          .allMatch(known -> known.code() <= 12);
+    }
+  }
+
+  @Test
+  void watchesSeeEachChangeOfAValue() {
+    assertThat(watched(Optional.of(Bytes.EMPTY), Cause.SETBIT))
+        .flatMap(Changes.Event::causes)
+        .containsExactly(Cause.OVERWRITE);
+    assertThat(watched(Optional.empty(), Cause.ZUNIONSTORE))
+        .flatMap(Changes.Event::causes)
+        .containsExactly(Cause.DELETE);
+    assertThat(watched(Optional.empty(), Cause.LPUSH)).isEmpty();
+  }
+
+  private static List<Changes.Event> watched(Optional<Bytes> value, Cause cause) {
+    Changes.Event event = new Changes.Event(key("k"), new Revision(1), value, List.of(cause));
+    return new Changes(0, 1, 2, false, List.of(event)).ofValues().events();
+  }
+
+  private long memory(String name) {
+    var read = new Operation.Elements(key(name), CollectionType.STREAM, new ElementQuery.Memory());
+    return ((Result.Counted) shard.state.read(read, 0)).keys();
+  }
+
+  private Result run(String line) {
+    return apply(shard, RandomCalls.of(line));
+  }
+
+  private static Result apply(TestShard shard, Step step) {
+    Outcome outcome = shard.apply(new Operation.Steps(List.of(), List.of(step)));
+    return ((Result.Many) ((Outcome.Done) outcome).result()).results().getFirst();
+  }
+
+  private static List<Result.Entry> collections(TestShard shard, int pageBytes) {
+    ShardSnapshot snapshot = shard.capture(100);
+    List<Result.Entry> entries = new ArrayList<>();
+    for (var page = snapshot.page(0, pageBytes, 0);
+        ;
+        page = snapshot.page(page.next(), pageBytes, 0)) {
+      entries.addAll(page.collections() ? page.entries() : List.of());
+      if (page.last()) {
+        return entries;
+      }
+    }
+  }
+}
