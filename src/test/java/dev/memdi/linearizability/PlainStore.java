@@ -76,6 +76,7 @@ public final class PlainStore {
 
   private Result step(Step step, Revision revision) throws RefusedException {
     return switch (step) {
+      case Step.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Step.Look(Key key) -> look(key);
       case Step.Peek(Key key) -> read(new Operation.Contains(key));
       case Step.Make(Operation.Change change) -> change(change, revision);
@@ -157,6 +158,7 @@ public final class PlainStore {
 
   private Result read(Operation.Read read) {
     return switch (read) {
+      case Operation.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Operation.Get get -> look(get.key());
       case Operation.GetVersions versions ->
           throw new IllegalArgumentException("there are leaders");

@@ -28,6 +28,7 @@ final class ResultShape {
 
   private static boolean fits(Operation operation, Result result) {
     return switch (operation) {
+      case Operation.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Operation.Get get -> isLook(result);
       case Operation.GetVersions versions ->
           throw new IllegalArgumentException("there are leaders");
@@ -72,6 +73,7 @@ final class ResultShape {
       return blamed == null || (!sees && step.keys().contains(blamed));
     }
     return switch (step) {
+      case Step.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Step.Look _, Step.Peek _ -> isLook(result);
       case Step.Make(Operation.Change change) -> fits(change, result);
       case Step.Together(Operation.Batch batch) -> fits(batch, result);

@@ -1,5 +1,6 @@
 package dev.memdi.api.codec;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
@@ -73,6 +74,11 @@ final class CollectionArbitraries {
             .between(1, 1L << 40)
             .map(Duration::ofMillis)
             .optional()
-            .map(ElementEdit.Retime::new));
+            .map(ElementEdit.Retime::new),
+        Arbitraries.integers()
+            .between(-1, ElementEdit.Restore.PARTS - 1)
+            .map(part ->
+                new ElementEdit.Restore(
+                    Math.max(part, 0), part < 0, List.of(Element.named(Bytes.utf8("n"))))));
   }
 }

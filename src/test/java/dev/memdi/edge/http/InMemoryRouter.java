@@ -245,6 +245,7 @@ public final class InMemoryRouter implements Router {
 
   private Result read(Operation.Read read) {
     return switch (read) {
+      case Operation.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Operation.Get get -> of(get.key()).get(get.key());
       case Operation.GetVersions versions ->
           throw new IllegalArgumentException("there are leaders");
