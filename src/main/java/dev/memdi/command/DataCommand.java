@@ -26,6 +26,12 @@ public record DataCommand(
     ReplyValue run(Words in, Keys keys);
   }
 
+  /** An action that also reads keys which its words do not name, as {@code SORT … BY} does. */
+  public interface ReadsByPattern extends Action {
+    /** Each such key starts with one of these names. Like a {@link KeySpec}, it never fails. */
+    List<Bytes> prefixes(List<Bytes> words);
+  }
+
   /** The flags of Redis' command table that a command on keys may have. */
   public enum Trait {
     WRITE,

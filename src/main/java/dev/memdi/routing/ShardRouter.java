@@ -5,6 +5,7 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.HashSlot;
@@ -16,7 +17,9 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.OutcomeCollector.Part;
 import java.time.Duration;
@@ -161,8 +164,28 @@ public final class ShardRouter implements Router {
   private Optional<Refusal> refuseAcrossShards(Operation operation) {
     return switch (operation) {
       case Operation.Batch _, Operation.Steps _, Operation.ReadEach _, Operation.Call _ ->
-          refuseUnlessOfOneShard(operation);
+          refuseUnlessOfOneShard(operation).or(() -> refusePatterns(operation));
       case Operation.Read _, Operation.Change _, Operation.SetMany _ -> Optional.empty();
+    };
+  }
+
+  private Optional<Refusal> refusePatterns(Operation operation) {
+    return switch (operation) {
+      case Operation.Call(CommandCall call) -> DataCommands.refusePatterns(call, shards());
+      case Operation.ReadEach each when shards() > 1 ->
+          each.reads().stream().flatMap(read -> refusePatterns(read).stream()).findFirst();
+      case Operation.Steps all when shards() > 1 ->
+          all.steps().stream().flatMap(step -> refusePatterns(step).stream()).findFirst();
+      default -> Optional.empty();
+    };
+  }
+
+  private Optional<Refusal> refusePatterns(Step step) {
+    return switch (step) {
+      case Step.Call(CommandCall call, _) -> DataCommands.refusePatterns(call, shards());
+      case Step.OnStrings outer -> refusePatterns(outer.step());
+      case Step.AsOf outer -> refusePatterns(outer.step());
+      default -> Optional.empty();
     };
   }
 

@@ -11,6 +11,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
@@ -114,7 +115,10 @@ final class TableReader {
         }
         yield false;
       }
-      case Operation.Call call -> call.keys().stream().anyMatch(key -> isDue(key, shardTime));
+      case Operation.Call call ->
+          call.keys().stream().anyMatch(key -> isDue(key, shardTime))
+              || DataCommands.prefixes(call.call()).stream()
+                  .anyMatch(prefix -> table.hasDue(prefix.bytes(), shardTime));
       case Operation.UnchangedSince _ -> false;
       case Operation.Names names -> table.hasDue(names.prefix(), shardTime);
       case Operation.Elements elements -> isDue(elements.key(), shardTime);

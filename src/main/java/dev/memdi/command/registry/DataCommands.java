@@ -1,6 +1,10 @@
 package dev.memdi.command.registry;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.Database;
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -9,23 +13,30 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Words;
+import dev.memdi.command.bitmap.BitmapCommands;
 import dev.memdi.command.geo.GeoCommands;
 import dev.memdi.command.hash.HashCommands;
+import dev.memdi.command.hash.RandomFieldCommand;
+import dev.memdi.command.hyperloglog.HyperLogLogCommands;
 import dev.memdi.command.key.ExpiryCommands;
 import dev.memdi.command.key.KeyCommands;
 import dev.memdi.command.key.MemoryCommands;
 import dev.memdi.command.key.ObjectCommands;
 import dev.memdi.command.list.ListCommands;
+import dev.memdi.command.set.SetAlgebraCommands;
 import dev.memdi.command.set.SetTypeCommands;
+import dev.memdi.command.sort.SortCommand;
 import dev.memdi.command.sortedset.SortedSetCommands;
 import dev.memdi.command.stream.StreamCommands;
 import dev.memdi.command.string.NumberCommands;
 import dev.memdi.command.string.StringCommands;
+import dev.memdi.command.string.SubsequenceCommand;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** All commands on keys. A new group of commands needs a line here. */
 public final class DataCommands {
@@ -33,7 +44,7 @@ public final class DataCommands {
    * Commands of one type.
    *
    * @param name the group in Redis' documentation
-   * @param category its ACL category; empty if it has none
+   * @param category its ACL categories, separated by spaces; empty if it has none
    */
   public record Group(String name, String category, List<DataCommand> commands) {}
 
@@ -53,6 +64,12 @@ public final class DataCommands {
     add("hash", "hash", HashCommands.rows());
     add("set", "set", SetTypeCommands.rows());
     add("list", "list", ListCommands.rows());
+    add("string", "string", SubsequenceCommand.rows());
+    add("hash", "hash", RandomFieldCommand.rows());
+    add("set", "set", SetAlgebraCommands.rows());
+    add("bitmap", "bitmap", BitmapCommands.rows());
+    add("hyperloglog", "hyperloglog", HyperLogLogCommands.rows());
+    add("generic", "set sortedset list", SortCommand.rows());
     add("stream", "stream", StreamCommands.rows());
     add("sorted-set", "sortedset", SortedSetCommands.rows());
     add("geo", "geo", GeoCommands.rows());
@@ -110,6 +127,32 @@ public final class DataCommands {
     return result instanceof Result.Failed(Refusal refusal)
         ? new Outcome.Refused(refusal)
         : new Outcome.Done(result, done.assurance());
+  }
+
+  /** The prefixes of the keys that a call may read besides those that it names. */
+  public static List<Key> prefixes(CommandCall call) {
+    try {
+      return of(call.words()).action() instanceof DataCommand.ReadsByPattern action
+          ? action.prefixes(call.words()).stream()
+              .map(prefix -> Database.key(call.database(), prefix))
+              .toList()
+          : List.of();
+    } catch (CommandException unknown) {
+      return List.of();
+    }
+  }
+
+  /** The refusal of a call whose patterns may lead to another of that many shards. */
+  public static Optional<Refusal> refusePatterns(CommandCall call, int shards) {
+    for (Key prefix : shards == 1 ? List.<Key>of() : prefixes(call)) {
+      if (!HashSlot.isShared(prefix.bytes())
+          || HashSlot.of(prefix) != HashSlot.of(call.keys().getFirst())) {
+        return Optional.of(
+            Refusal.Invalid.ofCommand(
+                "CROSSSLOT Keys of a pattern may be in different shards: put the key's {hash tag} before the *, or use a keyspace with one shard"));
+      }
+    }
+    return Optional.empty();
   }
 
   private static String lower(Bytes word) {

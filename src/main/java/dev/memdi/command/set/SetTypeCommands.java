@@ -46,9 +46,11 @@ public final class SetTypeCommands {
                 "Returns for each argument whether it is a member")
             .fast(),
         read("scard", 2, onSet(CollectionCall::size), "Returns the number of members").fast(),
-        update("spop", -2, onSet(SetTypeCommands::pop), "Removes and returns random members")
-            .fast(),
-        read("srandmember", -2, onSet(SetTypeCommands::random), "Returns random members"));
+        SamplingPlanner.bounded(
+            update("spop", -2, onSet(SetTypeCommands::pop), "Removes and returns random members")
+                .fast()),
+        SamplingPlanner.bounded(
+            read("srandmember", -2, onSet(SetTypeCommands::random), "Returns random members")));
   }
 
   private static Planner onSet(Function<CollectionCall, StepPlan> action) {

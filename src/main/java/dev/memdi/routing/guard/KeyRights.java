@@ -141,15 +141,16 @@ record KeyRights(
 
   private Optional<Denial> calling(CommandCall call) {
     return firstOf(
-        uses(call),
-        use -> {
-          Key key = call.key(use.position());
-          return switch (use.access()) {
-            case READ -> reading(key);
-            case WRITE -> writing(key);
-            case READ_WRITE -> writing(key).or(() -> reading(key));
-          };
-        });
+            uses(call),
+            use -> {
+              Key key = call.key(use.position());
+              return switch (use.access()) {
+                case READ -> reading(key);
+                case WRITE -> writing(key);
+                case READ_WRITE -> writing(key).or(() -> reading(key));
+              };
+            })
+        .or(() -> firstOf(DataCommands.prefixes(call), this::reading));
   }
 
   /** An edit that returns a value needs the right to read too. */

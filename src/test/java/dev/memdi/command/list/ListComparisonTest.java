@@ -48,7 +48,8 @@ class ListComparisonTest extends RandomComparison {
       case 13, 14 -> List.of("LINDEX", other, n);
       case 15, 16 -> List.of("LRANGE", other, n, m);
       case 17, 18 -> List.of("LRANGE", key, "0", "-1");
-      case 19 -> List.of("LSET", other, n, value);
+      // Redis cuts the index of LSET to 32 bits.
+      case 19 -> List.of("LSET", other, n.length() > 9 ? "99" : n, value);
       case 20 -> List.of("LREM", other, n.length() > 19 ? "0" : n, value);
       case 21 -> List.of("LTRIM", other, n, m);
       case 22 -> List.of("LPOS", other, value);

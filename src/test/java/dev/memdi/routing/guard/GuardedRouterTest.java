@@ -23,6 +23,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
+import dev.memdi.command.PlainShard;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.PlainRouter;
 import dev.memdi.routing.Router;
@@ -92,6 +93,15 @@ class GuardedRouterTest {
                 Refusal.Invalid.denied(
                     "shop may not write default/carts:7; it may write default/orders:")));
     assertThat(recorded).containsExactly("write default/carts:7 DENIED");
+  }
+
+  @Test
+  void aPatternOfSortNeedsTheRightToReadAllThatItCanMatch() {
+    Operation allowed = PlainShard.operation("SORT orders:k BY orders:w* GET # GET carts");
+    assertThat(router.refuse(((Operation.Steps) allowed).steps())).isEmpty();
+    submit(PlainShard.operation("SORT orders:k BY orders*"));
+    submit(PlainShard.operation("SORT_RO orders:k GET orders:* GET *->f"));
+    assertThat(recorded).containsExactly("read default/orders DENIED", "read default/ DENIED");
   }
 
   @Test

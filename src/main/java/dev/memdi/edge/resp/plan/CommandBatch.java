@@ -12,6 +12,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.StepAnswers;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,9 +138,7 @@ public final class CommandBatch {
       Step step = steps.get(i);
       Key key = firstKey(step);
       boolean read =
-          readSteps > 0
-              && isRead(step)
-              && (changed.isEmpty() || step.keys().stream().noneMatch(changed::contains));
+          readSteps > 0 && isRead(step) && (changed.isEmpty() || !mayRead(step, changed));
       int shard = router.shardOf(key);
       int place = read ? shards + shard : shard;
       ShardSteps group = groups[place];
@@ -155,6 +154,11 @@ public final class CommandBatch {
       }
     }
     countDown();
+  }
+
+  private static boolean mayRead(Step step, Set<Key> keys) {
+    return step.keys().stream().anyMatch(keys::contains)
+        || (step instanceof Step.Call call && !DataCommands.prefixes(call.call()).isEmpty());
   }
 
   private Set<Key> changedKeys() {

@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Turns the commands of {@link DataCommands} into rows of the Redis protocol's table. */
 public final class DataCommandRows {
@@ -29,7 +31,9 @@ public final class DataCommandRows {
       Set<Category> category =
           group.category().isEmpty()
               ? Set.of()
-              : Set.of(Category.named(group.category()).orElseThrow());
+              : Stream.of(group.category().split(" "))
+                  .map(name -> Category.named(name).orElseThrow())
+                  .collect(Collectors.toUnmodifiableSet());
       for (DataCommand command : group.commands()) {
         String parent = command.name().substring(0, Math.max(0, command.name().indexOf('|')));
         if (!parent.isEmpty() && parents.add(parent)) {
@@ -78,6 +82,10 @@ public final class DataCommandRows {
     if (step.call().keyPositions().size() > 1) {
       call.inOneShard(step.keys());
     }
+    DataCommands.refusePatterns(step.call(), call.client().router().shards())
+        .ifPresent(refusal -> {
+          throw new CommandException(refusal);
+        });
     return Plan.one(step, answers -> answers.replied(0));
   }
 }

@@ -1,0 +1,145 @@
+package dev.memdi.command.bitmap;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Keys;
+import dev.memdi.command.Numbers;
+import dev.memdi.command.Words;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** {@code BITFIELD}, which treats bits of a string as integers of any width. */
+final class BitFields {
+  private BitFields() {}
+
+  private enum Verb {
+    GET,
+    SET,
+    INCRBY
+  }
+
+  private enum Overflow {
+    WRAP,
+    SAT,
+    FAIL
+  }
+
+  private record Field(boolean signed, int width, long offset) {
+    static Field of(Bytes type, Bytes offset) {
+      boolean signed = type.startsWith(Bytes.utf8("i"));
+      long width =
+          signed || type.startsWith(Bytes.utf8("u")) ? Numbers.integer(rest(type)).orElse(0L) : 0;
+      if (width < 1 || width > (signed ? Long.SIZE : Long.SIZE - 1)) {
+        throw new CommandException(
+            "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.");
+      }
+      return new Field(
+          signed,
+          (int) width,
+          offset.startsWith(Bytes.utf8("#"))
+              ? Bitmap.offset(rest(offset), (int) width)
+              : Bitmap.offset(offset, 1));
+    }
+
+    private static Bytes rest(Bytes word) {
+      return Bytes.wrap(Arrays.copyOfRange(word.array(), 1, word.length()));
+    }
+
+    /** The number that the low bits stand for. */
+    long wrap(long bits) {
+      int unused = Long.SIZE - width;
+      return signed ? (bits << unused) >> unused : (bits << unused) >>> unused;
+    }
+
+    long most() {
+      return (1L << (signed ? width - 1 : width)) - 1;
+    }
+
+    long least() {
+      return signed ? ~most() : 0;
+    }
+  }
+
+  private record Access(Verb verb, Field field, long argument, Overflow overflow) {
+    ReplyValue run(Bitmap bitmap) {
+      long before = field.wrap(bitmap.get(field.offset, field.width));
+      if (verb == Verb.GET) {
+        return ReplyValue.integer(before);
+      }
+      long base = verb == Verb.SET ? 0 : before;
+      long sum = base + argument;
+      boolean leavesLong = (sum < base) != (argument < 0);
+      long after = field.wrap(sum);
+      if (leavesLong || after != sum) {
+        if (overflow == Overflow.FAIL) {
+          return ReplyValue.NULL;
+        }
+        if (overflow == Overflow.SAT) {
+          // Redis reads the value for an unsigned field as unsigned, so it is never too small.
+          boolean tooLarge = argument > 0 || (verb == Verb.SET && !field.signed);
+          after = tooLarge ? field.most() : field.least();
+        }
+      }
+      bitmap.set(field.offset, field.width, after);
+      return ReplyValue.integer(verb == Verb.SET ? before : after);
+    }
+  }
+
+  static ReplyValue edit(Words in, Keys keys) {
+    return run(in, keys, true);
+  }
+
+  static ReplyValue read(Words in, Keys keys) {
+    return run(in, keys, false);
+  }
+
+  private static ReplyValue run(Words in, Keys keys, boolean mayWrite) {
+    List<Access> accesses = parse(in);
+    long end = 0;
+    for (Access access : accesses) {
+      if (access.verb != Verb.GET) {
+        end = Math.max(end, access.field.offset + access.field.width);
+      }
+    }
+    if (end > 0 && !mayWrite) {
+      throw new CommandException("ERR BITFIELD_RO only supports the GET subcommand");
+    }
+    Bitmap bitmap = new Bitmap(keys, in.key(1));
+    bitmap.growTo(end);
+    List<ReplyValue> replies = new ArrayList<>();
+    accesses.forEach(access -> replies.add(access.run(bitmap)));
+    bitmap.save();
+    return ReplyValue.array(replies);
+  }
+
+  private static List<Access> parse(Words in) {
+    List<Access> accesses = new ArrayList<>();
+    Overflow overflow = Overflow.WRAP;
+    for (int at = 2; at < in.size(); ) {
+      if (in.option(at).equals("OVERFLOW")) {
+        overflow = named(Overflow.values(), in, at + 1, "ERR Invalid OVERFLOW type specified");
+        at += 2;
+        continue;
+      }
+      Verb verb = named(Verb.values(), in, at, "ERR syntax error");
+      int next = at + (verb == Verb.GET ? 3 : 4);
+      if (next > in.size()) {
+        throw CommandException.syntax();
+      }
+      Field field = Field.of(in.word(at + 1), in.word(at + 2));
+      accesses.add(new Access(verb, field, verb == Verb.GET ? 0 : in.integer(at + 3), overflow));
+      at = next;
+    }
+    return accesses;
+  }
+
+  private static <E extends Enum<E>> E named(E[] choices, Words in, int at, String error) {
+    String name = in.option(at);
+    return Arrays.stream(choices)
+        .filter(choice -> choice.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new CommandException(error));
+  }
+}

@@ -1,0 +1,5 @@
+/** HyperLogLogs, which estimate the number of distinct elements. */
+@NullMarked
+package dev.memdi.command.hyperloglog;
+
+import org.jspecify.annotations.NullMarked;

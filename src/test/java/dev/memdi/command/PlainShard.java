@@ -1,0 +1,98 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.store.StateMachine;
+import dev.memdi.store.StoreRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Runs commands on a state machine, and shows their replies as text. */
+public final class PlainShard {
+  /** The start of the error for a command that would stop its shard for long. */
+  public static final String TOO_MUCH = "ERR this command needs too much work";
+
+  private static final WriteBounds BOUNDS = new WriteBounds(16 << 20, 32 << 20);
+
+  private final StateMachine state = new StateMachine(0, 1 << 16, StoreRules.SOUND);
+  private long time;
+
+  /** Moves the shard time. Expired keys stay in the table. */
+  public void advance(long millis) {
+    time += millis;
+  }
+
+  /** Whether a linearizable read would wait for the removal of expired keys. */
+  public boolean waitsForRemoval(String line) {
+    return state.touchesDue((Operation.Read) operation(line), time);
+  }
+
+  /** Adds the numbers from 0 on to a list or set. */
+  public void fill(String start, int count) {
+    for (int from = 0; from < count; from += 10_000) {
+      run(
+          IntStream.range(from, Math.min(count, from + 10_000))
+              .mapToObj(Integer::toString)
+              .collect(Collectors.joining(" ", start + " ", "")));
+    }
+  }
+
+  /** Runs a command whose words are separated by spaces. */
+  public String run(String line) {
+    Operation operation = operation(line);
+    if (operation instanceof Operation.Read read) {
+      return text(state.read(read, time));
+    }
+    long index = state.appliedIndex() + 1;
+    BurstEncoder encoder = new BurstEncoder(1, BOUNDS);
+    encoder.add(index, (Operation.Write) operation);
+    List<Outcome> outcomes = new ArrayList<>();
+    state.apply(
+        index,
+        time,
+        List.of(encoder.build(index)),
+        new StateMachine.OutcomeListener() {
+          @Override
+          public void answered(int burst, long sequence, Outcome outcome) {
+            outcomes.add(outcome);
+          }
+
+          @Override
+          public void expired(long untilMillis) {}
+        });
+    return text(((Outcome.Done) outcomes.getFirst()).result());
+  }
+
+  public static Operation operation(String line) {
+    return DataCommands.operation(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 0, 0, 7);
+  }
+
+  private static String text(Result result) {
+    return switch (result) {
+      case Result.Many many -> text(many.results().getFirst());
+      case Result.Failed failed -> CommandException.line(failed.refusal());
+      default -> text(((Result.Replied) result).value());
+    };
+  }
+
+  private static String text(ReplyValue value) {
+    return switch (value) {
+      case ReplyValue.Bulk bulk -> bulk.bytes().utf8();
+      case ReplyValue.Int number -> Long.toString(number.value());
+      case ReplyValue.Simple simple -> simple.line();
+      case ReplyValue.Null _ -> "nil";
+      case ReplyValue.Aggregate all ->
+          all.items().stream().map(PlainShard::text).toList().toString();
+      default -> value.toString();
+    };
+  }
+}

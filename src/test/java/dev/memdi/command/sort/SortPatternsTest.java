@@ -1,0 +1,59 @@
+package dev.memdi.command.sort;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.command.PlainShard;
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.edge.resp.RespNode;
+import dev.memdi.testing.SharesClusters;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@SharesClusters
+class SortPatternsTest {
+  private final PlainShard shard = new PlainShard();
+
+  @Test
+  void expiredKeysOfAPatternAreNeverSeen() {
+    shard.run("RPUSH k 1 2");
+    shard.run("SET w1 9 PX 10");
+    shard.run("SET w2 5");
+    assertThat(shard.run("SORT k BY w* GET w*")).isEqualTo("[5, 9]");
+    shard.advance(10);
+    assertThat(shard.run("SORT k BY w* GET w*")).isEqualTo("[nil, 5]");
+    assertThat(shard.run("SORT_RO k BY w* GET w*")).isEqualTo("[nil, 5]");
+    assertThat(shard.waitsForRemoval("SORT_RO k GET w*")).isTrue();
+    assertThat(shard.waitsForRemoval("SORT_RO k GET other*")).isFalse();
+  }
+
+  @Test
+  void onlyTheLastRealStoreNamesAKey() {
+    assertThat(keys("SORT k BY store x")).containsExactly("k");
+    assertThat(keys("SORT k GET store STORE by")).containsExactly("k", "by");
+    assertThat(keys("SORT k STORE a LIMIT store b STORE c")).containsExactly("k", "c");
+    assertThat(keys("SORT_RO k STORE a")).containsExactly("k");
+  }
+
+  private static List<String> keys(String line) {
+    return PlainShard.operation(line).keys().stream().map(key -> key.bytes().utf8()).toList();
+  }
+
+  @Test
+  @Tag("cluster")
+  void withSeveralShardsAPatternNeedsTheTagOfTheKey() {
+    try (RawRespClient client = RespNode.sharedOne().raw(0)) {
+      client.call("RPUSH", "{sorted}k", "1");
+      client.call("SET", "{sorted}w1", "found");
+      assertThat(client.call("SORT", "{sorted}k", "BY", "no", "GET", "#", "GET", "{sorted}w*"))
+          .contains("found");
+      for (String pattern : List.of("w*", "{other}*", "*{sorted}", "{sorted*}")) {
+        assertThat(client.call("SORT_RO", "{sorted}k", "BY", pattern)).startsWith("-CROSSSLOT");
+      }
+      client.write("SET {sorted}w1 newer\r\nSORT_RO {sorted}k GET {sorted}w*\r\n");
+      assertThat(client.read()).isEqualTo("+OK");
+      assertThat(client.read()).as("a read after a write in one pipeline").contains("newer");
+      client.call("DEL", "{sorted}k", "{sorted}w1");
+    }
+  }
+}
