@@ -79,26 +79,26 @@ final class StreamRead {
 
   /** Returns the position of the next option. */
   private int readOption(int at) {
-    switch (in.option(at)) {
+    return switch (in.option(at)) {
       case "COUNT" -> {
         long given = in.integer(at + 1);
         count = given > 0 ? given : Long.MAX_VALUE;
-        return at + 2;
+        yield at + 2;
       }
       case "BLOCK" -> {
         timeout = timeout(at + 1);
-        return at + 2;
+        yield at + 2;
       }
       case "GROUP" -> {
         var _ = in.word(at + 2);
         checkIsOfGroup("GROUP");
         groupAt = at + 1;
-        return at + 3;
+        yield at + 3;
       }
       case "NOACK" -> {
         checkIsOfGroup("NOACK");
         needsAck = false;
-        return at + 1;
+        yield at + 1;
       }
       case "STREAMS" -> {
         var _ = in.word(at + 1);
@@ -109,10 +109,10 @@ final class StreamRead {
               "ERR Unbalanced '%s' list of streams: for each stream key an ID or '%s' must be specified."
                   .formatted(in.command(), isOfGroup ? ">" : "$"));
         }
-        return in.size();
+        yield in.size();
       }
       default -> throw CommandException.syntax();
-    }
+    };
   }
 
   private long timeout(int at) {

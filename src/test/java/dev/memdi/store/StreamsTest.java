@@ -1,0 +1,231 @@
+package dev.memdi.store;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.registry.DataCommands;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What a comparison with Redis can't show: chosen times, waiting, bounds and the layout. */
+class StreamsTest {
+  private final TestShard shard = new TestShard();
+  private long now = 1000;
+
+  @Test
+  void idsRiseWhenTheNextNodesClockIsBehind() {
+    assertThat(text("XADD s * f v")).isEqualTo("1000-0");
+    now = 900;
+    assertThat(text("XADD s * f v")).isEqualTo("1000-1");
+    now = 1001;
+    assertThat(text("XADD s * f v")).isEqualTo("1001-0");
+    run("XADD s 2000-18446744073709551615 f v");
+    assertThat(text("XADD s * f v")).isEqualTo("2001-0");
+  }
+
+  @Test
+  void idsOfEveryLengthSortAsNumbers() {
+    List<String> numbers =
+        List.of(
+            "1",
+            "247",
+            "248",
+            "255",
+            "256",
+            "65536",
+            "9223372036854775808",
+            "18446744073709551615");
+    List<String> ids =
+        numbers.stream().flatMap(ms -> numbers.stream().map(n -> ms + "-" + n)).toList();
+    ids.forEach(id -> run("XADD s " + id + " f v"));
+
+    assertThat(items(run("XRANGE s - +")).stream().map(entry -> text(items(entry).getFirst())))
+        .isEqualTo(ids);
+    assertThat(text("XADD s * f v")).contains("exhausted");
+    run("XGROUP CREATE s g 18446744073709551615-9223372036854775808");
+    run("XREADGROUP GROUP g ann STREAMS s >");
+    assertThat(text("XAUTOCLAIM s g bob 0 - JUSTID")).isEqualTo("[0-0 [" + ids.getLast() + "] []]");
+    assertThat(text("XREAD STREAMS s " + ids.getLast())).isEqualTo("nil");
+  }
+
+  @Test
+  void idleTimesFollowTheCallsAndAreNeverNegative() {
+    run("XGROUP CREATE s g $ MKSTREAM");
+    run("XREADGROUP GROUP g ann STREAMS s >");
+    now = 1100;
+    assertThat(text("XINFO CONSUMERS s g"))
+        .isEqualTo("[[name ann pending 0 idle 100 inactive -1]]");
+    run("XADD s 1 f v");
+    run("XREADGROUP GROUP g ann STREAMS s >");
+    now = 1150;
+    run("XREADGROUP GROUP g ann STREAMS s >");
+    now = 1170;
+    assertThat(text("XINFO CONSUMERS s g")).isEqualTo("[[name ann pending 1 idle 20 inactive 70]]");
+
+    now = 500;
+    assertThat(text("XINFO CONSUMERS s g")).isEqualTo("[[name ann pending 1 idle 0 inactive 0]]");
+    assertThat(text("XPENDING s g - + 9")).isEqualTo("[[1-0 ann 0 1]]");
+
+    now = 1199;
+    assertThat(text("XAUTOCLAIM s g bob 100 -")).isEqualTo("[0-0 [] []]");
+    now = 1200;
+    assertThat(text("XAUTOCLAIM s g bob 100 -")).isEqualTo("[0-0 [[1-0 [f v]]] []]");
+    assertThat(text("XCLAIM s g ann 1 1")).isEqualTo("[]");
+    assertThat(text("XCLAIM s g ann 0 1 IDLE 30 JUSTID")).isEqualTo("[1-0]");
+    assertThat(text("XPENDING s g IDLE 30 - + 9")).isEqualTo("[[1-0 ann 30 2]]");
+  }
+
+  @Test
+  void blockedReadRetriesFromTheIdThatWasLast() {
+    run("XADD s 7-1 f v");
+
+    ReplyValue.Blocked blocked = (ReplyValue.Blocked) run("XREAD BLOCK 50 STREAMS s absent $ $");
+
+    assertThat(blocked.timeoutMillis()).isEqualTo(50);
+    assertThat(blocked.retry()).isEqualTo(words("XREAD BLOCK 50 STREAMS s absent 7-1 0-0"));
+  }
+
+  @Test
+  void vainAttemptOfAKnownConsumerHasOnlyTheSilentCause() {
+    String read = "XREADGROUP GROUP streams streams BLOCK 0 STREAMS s >";
+    run("XGROUP CREATE s streams $ MKSTREAM");
+    run(read);
+    long from = shard.state.appliedIndex() + 1;
+
+    assertThat(run(read)).isInstanceOf(ReplyValue.Blocked.class);
+    assertThat(shard.causes(from)).containsExactly("s [XGROUP_PROGRESS]");
+    run("DEL s");
+    assertThat(text(read)).startsWith("NOGROUP No such key 's' or consumer group 'streams'");
+  }
+
+  @Test
+  void approximateTrimmingRemovesWholeBlocksUpToItsLimit() {
+    fill(1050);
+
+    assertThat(text("XTRIM s MAXLEN ~ 951")).isEqualTo("0");
+    assertThat(text("XTRIM s MAXLEN 1020")).isEqualTo("30");
+    assertThat(text("XTRIM s MAXLEN ~ 900")).isEqualTo("70");
+    assertThat(text("XTRIM s MINID ~ 900 LIMIT 250")).isEqualTo("200");
+    assertThat(text("XTRIM s MINID ~ 550")).isEqualTo("200");
+    assertThat(text("XRANGE s - + COUNT 1")).isEqualTo("[[501-0 [f v]]]");
+    assertThat(text("XTRIM s MAXLEN ~ 0")).isEqualTo("550");
+    assertThat(text("EXISTS s")).isEqualTo("1");
+  }
+
+  @Test
+  void entriesDoNotRepeatFieldNames() {
+    String fields = " temperature 21 humidity 40";
+    run("XADD s 1 started yes");
+    run("XADD s 2" + fields);
+    long before = shard.state.bytes();
+
+    run("XADD s 3" + fields);
+
+    assertThat(shard.state.bytes() - before).isEqualTo(2 + 1 + 3 + 2); // ID, schema, two values
+  }
+
+  @Test
+  void largeEntriesEndABatchEarly() {
+    for (int i = 1; i <= 4; i++) {
+      run("XADD s " + i + " f " + "v".repeat(3 << 20));
+    }
+    run("XGROUP CREATE s g 0");
+
+    assertThat(delivered("XREADGROUP GROUP g ann STREAMS s >")).isEqualTo(3);
+    assertThat(delivered("XREADGROUP GROUP g ann STREAMS s >")).isEqualTo(1);
+    assertThat(delivered("XREADGROUP GROUP g ann STREAMS s 0")).isEqualTo(3);
+    assertThat(text("XAUTOCLAIM s g bob 1 -")).isEqualTo("[4-0 [] []]");
+  }
+
+  @Test
+  void hugeBacklogIsReadAndRemovedInBoundedSteps() {
+    fill(120_000);
+    long withoutGroups = shard.state.bytes();
+    run("XGROUP CREATE s g 0");
+    assertThat(delivered("XREAD STREAMS s 0")).isEqualTo(10_000);
+    assertThat(delivered("XREADGROUP GROUP g bob STREAMS s >")).isEqualTo(10_000);
+    for (int i = 0; i < 11; i++) {
+      assertThat(delivered("XREADGROUP GROUP g ann STREAMS s >")).isEqualTo(10_000);
+    }
+    assertThat(text(items(run("XAUTOCLAIM s g bob 1 - COUNT 999999")).getFirst()))
+        .isEqualTo("50001-0");
+
+    assertThat(text("XGROUP DELCONSUMER s g ann")).isEqualTo("100000");
+    assertThat(text("XPENDING s g")).isEqualTo("[20000 1-0 120000-0 [[ann 10000] [bob 10000]]]");
+    assertThat(text("XGROUP DELCONSUMER s g ann")).isEqualTo("10000");
+    assertThat(text("XPENDING s g")).isEqualTo("[10000 1-0 10000-0 [[bob 10000]]]");
+    assertThat(text("XGROUP DESTROY s g")).isEqualTo("1");
+    assertThat(shard.state.bytes()).isEqualTo(withoutGroups);
+    assertThat(text("XTRIM s MAXLEN ~ 1")).isEqualTo("10000");
+    assertThat(text("XTRIM s MAXLEN 1")).isEqualTo("109999");
+    assertThat(text("XRANGE s - +")).isEqualTo("[[120000-0 [f v]]]");
+  }
+
+  /** Adds the IDs from 1 to a multiple of 50. */
+  private void fill(int count) {
+    List<Bytes> words = words("XADD s * f v");
+    DataCommand add = DataCommands.of(words);
+    for (int first = 1; first <= count; first += 50) {
+      List<Step> steps =
+          LongStream.range(first, first + 50)
+              .<Step>mapToObj(at -> add.step(words, 0, at, 0))
+              .toList();
+      shard.apply(new Operation.Steps(List.of(), steps));
+    }
+  }
+
+  private int delivered(String read) {
+    return items(items(run(read)).get(1)).size();
+  }
+
+  private static List<ReplyValue> items(ReplyValue reply) {
+    return ((ReplyValue.Aggregate) reply).items();
+  }
+
+  private static List<Bytes> words(String line) {
+    return Stream.of(line.split(" ")).map(Bytes::utf8).toList();
+  }
+
+  private ReplyValue run(String line) {
+    return run(words(line));
+  }
+
+  /** An error is returned as its line. */
+  private ReplyValue run(List<Bytes> words) {
+    Operation operation = DataCommands.operation(words, 0, now, 0);
+    Outcome outcome =
+        DataCommands.outcome(
+            operation instanceof Operation.Write write
+                ? shard.apply(write)
+                : WriteTransaction.done(shard.state.read((Operation.Read) operation, 0)));
+    return outcome instanceof Outcome.Refused refused
+        ? new ReplyValue.Simple(CommandException.line(refused.refusal()))
+        : ((Result.Replied) ((Outcome.Done) outcome).result()).value();
+  }
+
+  private String text(String line) {
+    return text(run(line));
+  }
+
+  private static String text(ReplyValue reply) {
+    return switch (reply) {
+      case ReplyValue.Bulk(Bytes bytes) -> bytes.utf8();
+      case ReplyValue.Simple(String line) -> line;
+      case ReplyValue.Int(long value) -> Long.toString(value);
+      case ReplyValue.Null _ -> "nil";
+      case ReplyValue.Aggregate all ->
+          all.items().stream().map(StreamsTest::text).collect(joining(" ", "[", "]"));
+      default -> reply.toString();
+    };
+  }
+}
