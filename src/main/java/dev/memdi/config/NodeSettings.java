@@ -88,6 +88,7 @@ public record NodeSettings(
    * @param advertised {@code host:port} at which clients reach this node, if it differs from the
    *     address that it listens on
    * @param redirect whether to redirect clients to the leader of a key, like Redis Cluster
+   * @param orderedWrites whether all writes of a pipeline take effect in order
    * @param inFlightBytes the size of a connection's pending requests at which the node stops
    *     reading from it
    * @param slowReader how long a client may leave its answers unread
@@ -100,6 +101,7 @@ public record NodeSettings(
       String keyspace,
       Optional<String> advertised,
       boolean redirect,
+      boolean orderedWrites,
       int maxClients,
       long inFlightBytes,
       Duration slowReader,
@@ -176,6 +178,7 @@ public record NodeSettings(
             reader.text("memdi.node.resp.keyspace"),
             Optional.of(reader.text("memdi.node.resp.advertise")).filter(a -> !a.isEmpty()),
             reader.flag("memdi.node.resp.redirect"),
+            reader.flag("memdi.node.resp.ordered-writes"),
             reader.integer("memdi.node.resp.max-clients"),
             reader.bytes("memdi.node.resp.in-flight-bytes"),
             reader.duration("memdi.node.resp.slow-reader"),

@@ -66,6 +66,7 @@ class SettingsTest {
                         "default",
                         Optional.empty(),
                         false,
+                        false,
                         10_000,
                         1 << 20,
                         Duration.ofMinutes(1),

@@ -103,6 +103,7 @@ final class CommandPipeline {
     Router.@Nullable Glance[] glances = new Router.Glance[client.router().shards()];
     ReplyWriter out = new ReplyWriter(client.version(), usualBytes);
     List<Supplier<Reply>> waiting = new ArrayList<>(); // all replies from the first pending one on
+    WriteOrder order = new WriteOrder(client, backend);
     long now = backend.clock().epochMillis();
     long weight = 0;
     int taken = 0;
@@ -112,7 +113,8 @@ final class CommandPipeline {
       Optional<Command> found = backend.commands().find(request.words());
       boolean batched = found.isEmpty() || found.get().mode() == Command.Mode.BATCHED;
       weight += request.weight();
-      if (taken > 0 && (!batched || weight > maxBatchBytes)) {
+      boolean inOrder = found.isEmpty() || order.admits(found.get(), request.words());
+      if (taken > 0 && (!batched || !inOrder || weight > maxBatchBytes)) {
         break;
       }
       inbox.removeFirst();
