@@ -6,6 +6,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
@@ -14,6 +15,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -35,6 +37,7 @@ import dev.memdi.testing.SharesClusters;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -118,12 +121,37 @@ class MemdiCommandsTest {
             done ->
                 assertThat(done.result())
                     .isEqualTo(new Result.Many(List.of(new Result.Counted(1)))));
-    for (Outcome outcome : List.of(edit(), edit(add, add), edit(new Step.Look(set)))) {
+    Step raw = new Step.Alter(KEY, CollectionType.LIST, new ElementEdit.Remove(List.of()));
+    for (Outcome outcome : List.of(edit(raw), edit(), edit(add, add), edit(new Step.Look(set)))) {
       assertThat(outcome)
           .isInstanceOfSatisfying(
               Outcome.Refused.class,
               refused -> assertThat(refused.refusal().message()).startsWith("steps are not"));
     }
+  }
+
+  /** Claims that its last word is its only key, and that it arrived in 1970. */
+  private static CommandCall call(String... words) {
+    return new CommandCall(
+        Stream.of(words).map(Bytes::utf8).toList(), List.of(words.length - 1), 0, 0, 0, 0);
+  }
+
+  @Test
+  void commandIsMadeAnewFromItsWords() {
+    assertThat(edit(new Step.Call(call("SET", "orders:made", "v", "PXAT", "1000"), false)))
+        .isInstanceOf(Outcome.Done.class);
+    assertThat(client.call("EXISTS", "orders:made")).as("by the node's clock").isEqualTo(":0");
+    assertThat(edit(new Step.Call(call("RPUSH", "orders:made", "a"), true)))
+        .isInstanceOf(Outcome.Done.class);
+    Operation.Read read = new Operation.Call(call("LINDEX", "orders:made", "0"));
+    assertThat(((Outcome.Done) ask(new Operation.ReadEach(List.of(read)))).result())
+        .isEqualTo(new Result.Many(List.of(new Result.Replied(ReplyValue.text("a")))));
+    assertThat(ask(new Operation.Call(call("LPOP", "orders:made"))).toString())
+        .contains("was sent as a read");
+    assertThat(ask(new Operation.Call(call("FLUSHALL", "SYNC"))).toString())
+        .contains("unknown command");
+    assertThat(edit(new Step.Call(call("RPUSH", "other", "orders:made"), true)).toString())
+        .contains("access denied");
   }
 
   private NodeAnswer increment(RawRespClient by, SessionTicket ticket, long number) {

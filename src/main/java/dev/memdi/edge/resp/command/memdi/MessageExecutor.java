@@ -17,6 +17,7 @@ import dev.memdi.client.protocol.NumberedRequest;
 import dev.memdi.client.protocol.QuorumReadAnswer;
 import dev.memdi.client.protocol.QuorumReadRequest;
 import dev.memdi.client.protocol.UnknownSession;
+import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.dispatch.RespBackend;
@@ -65,14 +66,21 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes) {
 
   private void submit(ClientRequest message, GuardedRouter router) {
     RequestCheck check = new RequestCheck(backend.settings().limits());
-    Operation operation = message.request().operation();
+    Operation operation;
+    try {
+      operation =
+          RequestCheck.rebuilt(message.request().operation(), backend.clock().epochMillis());
+    } catch (CommandException e) {
+      refuse(message, e.refusal());
+      return;
+    }
     Optional<Refusal> refusal =
         check.refuse(operation).or(() -> FeatureCheck.ofCluster(router, operation));
     if (refusal.isPresent()) {
       refuse(message, refusal.get());
       return;
     }
-    Request request = check.fitted(message.request());
+    Request request = check.fitted(message.request().of(operation));
     boolean reads = operation instanceof Operation.Read;
     answers()
         .requests()

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.command.memdi;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
@@ -9,17 +10,48 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Bounds the kind of an operation, its number of keys, its page size and its timeout for Java
  * clients. The router checks the sizes of keys and values.
  */
 record RequestCheck(Limits limits) {
+  /**
+   * Makes each command anew from its words, since the client may not choose its keys, its time, its
+   * seed or its level. Throws {@link CommandException}.
+   */
+  static Operation rebuilt(Operation operation, long epochMillis) {
+    return switch (operation) {
+      case Operation.Call(CommandCall call) -> {
+        Step.Call step = step(call, epochMillis);
+        if (step.writes()) {
+          throw new CommandException("ERR this command writes, but was sent as a read");
+        }
+        yield new Operation.Call(step.call());
+      }
+      case Operation.ReadEach(List<Operation.Read> reads) ->
+          new Operation.ReadEach(
+              reads.stream().map(read -> (Operation.Read) rebuilt(read, epochMillis)).toList());
+      case Operation.Steps(var checks, List<Step> steps)
+          when steps.size() == 1 && steps.getFirst() instanceof Step.Call(CommandCall call, _) ->
+          new Operation.Steps(checks, List.of(step(call, epochMillis)));
+      default -> operation;
+    };
+  }
+
+  private static Step.Call step(CommandCall call, long epochMillis) {
+    long seed = ThreadLocalRandom.current().nextLong();
+    return DataCommands.of(call.words()).step(call.words(), call.database(), epochMillis, seed);
+  }
+
   Optional<Refusal> refuse(Operation operation) {
     if (operation instanceof Operation.Steps steps && !isEdit(steps)) {
       return Optional.of(new Refusal.Invalid("steps are not served over the network: use a batch"));
@@ -37,19 +69,29 @@ record RequestCheck(Limits limits) {
         : Optional.empty();
   }
 
-  /** Whether that is a change of one collection, perhaps with its TTL, or of a TTL. */
+  /** Whether that is one command, a change of one collection with its TTL, or of a TTL. */
   private static boolean isEdit(Operation.Steps steps) {
     List<Step> all = steps.steps();
     return steps.checks().isEmpty()
-        && all.stream().noneMatch(step -> step instanceof Step.Alter(_, _, ElementEdit.Restore _))
+        && all.stream().noneMatch(RequestCheck::breaksLayout)
         && switch (all.size()) {
-          case 1 -> all.getFirst() instanceof Step.Alter || all.getFirst() instanceof Step.Retime;
+          case 1 ->
+              all.getFirst() instanceof Step.Alter
+                  || all.getFirst() instanceof Step.Retime
+                  || all.getFirst() instanceof Step.Call;
           case 2 ->
               all.getFirst() instanceof Step.Alter
                   && all.getLast() instanceof Step.Alter(Key key, _, ElementEdit.Retime _)
                   && all.getFirst().keys().equals(List.of(key));
           default -> false;
         };
+  }
+
+  /** Only commands and restores may write what has a layout, such as a list. */
+  private static boolean breaksLayout(Step step) {
+    return step instanceof Step.Alter(_, CollectionType type, ElementEdit edit)
+        && (edit instanceof ElementEdit.Restore
+            || (type.needsCommands() && !(edit instanceof ElementEdit.Retime)));
   }
 
   /** Limits the page size and the timeout of a request. */
