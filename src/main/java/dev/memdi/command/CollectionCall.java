@@ -8,7 +8,7 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +60,7 @@ public record CollectionCall(Words in, CollectionType type) {
     return query(
         new ElementQuery.Named(names),
         answers -> {
-          Map<Bytes, Bytes> found = new HashMap<>();
+          Map<Bytes, Bytes> found = new LinkedHashMap<>();
           answers.elements(0).forEach(element -> found.put(element.name(), element.value()));
           return ReplyValue.array(
               names.stream()

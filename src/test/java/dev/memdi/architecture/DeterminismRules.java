@@ -31,6 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.BaseStream;
+import java.util.stream.Collectors;
 
 /**
  * What must not appear in code that the simulator runs, because one seed must give one trace: time,
@@ -113,6 +114,23 @@ final class DeterminismRules {
               "their iteration order differs from one JVM to the next (a Set.of or Map.of of"
                   + " several is salted): use a List, a sorted or a linked collection");
 
+  static final ArchRule COMMANDS_AGREE_ON_ALL_REPLICAS =
+      noClasses()
+          .that()
+          .resideInAPackage("dev.memdi.command..")
+          .should()
+          .accessTargetWhere(
+              or(
+                  method(
+                      Math.class,
+                      "a?(sin|cos|tan)h?|atan2|exp|expm1|log|log10|log1p|pow|cbrt|hypot"),
+                  method(
+                      "java\\.util\\.(concurrent\\.Concurrent)?Hash(Map|Set|table)",
+                      "<init>|newHash.*"),
+                  method(Collectors.class, "toMap|toSet|groupingBy")))
+          .because(
+              "every replica runs a command, perhaps on another JVM and processor: use StrictMath, and a sorted or a linked collection");
+
   // cluster is left out: resolving names and asking a registry is how nodes find each other.
   static final ArchRule NO_IO =
       noClasses()
@@ -122,6 +140,7 @@ final class DeterminismRules {
               "dev.memdi.leaderless..",
               "dev.memdi.placement..",
               "dev.memdi.store..",
+              "dev.memdi.command..",
               "dev.memdi.table..",
               "dev.memdi.admin..",
               "dev.memdi.pubsub..",
@@ -148,6 +167,7 @@ final class DeterminismRules {
             "dev.memdi.leaderless..",
             "dev.memdi.placement..",
             "dev.memdi.store..",
+            "dev.memdi.command..",
             "dev.memdi.table..",
             "dev.memdi.cluster..",
             "dev.memdi.admin..",

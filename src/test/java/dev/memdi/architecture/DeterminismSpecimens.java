@@ -22,6 +22,7 @@ final class DeterminismSpecimens {
     hiddenAsync(specimens);
     orderByChance(specimens);
     io(specimens);
+    commands(specimens);
     return specimens.all();
   }
 
@@ -140,6 +141,22 @@ final class DeterminismSpecimens {
         .breaking(IO, "dev.memdi.routing", "java.net.Socket x;")
         .breaking(IO, "dev.memdi.leaderless", "java.nio.channels.FileChannel x;")
         .breaking(IO, "dev.memdi.raft.core", returning("new ProcessBuilder()"));
+  }
+
+  private static void commands(Specimens specimens) {
+    String rule = "COMMANDS_AGREE_ON_ALL_REPLICAS";
+    String in = "dev.memdi.command.geo";
+    specimens
+        .innocent(in, "Strict", returning("StrictMath.sin(Math.sqrt(2))"))
+        .innocent(in, "Linked", returning("new LinkedHashMap<String, String>()"))
+        .breaking(rule, in, returning("Math.sin(1)"))
+        .breaking(rule, in, "DoubleUnaryOperator f() { return Math::log; }")
+        .breaking(rule, in, returning("new HashSet<String>()"))
+        .breaking(rule, in, returning("HashMap.newHashMap(1)"))
+        .breaking(rule, in, returning("Stream.of(1).collect(Collectors.toSet())"))
+        .breaking(CLOCK, in, returning("System.currentTimeMillis()"))
+        .breaking(RANDOM, in, returning("new Random()"))
+        .breaking(CHANCE, in, returning("Set.of(1, 2)"));
   }
 
   private static String returning(String expression) {

@@ -12,7 +12,7 @@ import dev.memdi.command.DataCommand;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.Words;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -82,7 +82,7 @@ public final class ExpiryCommands {
   }
 
   private static Step.When when(Words in) {
-    Set<String> options = new HashSet<>();
+    Set<String> options = new LinkedHashSet<>();
     for (int at = 3; at < in.size(); at++) {
       String option = in.option(at);
       if (!List.of("NX", "XX", "GT", "LT").contains(option)) {

@@ -32,7 +32,7 @@ import dev.memdi.command.string.NumberCommands;
 import dev.memdi.command.string.StringCommands;
 import dev.memdi.command.string.SubsequenceCommand;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,7 +51,7 @@ public final class DataCommands {
   private static final List<Group> GROUPS = new ArrayList<>();
 
   /** By the name in lower and in upper case. */
-  private static final Map<Bytes, DataCommand> NAMED = new HashMap<>();
+  private static final Map<Bytes, DataCommand> NAMED = new LinkedHashMap<>();
 
   static {
     add("string", "string", StringCommands.rows());

@@ -73,6 +73,7 @@ public final class ApiArbitraries extends DomainContextBase {
                 Arbitraries.longs().greaterOrEqual(0).map(Revision::new))
             .as(Operation.UnchangedSince::new),
         CollectionArbitraries.reads(),
+        CallArbitraries.calls().map(Operation.Call::new),
         CollectionArbitraries.reads()
             .<Operation.Read>map(read -> read)
             .list()
@@ -169,6 +170,7 @@ public final class ApiArbitraries extends DomainContextBase {
         Combinators.combine(keys(), Arbitraries.bigDecimals().filter(Step.AddDecimal::isWithin))
             .as(Step.AddDecimal::new),
         CollectionArbitraries.steps(),
+        Combinators.combine(CallArbitraries.calls(), flag).as(Step.Call::new),
         Combinators.combine(keys(), keys(), flag, flag).as(Step.Copy::new));
   }
 
@@ -212,6 +214,7 @@ public final class ApiArbitraries extends DomainContextBase {
         Combinators.combine(entries().list().ofMaxSize(3), flag).as(Result.Page::new),
         Combinators.combine(CollectionArbitraries.elements(), flag).as(Result.Elements::new),
         counts().map(Result.Counted::new),
+        CallArbitraries.replies().map(Result.Replied::new),
         refusals().map(Result.Failed::new));
   }
 

@@ -46,7 +46,10 @@ public final class CommandRow {
 
   /** A command that reads the key in its first argument. */
   public static CommandRow read(String name, int arity, Action action) {
-    return plain(name, arity, action).flags(Flag.READONLY).needs(Need.READ).keys(KeySpec.ONE);
+    return plain(name, arity, action)
+        .flags(Flag.READONLY)
+        .needs(Need.READ)
+        .keys(KeySpec.at(1, KeySpec.Access.READ));
   }
 
   /** A command that changes the key in its first argument. */

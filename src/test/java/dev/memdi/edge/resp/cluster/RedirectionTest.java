@@ -58,6 +58,8 @@ class RedirectionTest {
           boolean leads = node == leader;
           assertThat(client.call("SET", key, "v")).isEqualTo(leads ? "+OK" : moved(key));
           assertThat(client.call("GET", key)).isEqualTo(leads ? "v" : moved(key));
+          assertThat(client.call("LMPOP", "1", key, "LEFT"))
+              .startsWith(leads ? "-WRONGTYPE" : moved(key));
         }
       }
     }

@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.access.Need;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.KeySpec;
+import dev.memdi.command.SampleRequests;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.edge.resp.GuardedRespNode;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.StandardCommands;
 import dev.memdi.testing.SharesClusters;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("cluster")
 @SharesClusters
 class CommandNeedsTest {
-  /** The words of a request for every command. A new command needs a line here. */
+  /** The words of a request for every command that is not in {@link DataCommands}. */
   private static final String REQUESTS =
       """
       ACL CAT
@@ -41,9 +47,7 @@ class CommandNeedsTest {
       ACL SETUSER bob
       ACL USERS
       ACL WHOAMI
-      APPEND k 1
       AUTH admin secret
-      CAS k 1 2
       CLIENT ACK
       CLIENT GETNAME
       CLIENT HELP
@@ -71,6 +75,7 @@ class CommandNeedsTest {
       COMMAND COUNT
       COMMAND DOCS get
       COMMAND GETKEYS GET k
+      COMMAND GETKEYSANDFLAGS GET k
       COMMAND HELP
       COMMAND INFO get
       COMMAND LIST
@@ -78,69 +83,22 @@ class CommandNeedsTest {
       CONFIG HELP
       CONFIG RESETSTAT
       CONFIG SET maxclients 1000
-      COPY {k} {k}2
       DBSIZE
-      DECR k
-      DECRBY k 1
-      DEL k
-      DELIFEQ k 1
       DISCARD
       ECHO x
       EXEC
-      EXISTS k
-      EXPIRE k 100
-      EXPIREAT k 4000000000
-      EXPIRETIME k
       FLUSHALL
       FLUSHDB
-      GET k
-      GETDEL k
-      GETEX k PERSIST
-      GETRANGE k 0 1
-      GETSET k 2
-      HDEL h f
       HELLO 3 AUTH admin secret
-      HEXISTS h f
-      HGET h f
-      HGETALL h
-      HINCRBY h f 1
-      HINCRBYFLOAT h f 1
-      HKEYS h
-      HLEN h
-      HMGET h f
-      HMSET h f 1
       HSCAN h 0
-      HSET h f 1
-      HSETNX h f 1
-      HSTRLEN h f
-      HVALS h
-      INCR k
-      INCRBY k 1
-      INCRBYFLOAT k 1
       INFO
       KEYS *
       MEMDI DO x
       MEMDI HELLO 1
       MEMDI HELP
-      MEMORY HELP
-      MEMORY USAGE k
-      MGET k
-      MSET k 2
-      MSETNX k 2
       MULTI
-      OBJECT ENCODING k
-      OBJECT FREQ k
-      OBJECT HELP
-      OBJECT IDLETIME k
-      OBJECT REFCOUNT k
-      PERSIST k
-      PEXPIRE k 100000
-      PEXPIREAT k 4000000000000
-      PEXPIRETIME k
       PING
-      PSETEX k 100000 2
       PSUBSCRIBE n*
-      PTTL k
       PUBLISH news x
       PUBSUB CHANNELS
       PUBSUB HELP
@@ -153,66 +111,28 @@ class CommandNeedsTest {
       RANDOMKEY
       READONLY
       READWRITE
-      RENAME {k} {k}2
-      RENAMENX {k} {k}2
       RESET
-      SADD s m
       SCAN 0
-      SCARD s
       SELECT 0
-      SET k 2
-      SETEX k 100 2
-      SETNX k 2
-      SETRANGE k 0 2
-      SISMEMBER s m
-      SMEMBERS s
-      SMISMEMBER s m
-      SPOP s
       SPUBLISH news x
-      SRANDMEMBER s
-      SREM s m
       SSCAN s 0
       SSUBSCRIBE news
-      STRLEN k
       SUBSCRIBE news
-      SUBSTR k 0 1
       SUNSUBSCRIBE news
       TIME
-      TOUCH k
-      TTL k
-      TYPE k
-      UNLINK k
       UNSUBSCRIBE news
       UNWATCH
       WAIT 0 1
       WAITAOF 0 0 1
       WATCH k
+      ZSCAN z 0
       VGET k
       VSET k context v
       VDEL k context
       """;
 
   /** These write, and tell what was there. */
-  private static final Set<String> ALSO_READ =
-      Set.of(
-          "cas",
-          "copy",
-          "decr",
-          "decrby",
-          "delifeq",
-          "flushall",
-          "flushdb",
-          "getdel",
-          "getex",
-          "getset",
-          "hincrby",
-          "hincrbyfloat",
-          "incr",
-          "incrby",
-          "incrbyfloat",
-          "rename",
-          "renamenx",
-          "spop");
+  private static final Set<String> ALSO_READ = Set.of("flushall", "flushdb");
 
   private static final CommandTable TABLE = StandardCommands.table();
 
@@ -231,15 +151,106 @@ class CommandNeedsTest {
       List<Bytes> bytes = Stream.of(words).map(Bytes::utf8).toList();
       requests.put(TABLE.find(bytes).orElseThrow().name(), words);
     }
+    for (Command command : TABLE.all()) {
+      if (command.name().endsWith("|help")) {
+        requests.put(command.name(), command.name().split("\\|", -1));
+      }
+    }
     return requests;
   }
 
   static Stream<Command> commands() {
-    return TABLE.all().stream().filter(CommandNeedsTest::isExecutable);
+    Set<String> ofRows = rows().map(DataCommand::name).collect(Collectors.toSet());
+    return TABLE.all().stream()
+        .filter(CommandNeedsTest::isExecutable)
+        .filter(command -> !ofRows.contains(command.name()));
+  }
+
+  private static Stream<DataCommand> rows() {
+    return DataCommands.groups().stream().flatMap(group -> group.commands().stream());
+  }
+
+  /** The rights that a row declares are enough, also for its steps, and none may be missing. */
+  @Test
+  void eachKeyOfEachDataCommandNeedsItsRight() {
+    try (RawRespClient stranger = node.stranger();
+        RawRespClient admin = node.user("root", "read,write");
+        RawRespClient client = node.user("one")) {
+      rows()
+          .forEach(row -> {
+            List<List<String>> requests = SampleRequests.of(row);
+            String[] richest = requests.getLast().toArray(String[]::new);
+            assertThat(stranger.call(richest)).isEqualTo("-NOAUTH Authentication required.");
+            List<String> needed = grants(row, requests.getLast());
+            for (String missing : needed) {
+              List<String> others =
+                  needed.stream().filter(grant -> !grant.equals(missing)).toList();
+              assertThat(answerWith(others, row, requests.getLast(), admin, client))
+                  .as("%s without %s", requests.getLast(), missing)
+                  .startsWith("-NOPERM");
+            }
+            for (List<String> request : List.of(requests.getFirst(), requests.getLast())) {
+              assertThat(answerWith(grants(row, request), row, request, admin, client))
+                  .as("%s", request)
+                  .doesNotStartWith("-NOPERM")
+                  .doesNotStartWith("-NOAUTH")
+                  .doesNotContain("internal error");
+            }
+          });
+    }
+  }
+
+  private static List<String> grants(DataCommand row, List<String> request) {
+    List<String> grants = new ArrayList<>();
+    for (KeySpec.Use use : row.keys().find(SampleRequests.bytes(request))) {
+      if (use.access() != KeySpec.Access.WRITE) {
+        grants.add("read default/" + request.get(use.position()));
+      }
+      if (use.access() != KeySpec.Access.READ) {
+        grants.add("write default/" + request.get(use.position()));
+      }
+    }
+    return grants;
+  }
+
+  /** The keys hold strings, so no command waits. A denied command must not change them. */
+  private static String answerWith(
+      List<String> grants,
+      DataCommand row,
+      List<String> request,
+      RawRespClient admin,
+      RawRespClient client) {
+    node.access()
+        .with(
+            "one",
+            "secret of one",
+            Stream.concat(Stream.of("read,write default/other"), grants.stream())
+                .toArray(String[]::new));
+    assertThat(client.call("AUTH", "one", "secret of one")).isEqualTo("+OK");
+    List<Bytes> keys = row.keys().of(SampleRequests.bytes(request));
+    keys.forEach(key -> assertThat(admin.call("SET", key.utf8(), "7")).isEqualTo("+OK"));
+    String answer = client.call(request.toArray(String[]::new));
+    if (answer.startsWith("-NOPERM")) {
+      keys.forEach(key -> assertThat(admin.call("GET", key.utf8())).isEqualTo("7"));
+    }
+    return answer;
   }
 
   private static boolean isExecutable(Command command) {
     return TABLE.subcommands(command).isEmpty() || command.takes(1);
+  }
+
+  @Test
+  void getKeysFindsKeysThatMove() {
+    try (RawRespClient client = node.user("one")) {
+      assertThat(client.call("COMMAND", "GETKEYS", "LMPOP", "2", "a", "b", "LEFT"))
+          .isEqualTo("[a, b]");
+      assertThat(client.call("COMMAND", "GETKEYS", "LMPOP", "9", "a", "LEFT"))
+          .isEqualTo("-ERR Invalid arguments specified for command");
+      assertThat(client.call("COMMAND", "GETKEYSANDFLAGS", "COPY", "a", "b"))
+          .isEqualTo("[[a, [+RO, +access]], [b, [+RW, +update]]]");
+      assertThat(client.call("COMMAND", "INFO", "lmpop")).contains("+movablekeys");
+    }
   }
 
   @Test

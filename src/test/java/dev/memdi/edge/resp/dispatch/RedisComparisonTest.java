@@ -3,6 +3,8 @@ package dev.memdi.edge.resp.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.memdi.command.SampleRequests;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RedisTools;
 import dev.memdi.edge.resp.RespNode;
@@ -16,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +74,50 @@ class RedisComparisonTest {
     }
   }
 
+  /** A key that a row does not find would be used without a check of rights, or not at all. */
+  @Test
+  void rowsFindTheKeysThatRedisFindsAndNeedItsRightToWrite() throws Exception {
+    assumeTrue(RedisServer.isRecent(), "there is no redis-server 7.4 here");
+    List<String> differences = new ArrayList<>();
+    try (RedisServer redis = RedisServer.start(directory);
+        RawRespClient theirs = redis.raw();
+        RespNode node = RespNode.sharedOne();
+        RawRespClient ours = node.raw(0)) {
+      DataCommands.groups().stream()
+          .filter(group -> !group.name().equals("memdi"))
+          .flatMap(group -> group.commands().stream())
+          .flatMap(row -> SampleRequests.of(row).stream())
+          .forEach(request -> {
+            String[] words =
+                Stream.concat(Stream.of("COMMAND", "GETKEYSANDFLAGS"), request.stream())
+                    .toArray(String[]::new);
+            String answer = theirs.call(words);
+            String expected = writtenKeys(answer);
+            String actual = writtenKeys(ours.call(words));
+            // Redis does not look for STREAMS in the place of the group; the command fails then
+            boolean misplaced =
+                answer.startsWith("-")
+                    && request.indexOf("STREAMS") < 4
+                    && request.getFirst().equals("xreadgroup");
+            if (!actual.equals(expected) && !misplaced) {
+              differences.add(request + ": " + actual + " instead of " + expected);
+            }
+          });
+    }
+    assertThat(differences).isEmpty();
+  }
+
+  private static String writtenKeys(String keysAndFlags) {
+    return Pattern.compile("\\[([^\\[,]+), \\[([^]]*)]")
+        .matcher(keysAndFlags)
+        .results()
+        .map(key ->
+            key.group(1) + (key.group(2).matches(".*(update|insert|delete).*") ? " written" : ""))
+        .sorted()
+        .toList()
+        .toString();
+  }
+
   @Test
   void sharedCommandsHaveTheSameCategories() throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
@@ -88,8 +135,12 @@ class RedisComparisonTest {
       for (Category category : Category.values()) {
         List<String> there = elements(theirs.call("ACL", "CAT", category.text()));
         assertThat(shared)
+            .filteredOn(command ->
+                category != Category.BLOCKING || !command.name().startsWith("wait")) // new in 7.4
+            .filteredOn(command -> command.isIn(category) != there.contains(command.name()))
+            .extracting(Command::name)
             .as(category.text())
-            .allMatch(command -> command.isIn(category) == there.contains(command.name()));
+            .isEmpty();
       }
     }
   }

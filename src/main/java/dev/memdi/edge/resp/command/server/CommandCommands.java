@@ -36,7 +36,8 @@ public final class CommandCommands {
         server("command|info", -2, CommandCommands::info),
         server("command|docs", -2, CommandCommands::docs),
         server("command|list", -2, CommandCommands::list),
-        server("command|getkeys", -3, CommandCommands::getKeys),
+        server("command|getkeys", -3, call -> getKeys(call, false)),
+        server("command|getkeysandflags", -3, call -> getKeys(call, true)),
         help("command"));
   }
 
@@ -69,7 +70,7 @@ public final class CommandCommands {
             Reply.integer(keys.step()),
             Reply.set(categories),
             Reply.array(empty), // tips
-            Reply.array(empty), // key specifications, which would repeat the three numbers above
+            Reply.array(empty), // key specifications: clients use the numbers above, or GETKEYS
             Reply.array(describe(subcommands, commands))));
   }
 
@@ -148,19 +149,39 @@ public final class CommandCommands {
             .toList());
   }
 
-  private static Plan getKeys(Call call) {
+  private static Plan getKeys(Call call, boolean withFlags) {
     List<Bytes> words = call.words().subList(2, call.size());
     Optional<Command> command = call.backend().commands().find(words);
     if (command.isEmpty()) {
       throw new CommandException("ERR Invalid command specified");
     }
     KeySpec keys = command.get().keys();
-    if (keys.first() == 0 || command.get().isIn(Category.PUBSUB)) { // channels are not keys
+    if ((keys.first() == 0 && !keys.isMovable())
+        || command.get().isIn(Category.PUBSUB)) { // channels are not keys
       throw new CommandException("ERR The command has no key arguments");
     }
     if (!command.get().takes(words.size())) {
       throw new CommandException("ERR Invalid number of arguments specified for command");
     }
-    return Plan.now(Reply.array(keys.of(words).stream().map(Reply::bulk).toList()));
+    List<Reply> found = new ArrayList<>();
+    for (KeySpec.Use use : keys.find(words)) {
+      Reply key = Reply.bulk(words.get(use.position()));
+      found.add(withFlags ? Reply.array(List.of(key, flags(command.get(), use))) : key);
+    }
+    if (found.isEmpty()) {
+      throw new CommandException("ERR Invalid arguments specified for command");
+    }
+    return Plan.now(Reply.array(found));
+  }
+
+  /** The flags tell the rights that a key needs, and not the kind of its change. */
+  private static Reply flags(Command command, KeySpec.Use use) {
+    List<String> flags =
+        switch (command.has(Command.Flag.WRITE) ? use.access() : KeySpec.Access.READ) {
+          case READ -> List.of("RO", "access");
+          case WRITE -> List.of("RW", "update");
+          case READ_WRITE -> List.of("RW", "access", "update");
+        };
+    return Reply.set(flags.stream().map(Reply::simple).toList());
   }
 }

@@ -1,0 +1,74 @@
+package dev.memdi.api.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Logs have calls, and snapshots have replies. So these bytes never change. */
+class CallCodecTest {
+  private static final Bytes A = Bytes.utf8("a");
+
+  @Test
+  void callHasItsBytes() {
+    CommandCall call =
+        new CommandCall(
+            List.of(Bytes.utf8("LPOP"), A), List.of(1), 2, 300, 7, ClusterView.Node.COMMANDS);
+    assertBytes(
+        new Operation.Steps(List.of(), List.of(new Step.Call(call, true))),
+        "0700010d0502d804000000000000000702044c504f500161010101",
+        OperationCodec::write,
+        OperationCodec::read);
+    assertBytes(
+        new Operation.Call(call),
+        "1a0502d804000000000000000702044c504f5001610101",
+        OperationCodec::write,
+        OperationCodec::read);
+  }
+
+  @Test
+  void replyHasItsBytes() {
+    List<ReplyValue> items =
+        new ArrayList<>(
+            List.of(
+                ReplyValue.OK,
+                ReplyValue.integer(-2),
+                new ReplyValue.Real(A),
+                ReplyValue.bulk(A),
+                ReplyValue.NULL,
+                new ReplyValue.Blocked(ReplyValue.NULL_ARRAY, 5, List.of(A), new Revision(9))));
+    for (String shape : List.of("SET", "MAP", "PAIRS", "MAP_OF_PAIRS")) {
+      items.add(new ReplyValue.Aggregate(ReplyValue.Shape.valueOf(shape), List.of()));
+    }
+    assertBytes(
+        new Outcome.Done(
+            new Result.Replied(ReplyValue.array(items)), new Assurance.Acknowledged(Ack.QUORUM)),
+        "010c06000a01024f4b02030301610401610500070501050101610906010006020006030006040002",
+        OutcomeCodec::write,
+        OutcomeCodec::read);
+  }
+
+  private static <T> void assertBytes(
+      T value, String hex, BiConsumer<T, ByteWriter> write, Function<ByteReader, T> read) {
+    ByteWriter out = new ByteWriter();
+    write.accept(value, out);
+    assertThat(HexFormat.of().formatHex(out.toBytes().array())).isEqualTo(hex);
+    assertThat(read.apply(new ByteReader(Bytes.wrap(HexFormat.of().parseHex(hex)))))
+        .isEqualTo(value);
+  }
+}
