@@ -17,10 +17,19 @@ public interface CollectionView {
   /** The number of parts that a collection may have. */
   int PARTS = ElementEdit.Restore.PARTS;
 
+  /** The deadline of a field without a TTL. */
+  long NO_DEADLINE = Long.MAX_VALUE;
+
   /** Whether the key exists with this collection, as of the last {@link #changed}. */
   boolean exists();
 
   Part part(int number);
+
+  /** The {@linkplain Keys#shardTime time} at which a field of a hash vanishes from part 0. */
+  long deadline(Bytes field);
+
+  /** Changes the deadline of a field that exists. Part 0 does not do that when it is changed. */
+  void setDeadline(Bytes field, long deadline);
 
   /**
    * Gives the key a new revision, or deletes it if part 0 is empty. A command must call it after

@@ -20,6 +20,9 @@ public interface Keys {
 
   boolean exists(Key key);
 
+  /** The time by which the fields of hashes expire, in milliseconds. */
+  long shardTime();
+
   /** A copy of the value; null if the key does not exist. */
   @Nullable Bytes string(Key key);
 

@@ -23,6 +23,11 @@ final class NoKeys implements Keys {
   }
 
   @Override
+  public long shardTime() {
+    throw CommandException.syntax();
+  }
+
+  @Override
   public @Nullable Bytes string(Key key) {
     throw CommandException.syntax();
   }

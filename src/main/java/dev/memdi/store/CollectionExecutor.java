@@ -14,6 +14,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
+import dev.memdi.table.LiveFields;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.math.BigDecimal;
@@ -57,7 +58,8 @@ final class CollectionExecutor {
         TableReader.elements(
             read,
             transaction.get(read.key()),
-            transaction.elements()::of,
+            transaction.elements().cells(),
+            transaction.stamp(),
             answerBytes,
             answerBytes));
   }
@@ -134,6 +136,7 @@ final class CollectionExecutor {
     for (StoredValue element : all) {
       target.put(Elements.partOf(element), Elements.nameOf(element), element.value());
     }
+    target.timed = from.hasFieldDeadlines();
     target.changed(from.deadline(), Causes.COPY_TO);
     return null;
   }
@@ -145,6 +148,7 @@ final class CollectionExecutor {
       boolean exists = target.reader.get(element.name()) != null;
       if (replace || !exists) {
         target.put(element.name(), element.value());
+        target.clearDeadline(element.name());
         changed = true;
         added += exists ? 0 : 1;
       }
@@ -171,6 +175,9 @@ final class CollectionExecutor {
   }
 
   private static Outcome take(Target target, ElementQuery.Sample sample, long answerBytes) {
+    if (LiveFields.hidesTooMany(target.live)) {
+      return new Outcome.Refused(LiveFields.TOO_MANY);
+    }
     Result taken = target.reader.read(sample, answerBytes, answerBytes);
     if (taken instanceof Result.Elements(List<Element> elements, _) && !elements.isEmpty()) {
       for (Element element : elements) {
@@ -186,6 +193,9 @@ final class CollectionExecutor {
   private Outcome increase(Target target, Bytes name, Sums sums, List<Cause> causes) {
     return switch (sums) {
       case Sums.Sum(Bytes text) -> {
+        if (target.timed && target.reader.get(name) == null) {
+          target.clearDeadline(name); // an expired field may still be stored
+        }
         target.put(name, text);
         target.changed(causes);
         yield WriteTransaction.done(new Result.Updated(text, transaction.revision()));
@@ -200,14 +210,18 @@ final class CollectionExecutor {
     final CollectionType type;
     final @Nullable StoredValue stored;
     final long number;
+    final OrderedCells live; // without expired fields
     final ElementReader reader;
+    boolean timed; // fields may have TTLs
 
     Target(Key key, CollectionType type, @Nullable StoredValue stored) {
       this.key = key;
       this.type = type;
       this.stored = stored;
       this.number = stored == null ? transaction.elements().create() : stored.number();
-      this.reader = transaction.elements().of(number);
+      this.live = LiveFields.of(transaction.elements().cells(), stored, transaction.stamp());
+      this.reader = new ElementReader(live, number);
+      this.timed = stored != null && stored.hasFieldDeadlines();
     }
 
     @Nullable Bytes value(Bytes name) {
@@ -224,7 +238,19 @@ final class CollectionExecutor {
       transaction.elements().put(transaction.size(), Elements.key(number, part, name), value);
     }
 
+    void setDeadline(Bytes name, long deadline) {
+      timed = true;
+      new FieldExpiry(transaction, number).set(name, deadline);
+    }
+
+    void clearDeadline(Bytes name) {
+      if (timed) {
+        setDeadline(name, StoredValue.NO_DEADLINE);
+      }
+    }
+
     void remove(Bytes name) {
+      clearDeadline(name);
       transaction.elements().remove(transaction.size(), Elements.key(number, Elements.MAIN, name));
     }
 
@@ -234,12 +260,16 @@ final class CollectionExecutor {
     }
 
     void changed(long deadline, List<Cause> causes) {
-      transaction.putCollection(key, type, number, deadline, causes);
+      if (timed) {
+        new FieldExpiry(transaction, number).putKey(key, deadline, causes);
+      } else {
+        transaction.putCollection(key, type, number, deadline, causes);
+      }
     }
 
     /** Elements were removed, perhaps the last one. */
     void removed(List<Cause> causes, List<Cause> last) {
-      if (reader.isEmpty()) {
+      if (timed ? new FieldExpiry(transaction, number).isEmpty() : reader.isEmpty()) {
         transaction.remove(key, last);
       } else {
         changed(causes);

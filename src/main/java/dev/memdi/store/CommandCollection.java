@@ -14,6 +14,9 @@ import dev.memdi.command.CommandException;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
+import dev.memdi.table.FieldDeadlines;
+import dev.memdi.table.LiveFields;
+import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +28,8 @@ final class CommandCollection implements CollectionView {
   private final CommandKeys keys;
   private final Key key;
   private final CollectionType type;
+  private final OrderedCells live; // without expired fields
+  private boolean timed; // fields may have TTLs
   private boolean replaces; // the key still holds something else
   private boolean exists;
   private boolean hasNumber;
@@ -42,6 +47,8 @@ final class CommandCollection implements CollectionView {
     this.keys = keys;
     this.key = key;
     this.type = type;
+    this.live = LiveFields.of(keys.elements(), stored, keys.shardTime());
+    this.timed = stored != null && stored.hasFieldDeadlines();
     this.replaces = replaces;
     this.exists = stored != null;
     this.hasNumber = exists;
@@ -69,15 +76,33 @@ final class CommandCollection implements CollectionView {
   }
 
   @Override
+  public long deadline(Bytes field) {
+    keys.spend(1);
+    return timed ? new FieldDeadlines(keys.elements(), number).of(field) : NO_DEADLINE;
+  }
+
+  @Override
+  public void setDeadline(Bytes field, long fieldDeadline) {
+    keys.spend(2);
+    keys.spendOn(2L * field.length());
+    touch();
+    timed = true;
+    new FieldExpiry(keys.transaction(), number).set(field, fieldDeadline);
+  }
+
+  @Override
   public void changed(Cause cause) {
     WriteTransaction transaction = keys.transaction();
     if (unannounced) {
       unannounced = false;
       keys.countUnannounced(-1);
     }
-    if (hasNumber
-        && !(mayBeEmpty && keys.elements().isEmpty(Elements.start(number, Elements.MAIN)))) {
-      transaction.putCollection(key, type, number, deadline, Causes.of(cause));
+    if (hasNumber && !(mayBeEmpty && isEmpty())) {
+      if (timed) {
+        new FieldExpiry(transaction, number).putKey(key, deadline, Causes.of(cause));
+      } else {
+        transaction.putCollection(key, type, number, deadline, Causes.of(cause));
+      }
       exists = true;
       mayBeEmpty = false;
     } else {
@@ -90,12 +115,26 @@ final class CommandCollection implements CollectionView {
       }
       exists = false;
       hasNumber = false;
+      timed = false;
       deadline = StoredValue.NO_DEADLINE;
     }
     if (replaces) {
       replaces = false;
       keys.forget(key);
     }
+  }
+
+  private boolean isEmpty() {
+    return timed
+        ? new FieldExpiry(keys.transaction(), number).isEmpty()
+        : keys.elements().isEmpty(Elements.start(number, Elements.MAIN));
+  }
+
+  private OrderedCells scannable() {
+    if (LiveFields.hidesTooMany(live)) {
+      throw new CommandException(LiveFields.TOO_MANY);
+    }
+    return live;
   }
 
   private void touch() {
@@ -115,25 +154,24 @@ final class CommandCollection implements CollectionView {
     @Override
     public long size() {
       keys.spend(1);
-      return hasNumber ? keys.elements().count(start()) : 0;
+      return hasNumber ? live.count(start()) : 0;
     }
 
     @Override
     public @Nullable Bytes get(Bytes name) {
-      return valueOf(hasNumber ? keys.elements().get(cell(name)) : null);
+      return valueOf(hasNumber ? live.get(cell(name)) : null);
     }
 
     @Override
     public long rank(Bytes name) {
       keys.spend(1);
-      return hasNumber ? keys.elements().rank(start(), cell(name)) : 0;
+      return hasNumber ? scannable().rank(start(), cell(name)) : 0;
     }
 
     @Override
     public Element at(long rank) {
       return element(
-          Objects.requireNonNull(
-              hasNumber && rank >= 0 ? keys.elements().at(start(), rank) : null));
+          Objects.requireNonNull(hasNumber && rank >= 0 ? scannable().at(start(), rank) : null));
     }
 
     @Override
@@ -145,9 +183,9 @@ final class CommandCollection implements CollectionView {
       }
       BPlusTree.Visitor each = stored -> visitor.test(element(stored));
       if (backward) {
-        keys.elements().scanBackward(first(from), end(to), each);
+        scannable().scanBackward(first(from), end(to), each);
       } else {
-        keys.elements().scan(first(from), end(to), each);
+        scannable().scan(first(from), end(to), each);
       }
     }
 
@@ -160,7 +198,7 @@ final class CommandCollection implements CollectionView {
         return List.of();
       }
       Result found =
-          new ElementReader(keys.elements(), number, part)
+          new ElementReader(scannable(), number, part)
               .read(new ElementQuery.Sample(seed, (int) wanted, distinct), 0, keys.bytesLeft());
       if (found instanceof Result.Failed(Refusal refusal)) {
         throw new CommandException(refusal);

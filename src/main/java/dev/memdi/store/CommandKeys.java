@@ -44,6 +44,7 @@ final class CommandKeys implements Keys {
   private final Function<Key, @Nullable StoredValue> keys;
   private final OrderedCells elements;
   private final long revision;
+  private final long fieldTime;
   private final Function<Step, Outcome> steps;
   private final @Nullable WriteTransaction transaction;
   private @Nullable CommandCollection first; // most commands have one collection, and need no map
@@ -51,17 +52,22 @@ final class CommandKeys implements Keys {
   private int unannounced; // collections that have changed since their last event
   private long workLeft = MOST_WORK;
 
-  /** For a read of the state at a revision. {@code keys} hides those that have expired. */
+  /**
+   * For a read of the state at a revision. {@code keys} hides those that have expired. Fields of
+   * hashes expire by {@code fieldTime}.
+   */
   CommandKeys(
       Function<Key, @Nullable StoredValue> keys,
       OrderedCells elements,
       long revision,
-      long shardTime) {
+      long shardTime,
+      long fieldTime) {
     this(
         keys,
         elements,
         revision,
-        step -> TableReader.outcome(TableReader.step(step, keys, elements, shardTime)),
+        fieldTime,
+        step -> TableReader.outcome(TableReader.step(step, keys, elements, shardTime, fieldTime)),
         null);
   }
 
@@ -74,6 +80,7 @@ final class CommandKeys implements Keys {
         },
         transaction.elements().cells(),
         transaction.revision().index(),
+        transaction.stamp(),
         steps,
         transaction);
     transaction.noteCommands();
@@ -83,11 +90,13 @@ final class CommandKeys implements Keys {
       Function<Key, @Nullable StoredValue> keys,
       OrderedCells elements,
       long revision,
+      long fieldTime,
       Function<Step, Outcome> steps,
       @Nullable WriteTransaction transaction) {
     this.keys = keys;
     this.elements = elements;
     this.revision = revision;
+    this.fieldTime = fieldTime;
     this.steps = steps;
     this.transaction = transaction;
   }
@@ -157,6 +166,11 @@ final class CommandKeys implements Keys {
   @Override
   public boolean exists(Key key) {
     return get(key) != null;
+  }
+
+  @Override
+  public long shardTime() {
+    return fieldTime;
   }
 
   @Override

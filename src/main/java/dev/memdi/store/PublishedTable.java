@@ -6,7 +6,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
-import dev.memdi.table.ElementReader;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
@@ -37,11 +36,13 @@ public final class PublishedTable {
   /** The state after everything up to {@code appliedIndex} was applied. */
   public static final class View {
     private final long appliedIndex;
+    private final long stamp;
     private final Table.Cached table;
     private final StoreBounds bounds;
 
-    private View(long appliedIndex, Table.Cached table, StoreBounds bounds) {
+    private View(long appliedIndex, long stamp, Table.Cached table, StoreBounds bounds) {
       this.appliedIndex = appliedIndex;
+      this.stamp = stamp;
       this.table = table;
       this.bounds = bounds;
     }
@@ -52,8 +53,8 @@ public final class PublishedTable {
 
     /**
      * Reads single keys; returns null if the store has to be asked. That is so for all other reads
-     * and, unless {@code hidesDue}, for keys whose deadline has passed. With a storage engine, it
-     * is also so for all but the recently changed keys.
+     * and, unless {@code hidesDue}, for keys whose deadline has passed. It is so for hashes with
+     * expired fields. With a storage engine, it is also so for all but the recently changed keys.
      */
     public @Nullable Outcome read(
         Operation.Read read, long shardTime, boolean hidesDue, Assurance assurance) {
@@ -97,10 +98,17 @@ public final class PublishedTable {
       if (table.elements() == null && (stored == null || stored.isRemoval())) {
         return stored == null ? null : MISSING;
       }
+      if (hasDueField(stored, shardTime)) {
+        return null;
+      }
       if (stored != null && stored.isDue(shardTime)) {
         return hidesDue ? MISSING : null;
       }
       return TableReader.look(key, stored, withValue, shardTime);
+    }
+
+    private boolean hasDueField(@Nullable StoredValue stored, long shardTime) {
+      return stored != null && stored.hasDueField(Math.max(shardTime, stamp));
     }
 
     private @Nullable Result call(CommandCall call, long shardTime, boolean hidesDue) {
@@ -108,20 +116,21 @@ public final class PublishedTable {
       if (elements == null) {
         return null;
       }
-      boolean[] metDue = {false};
+      boolean[] asksStore = {false};
       Result result =
           new CommandKeys(
                   key -> {
                     StoredValue stored = table.keys().get(key.bytes().array());
                     boolean due = stored != null && stored.isDue(shardTime);
-                    metDue[0] |= due;
-                    return due ? null : stored;
+                    asksStore[0] |= (due && !hidesDue) || hasDueField(stored, shardTime);
+                    return due || asksStore[0] ? null : stored;
                   },
                   elements,
                   appliedIndex,
-                  shardTime)
+                  shardTime,
+                  Math.max(shardTime, stamp))
               .read(call, bounds.answerBytes());
-      return metDue[0] && !hidesDue ? null : result;
+      return asksStore[0] ? null : result;
     }
 
     private @Nullable Result elements(Operation.Elements read, long shardTime, boolean hidesDue) {
@@ -131,12 +140,13 @@ public final class PublishedTable {
       }
       StoredValue stored = table.keys().get(read.key().bytes().array());
       boolean due = stored != null && stored.isDue(shardTime);
-      return due && !hidesDue
+      return (due && !hidesDue) || hasDueField(stored, shardTime)
           ? null
           : TableReader.elements(
               read,
               due ? null : stored,
-              number -> new ElementReader(elements, number),
+              elements,
+              shardTime,
               bounds.pageBytes(),
               bounds.answerBytes());
     }
@@ -206,6 +216,6 @@ public final class PublishedTable {
 
   private void show(StateMachine state, StoreBounds bounds) {
     wanted = false;
-    view = new View(state.appliedIndex(), state.cached(), bounds);
+    view = new View(state.appliedIndex(), state.stamp(), state.cached(), bounds);
   }
 }

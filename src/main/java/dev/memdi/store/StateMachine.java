@@ -57,7 +57,7 @@ public final class StateMachine {
   /** Like the other constructor, with an empty table of any kind. */
   public StateMachine(int shard, long historyBytes, StoreRules rules, Table table) {
     this.table = table;
-    this.reader = new TableReader(table, this::unchanged, this::appliedIndex);
+    this.reader = new TableReader(table, this::unchanged, this::appliedIndex, this::stamp);
     this.shard = shard;
     this.rules = rules;
     this.sessions = new Sessions(rules);
@@ -134,6 +134,11 @@ public final class StateMachine {
     return appliedIndex;
   }
 
+  /** The latest shard time of an applied entry. */
+  long stamp() {
+    return stamp;
+  }
+
   public long keys() {
     return table.count();
   }
@@ -148,7 +153,7 @@ public final class StateMachine {
     return table.footprint();
   }
 
-  /** The earliest shard time at which a key expires, or {@link Long#MAX_VALUE}. */
+  /** The earliest shard time at which a key or a field expires, or {@link Long#MAX_VALUE}. */
   public long nextDeadline() {
     return table.nextDeadline();
   }

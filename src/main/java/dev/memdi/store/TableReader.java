@@ -3,6 +3,7 @@ package dev.memdi.store;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Context;
+import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -13,6 +14,8 @@ import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.table.ElementReader;
+import dev.memdi.table.FieldDeadlines;
+import dev.memdi.table.LiveFields;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
@@ -21,20 +24,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers reads from a table at a shard time. Keys whose deadline has passed are hidden. */
+/**
+ * Answers reads from a table at a shard time. Keys and fields whose deadline has passed are hidden.
+ * A field is gone for good once an entry has a stamp at or after its deadline, even if it is still
+ * stored. So reads of fields use the last stamp if that is later than their own time.
+ */
 final class TableReader {
   private static final Result MISSING = new Result.Missing();
 
   private final Table table;
   private final Function<Operation.UnchangedSince, Result> history;
   private final LongSupplier revision;
+  private final LongSupplier stamp;
 
   TableReader(
-      Table table, Function<Operation.UnchangedSince, Result> history, LongSupplier revision) {
+      Table table,
+      Function<Operation.UnchangedSince, Result> history,
+      LongSupplier revision,
+      LongSupplier stamp) {
+    this.stamp = stamp;
     this.revision = revision;
     this.table = table;
     this.history = history;
@@ -73,7 +84,8 @@ final class TableReader {
           elements(
               elements,
               visible(elements.key(), shardTime),
-              number -> new ElementReader(table.elements().cells(), number),
+              table.elements().cells(),
+              fieldTime(shardTime),
               pageBytes,
               answerBytes);
       case Operation.Call(CommandCall call) ->
@@ -81,7 +93,8 @@ final class TableReader {
                   key -> visible(key, shardTime),
                   table.elements().cells(),
                   revision.getAsLong(),
-                  shardTime)
+                  shardTime,
+                  fieldTime(shardTime))
               .read(call, answerBytes);
       case Operation.UnchangedSince unchanged -> history.apply(unchanged);
       case Operation.Count(Bytes prefix) ->
@@ -89,7 +102,7 @@ final class TableReader {
     };
   }
 
-  /** Whether the result of {@code read} depends on an expired key that was not removed yet. */
+  /** Whether the result of {@code read} depends on an expiry that is not in the log yet. */
   boolean touchesDue(Operation.Read read, long shardTime) {
     if (table.nextDeadline() > shardTime) {
       return false;
@@ -121,7 +134,9 @@ final class TableReader {
                   .anyMatch(prefix -> table.hasDue(prefix.bytes(), shardTime));
       case Operation.UnchangedSince _ -> false;
       case Operation.Names names -> table.hasDue(names.prefix(), shardTime);
-      case Operation.Elements elements -> isDue(elements.key(), shardTime);
+      case Operation.Elements elements ->
+          isDue(elements.key(), shardTime)
+              || (scans(elements) && mayHideTooMany(elements.key(), shardTime));
       case Operation.Count(Bytes prefix) -> table.hasDue(prefix, shardTime);
     };
   }
@@ -155,24 +170,40 @@ final class TableReader {
         : Refusal.Invalid.notCollection(key);
   }
 
-  /** Reads the collection that {@code stored} names, by the reader for its number. */
+  /** Reads the collection that {@code stored} names, without the fields that have expired. */
   static Result elements(
       Operation.Elements read,
       @Nullable StoredValue stored,
-      LongFunction<ElementReader> reader,
+      OrderedCells cells,
+      long fieldTime,
       long pageBytes,
       long answerBytes) {
     if (stored == null) {
       return ElementReader.ofNothing(read.query());
     }
-    return stored.isCollection() && stored.type() == read.type()
-        ? reader.apply(stored.number()).read(read.query(), pageBytes, answerBytes)
-        : new Result.Failed(wrongType(read.key(), stored));
+    if (!stored.isCollection() || stored.type() != read.type()) {
+      return new Result.Failed(wrongType(read.key(), stored));
+    }
+    OrderedCells live = LiveFields.of(cells, stored, fieldTime);
+    return scans(read) && LiveFields.hidesTooMany(live)
+        ? new Result.Failed(LiveFields.TOO_MANY)
+        : new ElementReader(live, stored.number()).read(read.query(), pageBytes, answerBytes);
+  }
+
+  private static boolean scans(Operation.Elements read) {
+    return switch (read.query()) {
+      case ElementQuery.Named _, ElementQuery.Size _, ElementQuery.Memory _ -> false;
+      case ElementQuery.All _, ElementQuery.Page _, ElementQuery.Sample _ -> true;
+    };
   }
 
   /** Runs a step of a command that only reads. {@code keys} hides those that have expired. */
   static Result step(
-      Step step, Function<Key, @Nullable StoredValue> keys, OrderedCells cells, long shardTime) {
+      Step step,
+      Function<Key, @Nullable StoredValue> keys,
+      OrderedCells cells,
+      long shardTime,
+      long fieldTime) {
     return switch (step) {
       case Step.Look(Key key) -> look(key, keys.apply(key), true, shardTime);
       case Step.Peek(Key key) -> look(key, keys.apply(key), false, shardTime);
@@ -189,7 +220,8 @@ final class TableReader {
           elements(
               read,
               keys.apply(read.key()),
-              number -> new ElementReader(cells, number),
+              cells,
+              fieldTime,
               CommandKeys.MOST_BYTES,
               CommandKeys.MOST_BYTES);
       default -> throw new IllegalStateException("a command that only reads has tried to write");
@@ -212,7 +244,7 @@ final class TableReader {
         scan.prefix(),
         scan.after().orElse(null),
         stored -> {
-          if (stored.isDue(shardTime) || (values && stored.isCollection())) {
+          if (isGone(stored, shardTime) || (values && stored.isCollection())) {
             return true;
           }
           Result.Entry entry = entry(stored, values ? stored.value() : type(stored), shardTime);
@@ -228,12 +260,35 @@ final class TableReader {
 
   private @Nullable StoredValue visible(Key key, long shardTime) {
     StoredValue stored = table.get(key);
-    return stored == null || stored.isDue(shardTime) ? null : stored;
+    return stored == null || isGone(stored, shardTime) ? null : stored;
+  }
+
+  private boolean isGone(StoredValue stored, long shardTime) {
+    return stored.isDue(shardTime)
+        || (stored.hasFieldDeadlines() && stored.endOfFields() <= stamp.getAsLong());
+  }
+
+  private long fieldTime(long shardTime) {
+    return Math.max(shardTime, stamp.getAsLong());
   }
 
   private boolean isDue(Key key, long shardTime) {
     StoredValue stored = table.get(key);
-    return stored != null && stored.isDue(shardTime);
+    return stored != null
+        && (stored.isDue(shardTime)
+            || (stored.hasDueField(shardTime)
+                && deadlines(stored).firstAfter(stamp.getAsLong()) <= shardTime));
+  }
+
+  private boolean mayHideTooMany(Key key, long shardTime) {
+    StoredValue stored = table.get(key);
+    return stored != null
+        && stored.hasDueField(shardTime)
+        && deadlines(stored).count() > LiveFields.MOST_SKIPPED;
+  }
+
+  private FieldDeadlines deadlines(StoredValue hash) {
+    return new FieldDeadlines(table.elements().cells(), hash.number());
   }
 
   static Result.Entry entry(StoredValue stored, Bytes value, long shardTime) {

@@ -1,6 +1,7 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
@@ -14,6 +15,7 @@ import dev.memdi.table.Table;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,9 @@ final class WriteExecutor {
    * is not a setting.
    */
   static final int MOST_EXPIRED_AT_ONCE = 4096;
+
+  /** The fewest expired fields that one hash loses at once, if it has that many. */
+  private static final int FEWEST_FIELDS = 32;
 
   private final StoreRules rules;
   private final Table table;
@@ -66,12 +71,21 @@ final class WriteExecutor {
 
   /**
    * Removes the keys whose deadline has passed at {@code until}, earliest first, with the revision
-   * {@code atIndex}.
+   * {@code atIndex}. Hashes share a limit of as many fields, so none of them holds up a key.
    */
   void expire(long until, long atIndex) {
     transaction.begin(WriteBounds.WIDEST, atIndex, until);
-    for (Key key : table.due(until, MOST_EXPIRED_AT_ONCE)) {
-      transaction.remove(key, Causes.EXPIRED);
+    List<Key> due = table.due(until, MOST_EXPIRED_AT_ONCE);
+    int fieldsLeft = MOST_EXPIRED_AT_ONCE;
+    for (int i = 0; i < due.size(); i++) {
+      Key key = due.get(i);
+      StoredValue stored = Objects.requireNonNull(table.get(key));
+      if (stored.isDue(until)) {
+        removeExpired(key, stored);
+      } else if (fieldsLeft > 0) {
+        int share = Math.max(FEWEST_FIELDS, fieldsLeft / (due.size() - i));
+        fieldsLeft -= removeFields(key, stored, share);
+      }
     }
     transaction.publish();
   }
@@ -180,10 +194,23 @@ final class WriteExecutor {
 
   private void removeIfDue(Key key) {
     StoredValue stored = table.get(key);
-    if (stored != null
-        && stored.deadline() != StoredValue.NO_DEADLINE
-        && rules.due(stored.deadline(), transaction.stamp())) {
-      transaction.remove(key, Causes.EXPIRED);
+    if (stored == null) {
+      return;
     }
+    long end = Math.min(stored.deadline(), stored.endOfFields());
+    if (end != StoredValue.NO_DEADLINE && rules.due(end, transaction.stamp())) {
+      removeExpired(key, stored);
+    } else if (stored.hasDueField(transaction.stamp())) {
+      removeFields(key, stored, FEWEST_FIELDS); // the write does not see the others
+    }
+  }
+
+  private void removeExpired(Key key, StoredValue stored) {
+    boolean byFields = stored.endOfFields() < stored.deadline();
+    transaction.remove(key, byFields ? Causes.deleting(Cause.HEXPIRED) : Causes.EXPIRED);
+  }
+
+  private int removeFields(Key key, StoredValue hash, int limit) {
+    return new FieldExpiry(transaction, hash.number()).removeDue(key, hash.deadline(), limit);
   }
 }

@@ -16,7 +16,8 @@ import java.util.Arrays;
  *              holds a collection
  *   deadline   8 bytes, or absent
  *   key
- *   value      of a collection: its type, 1 byte, and its number, 8 bytes
+ *   value      of a collection: its type, 1 byte, and its number, 8 bytes; if fields of a hash
+ *              have TTLs, also their first deadline and the end of the hash, 8 bytes each
  * </pre>
  */
 public final class Cell {
@@ -37,6 +38,9 @@ public final class Cell {
 
   /** The length of what a key of a collection has as its value. */
   static final int COLLECTION_BYTES = 1 + Long.BYTES;
+
+  /** The same length for a hash with {@link FieldDeadlines}. */
+  static final int TIMED_HASH_BYTES = COLLECTION_BYTES + 2 * Long.BYTES;
 
   private static final int FLAGS = HAS_DEADLINE | REMOVED | COLLECTION;
 
@@ -84,6 +88,28 @@ public final class Cell {
     value[0] = (byte) type;
     NUMBER.set(value, 1, number);
     return asCollection(pack(key, value, revision, deadline));
+  }
+
+  /** A cell with an empty key for a hash with {@link FieldDeadlines}. */
+  static byte[] timedHash(int type, long number, long first, long end) {
+    byte[] value = new byte[TIMED_HASH_BYTES];
+    value[0] = (byte) type;
+    NUMBER.set(value, 1, number);
+    NUMBER.set(value, COLLECTION_BYTES, first);
+    NUMBER.set(value, COLLECTION_BYTES + Long.BYTES, end);
+    return asCollection(pack(new byte[0], value, 0, StoredValue.NO_DEADLINE));
+  }
+
+  static boolean isTimedHash(byte[] cell) {
+    return isCollection(cell) && cell.length - valueAt(cell) == TIMED_HASH_BYTES;
+  }
+
+  static long firstFieldDeadline(byte[] cell) {
+    return (long) NUMBER.get(cell, cell.length - 2 * Long.BYTES);
+  }
+
+  static long endOfFields(byte[] cell) {
+    return (long) NUMBER.get(cell, cell.length - Long.BYTES);
   }
 
   /** Marks the cell as one whose value names a collection. */

@@ -8,7 +8,8 @@ import java.util.Arrays;
 
 /**
  * The keys with a TTL, ordered by deadline. A tree whose keys consist of the deadline, as eight
- * bytes that sort like numbers, followed by the key itself.
+ * bytes that sort like numbers, followed by the key itself. A hash whose fields have TTLs is there
+ * once, at its {@linkplain StoredValue#nextDeadline earliest deadline}.
  */
 public final class Deadlines {
   private static final VarHandle LONG =

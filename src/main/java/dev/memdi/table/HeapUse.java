@@ -15,7 +15,7 @@ public final class HeapUse {
 
   public static long of(StoredValue stored) {
     int key = Cell.keyLength(stored.cell());
-    boolean hasDeadline = stored.hasDeadline();
+    boolean hasDeadline = stored.nextDeadline() != StoredValue.NO_DEADLINE;
     long places = hasDeadline ? 2 * PLACE : PLACE;
     return places + inRegions(Footprint.of(key, stored.length(), hasDeadline), REGION);
   }

@@ -101,8 +101,8 @@ public final class MemoryTable extends Table {
     footprint = 0;
     trees.keys.scan(stored -> {
       footprint += HeapUse.of(stored);
-      if (stored.hasDeadline()) {
-        deadlines.add(stored.key().array(), stored.deadline());
+      if (stored.nextDeadline() != StoredValue.NO_DEADLINE) {
+        deadlines.add(stored.key().array(), stored.nextDeadline());
       }
       return true;
     });

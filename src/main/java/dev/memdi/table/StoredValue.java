@@ -54,6 +54,11 @@ public final class StoredValue {
     return new StoredValue(Cell.collection(key.array(), type.code(), number, revision, deadline));
   }
 
+  /** The content of a key whose hash has {@link FieldDeadlines}, for {@link #as}. */
+  public static StoredValue timedHash(long number, long first, long end) {
+    return new StoredValue(Cell.timedHash(CollectionType.HASH.code(), number, first, end));
+  }
+
   /**
    * Restores the entry for a key with a collection from one with the same bytes as its value. Empty
    * if these do not name a collection.
@@ -61,8 +66,10 @@ public final class StoredValue {
   public static Optional<StoredValue> collectionOf(StoredValue bytes) {
     StoredValue stored = new StoredValue(Cell.asCollection(bytes.cell.clone()));
     boolean valid =
-        bytes.length() == Cell.COLLECTION_BYTES
-            && CollectionType.of(Cell.type(stored.cell)).isPresent();
+        stored.hasFieldDeadlines()
+            ? Cell.type(stored.cell) == CollectionType.HASH.code()
+            : bytes.length() == Cell.COLLECTION_BYTES
+                && CollectionType.of(Cell.type(stored.cell)).isPresent();
     return valid ? Optional.of(stored) : Optional.empty();
   }
 
@@ -146,8 +153,30 @@ public final class StoredValue {
     return Cell.isRemoval(cell);
   }
 
+  /** Whether the key has expired, or all fields of its hash have. */
   public boolean isDue(long shardTime) {
-    return hasDeadline() && deadline() <= shardTime;
+    long end = Math.min(deadline(), endOfFields());
+    return end != NO_DEADLINE && end <= shardTime;
+  }
+
+  /** Whether the key holds a hash with {@link FieldDeadlines}. */
+  public boolean hasFieldDeadlines() {
+    return Cell.isTimedHash(cell);
+  }
+
+  /** Whether the key holds a hash that still stores an expired field. */
+  public boolean hasDueField(long shardTime) {
+    return hasFieldDeadlines() && Cell.firstFieldDeadline(cell) <= shardTime;
+  }
+
+  /** The time at which the last field of its hash expires, or {@link #NO_DEADLINE}. */
+  public long endOfFields() {
+    return hasFieldDeadlines() ? Cell.endOfFields(cell) : NO_DEADLINE;
+  }
+
+  /** The earliest deadline of the key and its fields, at which {@link Deadlines} has it. */
+  public long nextDeadline() {
+    return hasFieldDeadlines() ? Math.min(deadline(), Cell.firstFieldDeadline(cell)) : deadline();
   }
 
   @Override

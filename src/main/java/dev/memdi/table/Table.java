@@ -79,12 +79,13 @@ public abstract class Table {
   /** Like {@link #put(StoredValue)}, for a caller that has the key of {@code stored} at hand. */
   public @Nullable StoredValue put(byte[] key, StoredValue stored) {
     StoredValue before = putKey(key, stored);
-    long was = before == null ? StoredValue.NO_DEADLINE : before.deadline();
-    if (was != stored.deadline()) {
+    long was = before == null ? StoredValue.NO_DEADLINE : before.nextDeadline();
+    long next = stored.nextDeadline();
+    if (was != next) {
       unschedule(key, was);
-      if (stored.hasDeadline()) {
-        deadlines.add(key, stored.deadline());
-        nextDeadline = Math.min(nextDeadline, stored.deadline());
+      if (next != StoredValue.NO_DEADLINE) {
+        deadlines.add(key, next);
+        nextDeadline = Math.min(nextDeadline, next);
       }
     }
     return before;
@@ -95,7 +96,7 @@ public abstract class Table {
     byte[] bytes = key.bytes().array();
     StoredValue before = removeKey(bytes);
     if (before != null) {
-      unschedule(bytes, before.deadline());
+      unschedule(bytes, before.nextDeadline());
     }
     return before;
   }
@@ -134,7 +135,8 @@ public abstract class Table {
   }
 
   /**
-   * At most {@code limit} keys whose deadline is at or before {@code shardTime}, earliest first.
+   * At most {@code limit} keys that have expired at {@code shardTime}, or have a field that has,
+   * earliest first.
    */
   public List<Key> due(long shardTime, int limit) {
     List<Key> due = new ArrayList<>();
@@ -156,7 +158,7 @@ public abstract class Table {
       deadlines.due(
           shardTime,
           key -> {
-            found[0] = Bytes.wrap(key).startsWith(prefix);
+            found[0] = isDue(key, prefix, shardTime);
             return !found[0];
           });
     }
@@ -170,11 +172,17 @@ public abstract class Table {
       deadlines.due(
           shardTime,
           key -> {
-            count[0] += Bytes.wrap(key).startsWith(prefix) ? 1 : 0;
+            count[0] += isDue(key, prefix, shardTime) ? 1 : 0;
             return true;
           });
     }
     return count[0];
+  }
+
+  /** Whether a key of {@link #deadlines} has the prefix, and not just some fields have expired. */
+  private boolean isDue(byte[] key, Bytes prefix, long shardTime) {
+    StoredValue stored = Bytes.wrap(key).startsWith(prefix) ? keys().get(key) : null;
+    return stored != null && stored.isDue(shardTime);
   }
 
   /** The number of keys that start with {@code prefix}. */

@@ -8,6 +8,7 @@
  *        `- Cell   a key with its value, revision and deadline in one array
  *   Elements       the fields of hashes and members of sets, in a tree of their own
  *   Deadlines      the keys that expire, in order of time
+ *   FieldDeadlines the fields of a hash that expire; LiveFields hides those that have
  *   HeapUse        the heap that a key takes
  * </pre>
  *

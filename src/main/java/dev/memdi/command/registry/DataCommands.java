@@ -15,6 +15,7 @@ import dev.memdi.command.DataCommand;
 import dev.memdi.command.Words;
 import dev.memdi.command.bitmap.BitmapCommands;
 import dev.memdi.command.geo.GeoCommands;
+import dev.memdi.command.hash.FieldTtlCommands;
 import dev.memdi.command.hash.HashCommands;
 import dev.memdi.command.hash.RandomFieldCommand;
 import dev.memdi.command.hyperloglog.HyperLogLogCommands;
@@ -62,6 +63,7 @@ public final class DataCommands {
     add("generic", "keyspace", ObjectCommands.rows());
     add("server", "", MemoryCommands.rows());
     add("hash", "hash", HashCommands.rows());
+    add("hash", "hash", FieldTtlCommands.rows());
     add("set", "set", SetTypeCommands.rows());
     add("list", "list", ListCommands.rows());
     add("string", "string", SubsequenceCommand.rows());

@@ -130,8 +130,8 @@ public final class LayeredTable extends Table {
       for (StoredValue stored : keys) {
         table.keys.write(stored);
         table.size = table.size.replacing(null, stored);
-        if (stored.hasDeadline()) {
-          deadlines.add(stored.key().array(), stored.deadline());
+        if (stored.nextDeadline() != StoredValue.NO_DEADLINE) {
+          deadlines.add(stored.key().array(), stored.nextDeadline());
         }
       }
       elements.forEach(table.elements::add);

@@ -1,0 +1,166 @@
+package dev.memdi.command.hash;
+
+import static dev.memdi.command.CollectionView.NO_DEADLINE;
+import static dev.memdi.command.DataCommand.read;
+import static dev.memdi.command.DataCommand.write;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Step;
+import dev.memdi.command.CollectionView;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.Keys;
+import dev.memdi.command.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.function.ToLongFunction;
+
+/** Commands that set or read the TTLs of the fields of a hash, such as {@code HEXPIRE}. */
+public final class FieldTtlCommands {
+  /** The latest Unix time that Redis accepts for a field, in milliseconds. */
+  private static final long LATEST = (1L << 46) - 1;
+
+  // The replies for one field.
+  private static final int NO_FIELD = -2;
+  private static final int NO_TTL = -1;
+  private static final int UNMET = 0;
+  private static final int CHANGED = 1;
+  private static final int DELETED = 2;
+
+  private FieldTtlCommands() {}
+
+  public static List<DataCommand> rows() {
+    return List.of(
+        setter("hexpire", 1000, false, "Sets the TTL of fields in seconds"),
+        setter("hpexpire", 1, false, "Sets the TTL of fields in milliseconds"),
+        setter("hexpireat", 1000, true, "Sets when fields expire, as a Unix time in seconds"),
+        setter("hpexpireat", 1, true, "Sets when fields expire, as a Unix time in milliseconds"),
+        getter("httl", 1000, false, "the TTL of fields in seconds"),
+        getter("hpttl", 1, false, "the TTL of fields in milliseconds"),
+        getter("hexpiretime", 1000, true, "when fields expire, as a Unix time in seconds"),
+        getter("hpexpiretime", 1, true, "when fields expire, as a Unix time in milliseconds"),
+        write("hpersist", -5, FieldTtlCommands::persist, "Removes the TTL of fields").fast());
+  }
+
+  private static DataCommand setter(String name, long unit, boolean absolute, String summary) {
+    DataCommand.Action action = (in, keys) -> expire(in, keys, unit, absolute);
+    return write(name, -6, action, summary + "; NX, XX, GT, LT").denyOom().fast();
+  }
+
+  private static DataCommand getter(String name, long unit, boolean absolute, String what) {
+    DataCommand.Action action = (in, keys) -> ttl(in, keys, unit, absolute);
+    return read(name, -5, action, "Returns " + what + "; -1: no TTL, -2: no such field").fast();
+  }
+
+  private static ReplyValue expire(Words in, Keys keys, long unit, boolean absolute) {
+    CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
+    long given = in.integer(2);
+    if (given < 0) {
+      throw new CommandException("ERR invalid expire time, must be >= 0");
+    }
+    if (given > (LATEST - (absolute ? 0 : in.epochMillis())) / unit) {
+      throw new CommandException("ERR invalid expire time in '" + in.command() + "' command");
+    }
+    long ttl = given * unit - (absolute ? in.epochMillis() : 0);
+    long deadline = (absolute ? arrival(in, keys) : keys.shardTime()) + ttl;
+    LongPredicate condition =
+        switch (in.option(3)) {
+          case "NX" -> old -> old == NO_DEADLINE;
+          case "XX" -> old -> old != NO_DEADLINE;
+          case "GT" -> old -> deadline > old;
+          case "LT" -> old -> deadline < old;
+          default -> null;
+        };
+    List<Bytes> fields =
+        fields(in, condition == null ? 3 : 4, "ERR Parameter `numFields` should be greater than 0");
+    List<ReplyValue> replies =
+        each(
+            hash,
+            fields,
+            field -> {
+              if (condition != null && !condition.test(hash.deadline(field))) {
+                return UNMET;
+              }
+              if (ttl > 0) {
+                hash.setDeadline(field, Math.max(deadline, keys.shardTime() + 1));
+                return CHANGED;
+              }
+              hash.setDeadline(field, NO_DEADLINE);
+              hash.part(0).remove(field);
+              return DELETED;
+            });
+    if (replies.contains(ReplyValue.integer(ttl > 0 ? CHANGED : DELETED))) {
+      hash.changed(ttl > 0 ? Cause.HEXPIRE : Cause.HDEL);
+    }
+    return ReplyValue.array(replies);
+  }
+
+  private static ReplyValue ttl(Words in, Keys keys, long unit, boolean absolute) {
+    CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
+    long zero = absolute ? arrival(in, keys) - in.epochMillis() : keys.shardTime();
+    return ReplyValue.array(
+        each(
+            hash,
+            fields(in),
+            field -> {
+              long deadline = hash.deadline(field);
+              return deadline == NO_DEADLINE ? NO_TTL : Math.ceilDiv(deadline - zero, unit);
+            }));
+  }
+
+  private static ReplyValue persist(Words in, Keys keys) {
+    CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
+    List<ReplyValue> replies =
+        each(
+            hash,
+            fields(in),
+            field -> {
+              if (hash.deadline(field) == NO_DEADLINE) {
+                return NO_TTL;
+              }
+              hash.setDeadline(field, NO_DEADLINE);
+              return CHANGED;
+            });
+    if (replies.contains(ReplyValue.integer(CHANGED))) {
+      hash.changed(Cause.HPERSIST);
+    }
+    return ReplyValue.array(replies);
+  }
+
+  /** The shard time at which the command arrived, by the rule of {@link Step.AsOf}. */
+  private static long arrival(Words in, Keys keys) {
+    long apart = Math.abs(in.epochMillis() - keys.shardTime());
+    return apart <= Step.AsOf.TOLERANCE.toMillis() ? in.epochMillis() : keys.shardTime();
+  }
+
+  private static List<ReplyValue> each(
+      CollectionView hash, List<Bytes> fields, ToLongFunction<Bytes> ifPresent) {
+    List<ReplyValue> replies = new ArrayList<>(fields.size());
+    for (Bytes field : fields) {
+      boolean present = hash.part(0).get(field) != null;
+      replies.add(ReplyValue.integer(present ? ifPresent.applyAsLong(field) : NO_FIELD));
+    }
+    return replies;
+  }
+
+  private static List<Bytes> fields(Words in) {
+    return fields(in, 2, "ERR Number of fields must be a positive integer");
+  }
+
+  /** Parses {@code FIELDS count field...}. */
+  private static List<Bytes> fields(Words in, int at, String badCount) {
+    if (!in.option(at).equals("FIELDS")) {
+      throw new CommandException(
+          "ERR Mandatory argument FIELDS is missing or not at the right position");
+    }
+    if (in.integer(at + 1, 1, Long.MAX_VALUE, badCount) != in.size() - at - 2) {
+      throw new CommandException(
+          "ERR The `numfields` parameter must match the number of arguments");
+    }
+    return in.all().subList(at + 2, in.size());
+  }
+}
