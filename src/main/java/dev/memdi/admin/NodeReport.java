@@ -10,6 +10,7 @@ import dev.memdi.routing.Latencies;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /** Reports this node's replicas without asking any other node. */
@@ -72,6 +73,11 @@ public interface NodeReport {
   /** Counts how long this node's clients wait for shards' leaders. */
   default Latencies latencies() {
     return new Latencies();
+  }
+
+  /** Counts the blocking commands that wait at this node. */
+  default LongAdder blockedClients() {
+    return new LongAdder();
   }
 
   /**

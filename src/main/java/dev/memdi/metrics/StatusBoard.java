@@ -41,6 +41,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   private final MeterRegistry registry;
   private final Shard catalog;
   private final LoadMeter load;
+  private final LongAdder blockedClients = new LongAdder();
   private volatile @Nullable EngineMeters engines;
   private volatile boolean hasCatalog;
 
@@ -90,6 +92,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
     catalog = shard(Keyspaces.SYSTEM_SHARD, settings.keyspaces().system());
     Gauge.builder("memdi.memory.used.bytes", memory::used).register(registry);
     Gauge.builder("memdi.memory.limit.bytes", memory::limit).register(registry);
+    Gauge.builder("memdi.blocked.clients", blockedClients::sum).register(registry);
     findings.watch(this::ofReplicas);
     for (Finding.Kind kind : Finding.Kind.values()) {
       Gauge.builder(kind.isProblem() ? "memdi.problems" : "memdi.warnings", () -> count(kind))
@@ -337,6 +340,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   @Override
   public Latencies latencies() {
     return load.latencies();
+  }
+
+  @Override
+  public LongAdder blockedClients() {
+    return blockedClients;
   }
 
   @Override

@@ -122,6 +122,8 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
       }
       case ShardReplica.ReadChanges read ->
           store.tell(new Store.ReadChanges(read.prefix(), read.from(), read.replyTo()));
+      case ShardReplica.AwaitKeys await ->
+          store.tell(new Store.AwaitKeys(await.keys(), await.replyTo()));
       case ShardReplica.ViewChanged changed -> {
         replica.cluster = changed;
         replicator.tell(changed);

@@ -15,6 +15,7 @@ public sealed interface RemoteMessage
         ShardReplica.AskIfNeeded,
         ShardReplica.NotNeeded,
         ShardReplica.ReadChanges,
+        ShardReplica.AwaitKeys,
         ElectionCoordinator.Ask,
         ElectionCoordinator.Answer,
         SnapshotExporter.Pull,

@@ -4,6 +4,7 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
 import dev.memdi.durable.DamagedLog;
@@ -15,6 +16,7 @@ import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Consumer;
@@ -72,6 +74,10 @@ public final class ShardReplica {
 
   /** See {@code Router.changes}. */
   public record ReadChanges(Bytes prefix, long from, ActorRef<Changes> replyTo)
+      implements AtAnyTime, RemoteMessage {}
+
+  /** Asks for the next change of each key from its revision on, for blocking commands. */
+  public record AwaitKeys(Map<Key, Long> keys, ActorRef<Changes> replyTo)
       implements AtAnyTime, RemoteMessage {}
 
   /**

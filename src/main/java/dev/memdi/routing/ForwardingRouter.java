@@ -41,6 +41,11 @@ public abstract class ForwardingRouter implements Router {
   }
 
   @Override
+  public void block(BlockingCall call) {
+    delegate().block(call);
+  }
+
+  @Override
   public void readOwnReplica(
       int shard, Operation.Read read, Duration timeout, Consumer<Outcome> whenDone) {
     delegate().readOwnReplica(shard, read, timeout, whenDone);

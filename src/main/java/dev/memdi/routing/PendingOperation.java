@@ -11,7 +11,7 @@ final class PendingOperation {
   /** The session of writes that the node itself has numbered. */
   static final long OWN = 0;
 
-  final Request request;
+  Request request;
   final long deadline;
   private final long session;
   private final Consumer<Outcome> whenDone;

@@ -93,6 +93,29 @@ final class PendingRequests {
     return Optional.empty();
   }
 
+  /** The number of the operation that was added last, unless its client has numbered it. */
+  long lastSequence() {
+    return lastSequence;
+  }
+
+  /**
+   * Keeps an operation from having an effect, if it has none yet. It is refused at once if no
+   * leader can have accepted it. Otherwise it is repeated without any steps. The shard runs a
+   * number only once, so the outcome is either that of the original or an empty {@code
+   * Result.Many}.
+   */
+  void withdraw(long sequence, Refusal refusal) {
+    PendingOperation write = writes.get(sequence);
+    if (write != null && write.unresolved > 0) {
+      write.request = write.request.of(new Operation.Steps(List.of(), List.of()));
+      return;
+    }
+    PendingOperation pending = write == null ? reads.remove(sequence) : writes.remove(sequence);
+    if (pending != null) {
+      conclude(pending, new Outcome.Refused(refusal));
+    }
+  }
+
   private long sequence(Request write) {
     return write.number().map(WriteNumber::logged).orElseGet(() -> ++lastSequence);
   }

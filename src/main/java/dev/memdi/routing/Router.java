@@ -44,6 +44,14 @@ public interface Router {
   }
 
   /**
+   * Executes a blocking command, which waits until it finds something, its own timeout passes or it
+   * is cancelled. It waits on while its shard has no leader. This default makes a single attempt.
+   */
+  default void block(BlockingCall call) {
+    submit(call.request(), call::complete);
+  }
+
+  /**
    * Reads the replica of {@code shard} on this node, which may be stale. It never asks another
    * node, and refuses with {@link Refusal.Unavailable#NO_REPLICA} if there is no such replica.
    */

@@ -122,6 +122,21 @@ public final class ShardRouter implements Router {
   }
 
   @Override
+  public void block(BlockingCall call) {
+    Request request = call.request();
+    if (keyspace.isLeaderless()
+        || FeatureCheck.ofKeyspace(keyspace, request).isPresent()
+        || refuseAcrossShards(request.operation()).isPresent()) {
+      submit(request, call::complete); // which refuses it
+      return;
+    }
+    var session = sessions.get(shardOf(request.operation().keys().getFirst()));
+    call.observe(whenDone -> answer(request, whenDone));
+    call.whenEnding(() -> session.tell(new ShardSession.EndWait(call)));
+    session.tell(new ShardSession.Block(call));
+  }
+
+  @Override
   public void readOwnReplica(
       int shard, Operation.Read read, Duration timeout, Consumer<Outcome> whenDone) {
     Optional<Refusal> refusal =

@@ -1,10 +1,12 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
@@ -25,6 +27,7 @@ import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -48,6 +51,12 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   /** An operation on keys of this shard; {@code whenDone} runs on this actor's thread. */
   public record Submit(Request request, Consumer<Outcome> whenDone) implements Command {}
+
+  /** See {@link Router#block}. */
+  record Block(BlockingCall call) implements Command {}
+
+  /** The call was asked to end. */
+  record EndWait(BlockingCall call) implements Command {}
 
   /** See {@link Router#readOwnReplica}. */
   public record ReadOwnReplica(Operation.Read read, Duration timeout, Consumer<Outcome> whenDone)
@@ -81,6 +90,10 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private record Rejected(RejectedBurst rejected) implements Command {}
 
+  private record KeysChanged(Changes changes) implements Command {}
+
+  private record Due(Runnable task) implements Command {}
+
   private record Flush() implements Command {}
 
   private record Tick() implements Command {}
@@ -89,6 +102,11 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   /** How long the session of a dropped keyspace stays, to refuse late requests. */
   private static final Duration LINGERS = Duration.ofMinutes(1);
+
+  /** How often a session with waiting calls makes sure that it knows the leader. */
+  private static final Duration LEADER_CHECK = Duration.ofSeconds(1);
+
+  private static final int CHECKS_PER_POLL = 5;
 
   private final Peer self;
   private final int shard;
@@ -100,6 +118,11 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private final LeaderSearch search;
   private final ActorRef<Answers> answersTo;
   private final ActorRef<RejectedBurst> rejectionsTo;
+  private final KeyPolls polls = new KeyPolls();
+  private final WaitingCalls calls;
+  private final ActorRef<Changes> changesTo;
+  private boolean checking; // the timer for LEADER_CHECK runs
+  private long checks;
   private boolean flushing;
   private boolean ticking;
 
@@ -111,7 +134,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       Clock clock,
       Settings settings,
       MessageSender sender,
-      Latencies latencies) {
+      Latencies latencies,
+      LongAdder waiting) {
     super(context);
     this.timers = timers;
     this.self = self;
@@ -129,11 +153,14 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
             latencies);
     this.answersTo = context.messageAdapter(Answers.class, Answered::new);
     this.rejectionsTo = context.messageAdapter(RejectedBurst.class, Rejected::new);
+    this.changesTo = context.messageAdapter(Changes.class, KeysChanged::new);
+    this.calls = new WaitingCalls(new CallsHost(), pending, polls, clock, waiting);
   }
 
   /**
    * @param sender sends the bursts to the leader
    * @param latencies counts how long the answers take
+   * @param waiting counts the blocking calls that wait
    */
   public static Behavior<Command> create(
       Peer self,
@@ -141,10 +168,12 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       Clock clock,
       Settings settings,
       MessageSender sender,
-      Latencies latencies) {
+      Latencies latencies,
+      LongAdder waiting) {
     return Behaviors.withTimers(timers ->
         Behaviors.setup(context ->
-            new ShardSession(context, timers, self, shard, clock, settings, sender, latencies)));
+            new ShardSession(
+                context, timers, self, shard, clock, settings, sender, latencies, waiting)));
   }
 
   @Override
@@ -155,7 +184,13 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private Behavior<Command> on(Command command) {
     switch (command) {
       case Submit submit -> submit(submit);
+      case Block block -> calls.add(block.call());
+      case EndWait end -> calls.end(end.call());
+      case KeysChanged(Changes changes) ->
+          changes.events().forEach(event -> calls.changed(event.key(), event.revision().index()));
+      case Due due -> due.task().run();
       case Flush _ -> {
+        calls.advance();
         flushing = false;
         sendWaiting();
       }
@@ -184,6 +219,11 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       submit.whenDone().accept(new Outcome.Refused(refusal.get()));
       return;
     }
+    flushSoon();
+    calls.follow(submit.request().operation());
+  }
+
+  private void flushSoon() {
     if (!flushing) {
       flushing = true;
       // queued behind the rest of the mailbox, so that all of it becomes one burst
@@ -211,9 +251,16 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       Peer replica = search.hasReplica() ? self : search.leader().orElseGet(search::someNode);
       refs.replicator(replica).tell(new Replicator.ReadLocal(local.get(), answersTo));
     }
+    if (!checking && polls.any().isPresent()) {
+      checking = true;
+      timers.startSingleTimer(polls, new Due(this::checkPolls), LEADER_CHECK);
+    }
     if (search.leader().isEmpty()) {
       return;
     }
+    polls.send(
+        search.leader().get(),
+        (leader, keys) -> refs.replica(leader).tell(new ShardReplica.AwaitKeys(keys, changesTo)));
     ActorRef<Replicator.Command> replicator = refs.replicator(search.leader().get());
     for (WriteBursts.WriteBurst burst : pending.writeBursts(now)) {
       sender.send(
@@ -229,6 +276,44 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
                 replicator,
                 new Replicator.Read(reads.number(), reads.reads(), answersTo, rejectionsTo),
                 OperationSize.ofReads(reads.reads())));
+  }
+
+  /** Repeats the polls now and then. Without a replica that knows the leader, a read finds it. */
+  private void checkPolls() {
+    checking = false;
+    if (++checks % CHECKS_PER_POLL == 0) {
+      polls.repeat();
+    }
+    Optional<Key> key = polls.any();
+    if (key.isPresent() && search.leaderOfReplica().isEmpty()) {
+      Operation probe = new Operation.Contains(key.get());
+      submit(
+          new Submit(
+              new Request(probe, Ack.QUORUM, Consistency.LINEARIZABLE, LEADER_CHECK), _ -> {}));
+    }
+    sendWaiting();
+  }
+
+  private final class CallsHost implements WaitingCalls.Host {
+    @Override
+    public void flushSoon() {
+      ShardSession.this.flushSoon();
+    }
+
+    @Override
+    public void sendWaiting() {
+      ShardSession.this.sendWaiting();
+    }
+
+    @Override
+    public void schedule(Object key, Duration delay, Runnable task) {
+      timers.startSingleTimer(key, new Due(task), delay);
+    }
+
+    @Override
+    public void unschedule(Object key) {
+      timers.cancel(key);
+    }
   }
 
   private void rejected(RejectedBurst rejected) {
@@ -249,6 +334,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private void leaderChanged(LeaderChange change) {
     if (search.replicaReported(change, clock.nanos())) {
       pending.sendAllAgain(); // whatever node is asked next
+      polls.repeat();
       sendWaiting();
     }
   }
@@ -282,6 +368,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   }
 
   private Behavior<Command> dropped(Refusal refusal) {
+    calls.endAll(refusal);
     pending.dropped(refusal);
     timers.cancelAll();
     return refusing(shard, refusal);
@@ -294,6 +381,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       return Behaviors.receiveMessage(command -> {
         switch (command) {
           case Submit submit -> submit.whenDone().accept(new Outcome.Refused(refusal));
+          case Block block -> block.call().complete(new Outcome.Refused(refusal));
           case ReadOwnReplica read -> read.whenDone().accept(new Outcome.Refused(refusal));
           case Poll poll ->
               poll.whenDone()

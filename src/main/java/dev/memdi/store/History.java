@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,6 +149,13 @@ final class History {
     return new Changes(shard, start, Math.max(start, applied + 1), gap, events);
   }
 
+  /** Visits the changes from that revision on, without copying their values. */
+  void visit(long from, BiConsumer<StoredValue, List<Cause>> visitor) {
+    for (int i = indexOf(from); i < count; i++) {
+      visitor.accept(at(i), causesAt(i));
+    }
+  }
+
   /** The first change of one of the keys after that revision; null if the history has none. */
   @Nullable StoredValue firstAfter(long revision, List<Key> keys) {
     Set<Key> wanted = new HashSet<>(keys);
@@ -161,7 +169,7 @@ final class History {
   }
 
   /** The first position from {@code from} on that is neither dropped nor skipped. */
-  private long firstKnown(long from) {
+  long firstKnown(long from) {
     long kept = Math.max(from, first);
     Map.Entry<Long, Long> skip = skips.floorEntry(kept);
     return skip == null ? kept : Math.max(kept, skip.getValue() + 1);

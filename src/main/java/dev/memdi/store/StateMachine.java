@@ -2,6 +2,7 @@ package dev.memdi.store;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -11,6 +12,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.store.waiting.WaitedKeys;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
@@ -18,6 +20,7 @@ import dev.memdi.table.layered.Delta;
 import dev.memdi.table.layered.LayeredTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * The replicated state of one shard: a function of the log and of nothing else. Not thread-safe.
@@ -25,7 +28,7 @@ import java.util.List;
  * <p>Unreadable bytes in the log cause an exception, after which the state must not be used. If
  * they were skipped, replicas of different versions would silently diverge.
  */
-public final class StateMachine {
+public final class StateMachine implements WaitedKeys.Source {
   private final int shard;
   private final StoreRules rules;
   private final Table table;
@@ -130,6 +133,7 @@ public final class StateMachine {
   }
 
   /** The index of the last applied entry; 0 before the first. */
+  @Override
   public long appliedIndex() {
     return appliedIndex;
   }
@@ -208,6 +212,16 @@ public final class StateMachine {
    */
   public Changes changes(Bytes prefix, long from, long maxBytes) {
     return history.read(shard, prefix, from, appliedIndex, maxBytes);
+  }
+
+  @Override
+  public boolean hasChanges(long from) {
+    return history.firstKnown(from) == from;
+  }
+
+  @Override
+  public void visitChanges(long from, BiConsumer<StoredValue, List<Cause>> visitor) {
+    history.visit(from, visitor);
   }
 
   Table.Cached cached() {

@@ -5,9 +5,11 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
+import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.engine.EngineException;
+import dev.memdi.store.waiting.WaitedKeys;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.Table;
 import dev.memdi.table.layered.Delta;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -97,6 +100,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
   public record ReadChanges(Bytes prefix, long from, ActorRef<Changes> replyTo)
       implements Command {}
 
+  /** See {@link WaitedKeys#ask}. */
+  public record AwaitKeys(Map<Key, Long> keys, ActorRef<Changes> replyTo) implements Command {}
+
   public record Describe(ActorRef<Description> replyTo) implements Command {}
 
   record ExpiryTimer() implements Command {}
@@ -119,6 +125,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final AnswerBatcher replies;
   private final ReadExecutor reads;
   private final PendingWatches watches;
+  private final WaitedKeys waited;
   private final ExpiryScheduler expiry;
   private final Outcomes outcomes = new Outcomes();
   private final List<CommittedEntry> unapplied = new ArrayList<>(); // of the current Apply
@@ -182,6 +189,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.replies = new AnswerBatcher(shard, bounds.pieceBytes(), delivery);
 
     this.watches = new PendingWatches(shard, bounds, delivery);
+    this.waited = new WaitedKeys(shard, state);
     this.expiry = new ExpiryScheduler(state, clock, rules, proposer, timers);
     this.reads = new ReadExecutor(state, rules, bounds, replies, expiry);
   }
@@ -256,6 +264,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
         watches.ask(state, prefix, from, replyTo, clock.nanos());
         armWatchTimer();
       }
+      case AwaitKeys await -> waited.ask(await.keys, await.replyTo, clock.nanos());
       case Describe(ActorRef<Description> replyTo) ->
           replyTo.tell(new Description(shard, state.appliedIndex(), state.keys(), state.bytes()));
       case ExpiryTimer() -> {
@@ -362,6 +371,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     if (!watches.isEmpty()) {
       watches.review(state);
     }
+    waited.review(clock.nanos());
     expiry.review();
   }
 

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -54,7 +55,8 @@ class ShardSessionTest {
               clock(),
               Settings.from(ConfigFactory.empty()),
               new MessageSender(HERE.kit.system()),
-              latencies));
+              latencies,
+              new LongAdder()));
 
   private final TestProbe<Changes> pieces = HERE.kit.createTestProbe();
 

@@ -18,6 +18,7 @@ import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Router;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayList;
@@ -111,7 +112,8 @@ final class CommandPipeline {
     while (more && !inbox.isEmpty() && taken < batchSize.limit() && out.length() < LARGE) {
       WireRequest request = inbox.first();
       Optional<Command> found = backend.commands().find(request.words());
-      boolean batched = found.isEmpty() || found.get().mode() == Command.Mode.BATCHED;
+      boolean blocks = found.isPresent() && mayBlock(found.get(), request);
+      boolean batched = found.isEmpty() || (found.get().mode() == Command.Mode.BATCHED && !blocks);
       weight += request.weight();
       boolean inOrder = found.isEmpty() || order.admits(found.get(), request.words());
       if (taken > 0 && (!batched || !inOrder || weight > maxBatchBytes)) {
@@ -130,6 +132,10 @@ final class CommandPipeline {
           } else {
             waiting.add(reply);
           }
+        }
+        case Plan.Keyed keyed when blocks -> {
+          block(keyed, out);
+          return;
         }
         case Plan.Keyed keyed -> readOrAdd(keyed, batch, glances, out, waiting);
         case Plan.Later _, Plan.Awaited _ -> {
@@ -155,6 +161,41 @@ final class CommandPipeline {
     }
     unanswered = waiting.size();
     batch.submit(() -> onThread(context, () -> finishBatch(out, waiting, count)));
+  }
+
+  private static boolean mayBlock(Command command, WireRequest request) {
+    return command.has(Command.Flag.BLOCKING)
+        && BlockingCall.mayBlock(command.name(), request.words());
+  }
+
+  /** Runs a blocking command alone. Later commands wait for its reply. */
+  private void block(Plan.Keyed keyed, ReplyWriter out) {
+    CommandBatch.Options options = client.options();
+    BlockingCall call =
+        new BlockingCall(
+            (Step.Call) keyed.steps().getFirst(),
+            options.ack(),
+            options.consistency(),
+            options.timeout(),
+            outcome -> onThread(context, () -> unblock(keyed, outcome, out)));
+    // only a connection that is read notices that its client has gone
+    call.whenWaiting(() -> onThread(context, () -> context.channel().config().setAutoRead(true)));
+    unanswered = 1;
+    client.stats().setBlocking(Optional.of(call));
+    client.router().block(call);
+    if (client.stats().connection().isInputClosed()) {
+      call.cancel();
+    }
+  }
+
+  private void unblock(Plan.Keyed keyed, Outcome outcome, ReplyWriter out) {
+    client.stats().setBlocking(Optional.empty());
+    if (outcome instanceof Outcome.Refused(Refusal why) && why.equals(BlockingCall.CANCELLED)) {
+      inbox.close(); // a command without a reply was not executed
+      finishBatch(out, List.of(), 1);
+    } else {
+      finishBatch(out, List.of(() -> keyed.replyTo(new StepAnswers(outcome))), 1);
+    }
   }
 
   /** Answers a read from this node's own state if it can. Otherwise adds the steps to the batch. */

@@ -80,7 +80,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     CommandPipeline commands =
         new CommandPipeline(backend, opened, inbox, context, () -> afterBatch(context));
     pipeline = commands;
-    gracefulClose = new GracefulClose(context, inbox, commands, opened.answers());
+    gracefulClose = new GracefulClose(context, inbox, commands, opened);
     backend.clients().add(opened);
     context.fireChannelActive();
   }
@@ -88,6 +88,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext context) throws Exception {
     inbox.close();
+    client().cancelBlocking();
     client().channels().close();
     backend.subscriptions().unsubscribeAll(client());
     backend.clients().remove(client());
@@ -139,9 +140,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
     } finally {
       more.release();
     }
-    if (!inbox.shouldRead(context.channel().isWritable())) {
+    if (shouldRead(context)) {
+      return;
+    }
+    if (client().stats().waiting().isPresent()) {
+      disconnect(context, "has sent too many requests behind a blocking command");
+    } else {
       context.channel().config().setAutoRead(false);
     }
+  }
+
+  /** The input of a blocked client is read on, because its end would be stuck behind it. */
+  private boolean shouldRead(ChannelHandlerContext context) {
+    return inbox.shouldRead(context.channel().isWritable())
+        || (client().stats().waiting().isPresent()
+            && (inbox.shouldRead(true) || inbox.shouldRead(false)));
   }
 
   @Override
@@ -154,6 +167,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     if (event instanceof ChannelInputShutdownEvent) {
+      client().cancelBlocking();
       if (((DuplexChannel) context.channel()).isOutputShutdown()) {
         close(context); // both sides are closed
       } else {
@@ -166,7 +180,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
     boolean writable = context.channel().isWritable();
-    context.channel().config().setAutoRead(inbox.isClosed() || inbox.shouldRead(writable));
+    context.channel().config().setAutoRead(inbox.isClosed() || shouldRead(context));
     if (writable) {
       pushAnswers(context);
       advance(context);
@@ -190,6 +204,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private void disconnect(ChannelHandlerContext context, String why) {
     LOG.warn("disconnected client {} at {}: it {}", client().id(), client().address(), why);
     backend.clients().countCutOff();
+    client().cancelBlocking();
     close(context);
   }
 

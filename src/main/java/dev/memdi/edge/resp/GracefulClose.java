@@ -1,9 +1,11 @@
 package dev.memdi.edge.resp;
 
+import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
+import dev.memdi.routing.BlockingCall;
 import dev.memdi.tls.ConnectionEnd;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.DuplexChannel;
@@ -31,18 +33,17 @@ final class GracefulClose {
   private final ChannelHandlerContext context;
   private final RequestQueue inbox;
   private final CommandPipeline pipeline;
+  private final Client client;
   private final PushedAnswers answers;
   private boolean over;
 
   GracefulClose(
-      ChannelHandlerContext context,
-      RequestQueue inbox,
-      CommandPipeline pipeline,
-      PushedAnswers answers) {
+      ChannelHandlerContext context, RequestQueue inbox, CommandPipeline pipeline, Client client) {
     this.context = context;
     this.inbox = inbox;
     this.pipeline = pipeline;
-    this.answers = answers;
+    this.client = client;
+    this.answers = client.answers();
   }
 
   /** Ends the connection as soon as its client is idle for a moment. */
@@ -57,6 +58,7 @@ final class GracefulClose {
   void afterAnswers() {
     if (!inbox.isClosed()) {
       inbox.close();
+      client.cancelBlocking();
       closeIfDone();
     }
   }
@@ -89,6 +91,7 @@ final class GracefulClose {
     if (inbox.isClosed()) {
       return;
     }
+    client.stats().waiting().ifPresent(BlockingCall::cancel); // it can wait at another node
     boolean idle = !isBusy() && inbox.isEmpty();
     long batches = pipeline.batches();
     int checks = idle && batches == seen ? idleChecks + 1 : 0;

@@ -125,7 +125,8 @@ public final class ShardSpawner {
                 parts.clock(),
                 parts.settings(),
                 sender,
-                parts.board().latencies()),
+                parts.board().latencies(),
+                parts.board().blockedClients()),
             "session-" + shard,
             DispatcherSelector.sameAsParent()),
         new DirectReads(parts.clock()));

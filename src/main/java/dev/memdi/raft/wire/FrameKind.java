@@ -9,6 +9,7 @@ enum FrameKind {
   READ("r1"),
   READ_LOCAL("l1"),
   READ_CHANGES("c1"),
+  AWAIT_KEYS("y1"),
   OPEN_SNAPSHOT("o1"),
   PULL_PAGE("g1"),
   CLOSE_SNAPSHOT("k1"),

@@ -2,6 +2,7 @@ package dev.memdi.raft.wire;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
@@ -12,9 +13,12 @@ import dev.memdi.cluster.transport.RefCodec;
 import dev.memdi.raft.Replicator.Read;
 import dev.memdi.raft.Replicator.ReadLocal;
 import dev.memdi.raft.Replicator.Write;
+import dev.memdi.raft.ShardReplica.AwaitKeys;
 import dev.memdi.raft.ShardReplica.ReadChanges;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Encodes the requests of edges to replicas, with the actors that receive the answers. */
 final class RequestCodec {
@@ -70,6 +74,25 @@ final class RequestCodec {
   ReadChanges readReadChanges(ByteReader in) {
     Bytes prefix = in.takeBytes();
     return new ReadChanges(prefix, in.takeUpTo(Long.MAX_VALUE, "a revision"), refs.read(in));
+  }
+
+  void writeAwaitKeys(AwaitKeys await, ByteWriter out) {
+    out.putVarint(await.keys().size());
+    await
+        .keys()
+        .forEach((key, from) -> {
+          out.putBytes(key.bytes());
+          out.putVarint(from);
+        });
+    refs.write(await.replyTo(), out);
+  }
+
+  AwaitKeys readAwaitKeys(ByteReader in) {
+    Map<Key, Long> keys = new LinkedHashMap<>();
+    for (int left = in.takeCount("keys"); left > 0; left--) {
+      keys.put(new Key(in.takeBytes()), in.takeUpTo(Long.MAX_VALUE, "a revision"));
+    }
+    return new AwaitKeys(keys, refs.read(in));
   }
 
   private static void putSequences(List<Long> sequences, ByteWriter out) {

@@ -112,6 +112,7 @@ public final class WireSerializer extends SerializerWithStringManifest
       case ShardReplica.AskIfNeeded _ -> FrameKind.ASK_IF_NEEDED;
       case ShardReplica.NotNeeded _ -> FrameKind.NOT_NEEDED;
       case ShardReplica.ReadChanges _ -> FrameKind.READ_CHANGES;
+      case ShardReplica.AwaitKeys _ -> FrameKind.AWAIT_KEYS;
       case ElectionCoordinator.Ask _ -> FrameKind.ASK;
       case ElectionCoordinator.Answer answer ->
           answer.logComplete() ? FrameKind.ANSWER : FrameKind.SUSPECT_LOG_ANSWER;
@@ -153,6 +154,7 @@ public final class WireSerializer extends SerializerWithStringManifest
       }
       case ShardReplica.NotNeeded m -> PeerCodec.writeNode(m.to(), head);
       case ShardReplica.ReadChanges m -> requests.writeReadChanges(m, head);
+      case ShardReplica.AwaitKeys m -> requests.writeAwaitKeys(m, head);
       case ElectionCoordinator.Ask m -> ElectionCodec.writeAsk(m, head);
       case ElectionCoordinator.Answer m -> ElectionCodec.writeAnswer(m, head);
       case RejectedBurst m -> ReplicaCodec.writeRejected(m, head);
@@ -167,6 +169,7 @@ public final class WireSerializer extends SerializerWithStringManifest
       case READ -> requests.readRead(head);
       case READ_LOCAL -> requests.readReadLocal(head);
       case READ_CHANGES -> requests.readReadChanges(head);
+      case AWAIT_KEYS -> requests.readAwaitKeys(head);
       case OPEN_SNAPSHOT -> exports.readOpen(head);
       case PULL_PAGE -> exports.readPull(head);
       case CLOSE_SNAPSHOT -> new SnapshotExporter.Close();

@@ -11,6 +11,7 @@
  *   r1      Replicator.Read                RequestCodec    number, reads, two actors
  *   l1      Replicator.ReadLocal           RequestCodec    reads, an actor
  *   c1      ShardReplica.ReadChanges       RequestCodec    prefix, from, an actor
+ *   y1      ShardReplica.AwaitKeys         RequestCodec    keys with revisions, an actor
  *   h1      Replicator.TransferLeadership  ReplicaCodec    perhaps a node
  *   b1      ShardReplica.BootstrapMessage  BootstrapCodec  to, tag, its fields
  *   i1      ShardReplica.Invite            BootstrapCodec  initial voters, leader, to

@@ -22,6 +22,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.config.Limits;
+import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.OutcomeCollector;
 import dev.memdi.routing.OutcomeCollector.Part;
 import dev.memdi.routing.Router;
@@ -130,6 +131,31 @@ public final class GuardedRouter implements Router {
   @Override
   public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
     submit((part, whenPartDone) -> router.submit(shard, part, whenPartDone), request, whenDone);
+  }
+
+  /** The rights are checked before each attempt, and the audit log gets only the last one. */
+  @Override
+  public void block(BlockingCall call) {
+    Operation operation = call.request().operation();
+    Supplier<Optional<Refusal>> denial =
+        () -> {
+          KeyRights rights = rights();
+          return rights.areUnlimited()
+              ? Optional.empty()
+              : refusal(rights, rights.refuse(operation));
+        };
+    Optional<Refusal> refusal =
+        Optional.ofNullable(SizeCheck.operation(operation, limits.get())).or(denial);
+    if (refusal.isPresent()) {
+      call.complete(new Outcome.Refused(refusal.get()));
+      return;
+    }
+    if (audit.includesWrites() && operation instanceof Operation.Write write) {
+      call.observe(
+          then -> new AuditedWrite(write, keyspace().name(), caller.asOfNow(), audit, then));
+    }
+    call.guard(denial);
+    router.block(call);
   }
 
   @Override

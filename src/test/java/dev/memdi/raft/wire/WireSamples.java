@@ -212,6 +212,7 @@ final class WireSamples {
     samples.put("pull-copy", new SnapshotExporter.Pull(128, copiesTo));
     samples.put("close-copy", new SnapshotExporter.Close());
     samples.put("read-local", new Replicator.ReadLocal(reads, answersTo));
+    samples.put("await-keys", new ShardReplica.AwaitKeys(Map.of(Key.utf8("q"), 50L), changesTo));
     samples.put("read-changes", new ShardReplica.ReadChanges(Bytes.utf8("p"), 50, changesTo));
   }
 

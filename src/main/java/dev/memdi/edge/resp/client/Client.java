@@ -9,6 +9,7 @@ import dev.memdi.config.RequestDefaults;
 import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
 import dev.memdi.edge.resp.plan.CommandBatch;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -267,8 +268,16 @@ public final class Client {
     return stats.is(ClientFlag.ENDS);
   }
 
+  /**
+   * Ends its blocking command, and with it the connection, unless that has a reply. Thread-safe.
+   */
+  public void cancelBlocking() {
+    stats.blocking().ifPresent(BlockingCall::cancel);
+  }
+
   /** Closes the connection. Thread-safe. */
   public void close() {
+    cancelBlocking();
     close.run();
   }
 }

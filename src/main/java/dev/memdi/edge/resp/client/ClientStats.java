@@ -1,6 +1,8 @@
 package dev.memdi.edge.resp.client;
 
 import dev.memdi.edge.resp.protocol.ConnectionActivity;
+import dev.memdi.routing.BlockingCall;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,7 +15,7 @@ public final class ClientStats {
 
   /** The flags of a client, in the order of {@code CLIENT LIST}. */
   public enum ClientFlag {
-    /** The client waits for replicas, as in {@code WAIT}. */
+    /** The client waits, as in {@code WAIT} or {@code BLPOP}. */
     WAITS("b"),
     /** The connection closes after the pending replies. */
     ENDS("c"),
@@ -35,6 +37,7 @@ public final class ClientStats {
   private final ConnectionActivity connection;
   private final long since;
   private final Set<ClientFlag> flags = ConcurrentHashMap.newKeySet();
+  private volatile Optional<BlockingCall> blocking = Optional.empty();
   private volatile String library = "";
   private volatile String libraryVersion = "";
   private final AtomicReference<String> command = new AtomicReference<>(NO_COMMAND);
@@ -60,7 +63,21 @@ public final class ClientStats {
   }
 
   public boolean is(ClientFlag flag) {
-    return flags.contains(flag);
+    return flags.contains(flag) || (flag == ClientFlag.WAITS && waiting().isPresent());
+  }
+
+  /** The blocking command that is being executed. */
+  public Optional<BlockingCall> blocking() {
+    return blocking;
+  }
+
+  public void setBlocking(Optional<BlockingCall> call) {
+    blocking = call;
+  }
+
+  /** The blocking command, if it has found nothing. */
+  public Optional<BlockingCall> waiting() {
+    return blocking.filter(BlockingCall::isWaiting);
   }
 
   public void setLibrary(String chosen) {

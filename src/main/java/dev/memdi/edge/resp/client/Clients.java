@@ -81,6 +81,10 @@ public final class Clients {
     return anonymous.isPresent();
   }
 
+  public Optional<Client> withId(long id) {
+    return Optional.ofNullable(open.get(id));
+  }
+
   public boolean isOpen(Client client) {
     return open.containsKey(client.id());
   }

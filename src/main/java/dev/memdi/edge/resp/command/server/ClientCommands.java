@@ -21,9 +21,11 @@ import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -44,6 +46,7 @@ public final class ClientCommands {
         server("client|info", 2, ClientList::info).noScript(),
         server("client|list", -2, ClientList::list).admin(Need.STATUS),
         server("client|kill", -3, ClientKill::plan).admin(Need.OPERATE),
+        server("client|unblock", -3, ClientCommands::unblock).admin(Need.OPERATE),
         server("client|no-evict", 3, call -> onOrOff(call, ClientFlag.NO_EVICT)).admin(Need.USER),
         server("client|no-touch", 3, call -> onOrOff(call, ClientFlag.NO_TOUCH)).noScript(),
         server("client|reply", 3, ClientCommands::reply).noScript().noMulti(),
@@ -56,6 +59,29 @@ public final class ClientCommands {
   /** A subcommand of memdi that returns or changes a setting of the connection. */
   private static CommandRow setting(String name, Command.Action action) {
     return server(name, -2, action).noScript().noMulti().group("memdi", Category.CONNECTION);
+  }
+
+  private static Plan unblock(Call call) {
+    if (call.size() > 4) {
+      throw CommandException.syntax();
+    }
+    Consumer<BlockingCall> end =
+        switch (call.size() == 4 ? call.option(3) : "TIMEOUT") {
+          case "TIMEOUT" -> BlockingCall::timeOut;
+          case "ERROR" ->
+              it ->
+                  it.end(
+                      Refusal.Invalid.ofCommand("UNBLOCKED client unblocked via CLIENT UNBLOCK"));
+          default ->
+              throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+        };
+    long id = call.integer(2);
+    return new Plan.Now(() -> {
+      Optional<BlockingCall> waiting =
+          call.backend().clients().withId(id).flatMap(client -> client.stats().waiting());
+      waiting.ifPresent(end);
+      return Reply.integer(waiting.isPresent() ? 1 : 0);
+    });
   }
 
   private static Plan getName(Call call) {

@@ -15,6 +15,7 @@ import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Router;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** {@code INFO} and {@code TIME}. */
 public final class ServerCommands {
@@ -142,6 +144,11 @@ public final class ServerCommands {
     Map<String, Object> connected = new LinkedHashMap<>();
     connected.put("connected_clients", clients.open().size());
     connected.put("blocked_clients", clients.open().stream().filter(ServerCommands::waits).count());
+    List<BlockingCall> waiting =
+        clients.open().stream().flatMap(client -> client.stats().waiting().stream()).toList();
+    connected.put("total_blocking_keys", countKeys(waiting.stream()));
+    connected.put(
+        "total_blocking_keys_on_nokey", countKeys(waiting.stream().filter(BlockingCall::needsKey)));
     sections.put("Clients", connected);
     sections.put(MEMORY, Map.of()); // placeholder for the order; filled in from the node's status
     Map<String, Object> stats = new LinkedHashMap<>();
@@ -155,6 +162,10 @@ public final class ServerCommands {
     cluster.put("memdi_shards", call.client().node().shards());
     sections.put("Cluster", cluster);
     return sections;
+  }
+
+  private static long countKeys(Stream<BlockingCall> calls) {
+    return calls.flatMap(call -> call.keys().stream()).distinct().count();
   }
 
   private static boolean waits(Client client) {

@@ -1,0 +1,210 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.KeySpec;
+import dev.memdi.command.Words;
+import dev.memdi.command.registry.DataCommands;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command such as {@code BLPOP}, for {@link Router#block}. It gets one outcome: a {@link
+ * Result.Replied}, a refusal or, if its keyspace or node has gone, an unknown outcome. Once it is
+ * submitted, any thread may end it. If an attempt has already taken an element by then, the outcome
+ * is that element.
+ */
+public final class BlockingCall {
+  /** The refusal of a call that was cancelled, and has taken nothing. */
+  public static final Refusal CANCELLED = new Refusal.Unavailable("the wait was cancelled");
+
+  static final Refusal TIMED_OUT = new Refusal.Unavailable("the wait has timed out");
+
+  private final Step.Call step;
+  private final Request request;
+  private final DataCommand command;
+  private final List<Key> keys = new ArrayList<>(1);
+  private Consumer<Outcome> whenDone;
+  private Supplier<Optional<Refusal>> guard = Optional::empty;
+  private Runnable whenWaiting = () -> {};
+  private volatile Runnable whenEnding = () -> {};
+  private volatile @Nullable Refusal ending;
+  private volatile boolean waiting;
+
+  /**
+   * @param timeout of the only attempt, at a router that can't wait
+   */
+  public BlockingCall(
+      Step.Call step,
+      Ack ack,
+      Consistency consistency,
+      Duration timeout,
+      Consumer<Outcome> whenDone) {
+    this.step = step;
+    this.request = new Request(operation(step.call()), ack, consistency, timeout);
+    this.command = DataCommands.of(step.call().words());
+    this.whenDone = whenDone;
+    for (KeySpec.Use use : command.keys().find(step.call().words())) {
+      if (use.access() != KeySpec.Access.WRITE) {
+        keys.add(step.call().key(use.position()));
+      }
+    }
+  }
+
+  /** Whether a step may have to wait. */
+  public static boolean mayBlock(Step.Call step) {
+    List<Bytes> words = step.call().words();
+    DataCommand command = DataCommands.of(words);
+    return command.has(DataCommand.Trait.BLOCKING) && mayBlock(command.name(), words);
+  }
+
+  /** Whether a blocking command may have to wait. Those of streams do so only if asked. */
+  public static boolean mayBlock(String name, List<Bytes> words) {
+    return !name.startsWith("x") || words.stream().anyMatch(word -> is(word, "BLOCK"));
+  }
+
+  private static boolean is(Bytes word, String option) {
+    return word.length() == option.length() && Words.latin1(word).equalsIgnoreCase(option);
+  }
+
+  /** The first attempt. */
+  public Request request() {
+    return request;
+  }
+
+  /** The keys that it waits for, which do not include a destination. */
+  public List<Key> keys() {
+    return keys;
+  }
+
+  /** Whether it has found nothing, and has no outcome yet. */
+  public boolean isWaiting() {
+    return waiting;
+  }
+
+  /** Whether it fails when its key is deleted or gets another type. Other commands wait on. */
+  public boolean needsKey() {
+    return command.name().equals("xreadgroup");
+  }
+
+  /** Sets what runs when it begins to wait. Call it before the call is submitted. */
+  public void whenWaiting(Runnable listener) {
+    whenWaiting = listener;
+  }
+
+  /** Sets a check that runs before each further attempt. For routers that pass the call on. */
+  public void guard(Supplier<Optional<Refusal>> check) {
+    guard = check;
+  }
+
+  /** Wraps the receiver of the outcome. For routers that pass the call on. */
+  public void observe(UnaryOperator<Consumer<Outcome>> wrapper) {
+    whenDone = wrapper.apply(whenDone);
+  }
+
+  /** Ends the wait with {@link #CANCELLED}. */
+  public void cancel() {
+    end(CANCELLED);
+  }
+
+  /** Ends the wait as its timeout does. */
+  public void timeOut() {
+    end(TIMED_OUT);
+  }
+
+  /** Ends the wait with that refusal. */
+  public void end(Refusal refusal) {
+    if (ending == null) {
+      ending = refusal;
+      whenEnding.run();
+    }
+  }
+
+  /** Delivers the outcome. For routers. */
+  public void complete(Outcome outcome) {
+    waiting = false;
+    whenDone.accept(ofStep(outcome));
+  }
+
+  /** The outcome of the only step of an attempt. */
+  static Outcome ofStep(Outcome outcome) {
+    if (outcome instanceof Outcome.Done(Result.Many(var all), var assurance) && all.size() == 1) {
+      return all.getFirst() instanceof Result.Failed(Refusal refusal)
+          ? new Outcome.Refused(refusal)
+          : new Outcome.Done(all.getFirst(), assurance);
+    }
+    return outcome;
+  }
+
+  /** If a call finds nothing at a key, so do all calls of an equal kind. */
+  Object kind() {
+    List<Bytes> words = step.call().words();
+    if (!step.writes()) {
+      return this; // each reader has its own position
+    }
+    if (!needsKey()) {
+      return command.name().startsWith("bz"); // sorted sets, or lists
+    }
+    List<Bytes> groups = new ArrayList<>();
+    for (int at = 2; at < words.size(); at++) {
+      if (is(words.get(at - 1), "GROUP")) {
+        groups.add(words.get(at));
+      }
+    }
+    return groups;
+  }
+
+  /** A further attempt. It must see the change that has caused it, so it never reads locally. */
+  Request retry(List<Bytes> words, long epochMillis) {
+    CommandCall first = step.call();
+    CommandCall again =
+        new CommandCall(
+            words,
+            first.keyPositions(),
+            first.database(),
+            epochMillis,
+            first.seed(),
+            first.level());
+    return new Request(
+        operation(again), request.ack(), Consistency.LINEARIZABLE, request.timeout());
+  }
+
+  private Operation operation(CommandCall call) {
+    return step.writes()
+        ? new Operation.Steps(List.of(), List.of(new Step.Call(call, true)))
+        : new Operation.Call(call);
+  }
+
+  Optional<Refusal> refusal() {
+    return guard.get();
+  }
+
+  @Nullable Refusal ending() {
+    return ending;
+  }
+
+  void whenEnding(Runnable listener) {
+    whenEnding = listener;
+  }
+
+  void beginsToWait() {
+    waiting = true;
+    whenWaiting.run();
+  }
+}

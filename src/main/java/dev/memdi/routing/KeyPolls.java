@@ -1,0 +1,62 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Key;
+import dev.memdi.raft.core.log.Peer;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * The keys whose next change a {@link ShardSession} waits for, each with the first revision that
+ * counts. The leader is asked, since a follower may learn of a commit a heartbeat later.
+ */
+final class KeyPolls {
+  private static final int MESSAGE_BYTES = 32 << 10;
+
+  private final Map<Key, Long> keys = new LinkedHashMap<>();
+  private final Set<Key> unsent = new LinkedHashSet<>();
+  private Optional<Peer> asked = Optional.empty();
+
+  void add(Key key, long from) {
+    if (from < keys.getOrDefault(key, Long.MAX_VALUE)) {
+      keys.put(key, from);
+      unsent.add(key);
+    }
+  }
+
+  void remove(Key key) {
+    keys.remove(key);
+    unsent.remove(key);
+  }
+
+  /** One of the keys; empty if there is none. */
+  Optional<Key> any() {
+    return keys.isEmpty() ? Optional.empty() : Optional.of(keys.keySet().iterator().next());
+  }
+
+  /** Has all polls sent again, since one of them or its answer may be lost. */
+  void repeat() {
+    asked = Optional.empty();
+  }
+
+  /** Sends the polls that this leader does not have yet. */
+  void send(Peer leader, BiConsumer<Peer, Map<Key, Long>> sender) {
+    if (!keys.isEmpty() && asked.filter(leader::equals).isEmpty()) {
+      asked = Optional.of(leader);
+      unsent.addAll(keys.keySet());
+    }
+    while (!unsent.isEmpty()) {
+      Map<Key, Long> some = new LinkedHashMap<>();
+      int bytes = 0;
+      for (var each = unsent.iterator(); each.hasNext() && bytes < MESSAGE_BYTES; each.remove()) {
+        Key key = each.next();
+        some.put(key, keys.getOrDefault(key, 1L));
+        bytes += key.bytes().length() + Long.BYTES;
+      }
+      sender.accept(leader, some);
+    }
+  }
+}

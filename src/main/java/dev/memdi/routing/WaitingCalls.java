@@ -1,0 +1,376 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Clock;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.registry.DataCommands;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The blocking calls of a {@link ShardSession}. A call is a series of ordinary attempts, and waits
+ * between them in a queue for each of its keys.
+ *
+ * <p>A queue knows a revision at which its key had nothing, and the last one that may have changed
+ * that. While the latter is higher, the queue is <i>awake</i>, and its first calls make attempts.
+ * Otherwise {@link KeyPolls} asks the leader for the next change. So no change is missed, in
+ * whatever order answers arrive.
+ */
+final class WaitingCalls {
+  /** The services of the session. */
+  interface Host {
+    /** Has {@link #advance} called, and then the pending requests sent. */
+    void flushSoon();
+
+    void sendWaiting();
+
+    /** Runs a task on the session's thread. It replaces an earlier one with that key. */
+    void schedule(Object key, Duration delay, Runnable task);
+
+    void unschedule(Object key);
+  }
+
+  private static final class Waiter {
+    final BlockingCall call;
+    final long sinceNanos;
+    final Map<Queue, Long> queues = new LinkedHashMap<>(2); // their changes before the attempt
+    ReplyValue.@Nullable Blocked blocked; // by the last attempt that found nothing
+    @Nullable Assurance assurance; // of that attempt
+    long sequence; // of the attempt in flight, or 0
+    boolean busy; // with an attempt, or with the pause after one
+
+    Waiter(BlockingCall call, long sinceNanos) {
+      this.call = call;
+      this.sinceNanos = sinceNanos;
+    }
+  }
+
+  private static final class Queue {
+    final Key key;
+    final Object kind;
+    final SequencedSet<Waiter> waiters = new LinkedHashSet<>(2);
+    final List<Waiter> untried = new ArrayList<>(); // they arrived while it was awake
+    long empty;
+    long changed;
+    int served; // since it woke up; so many attempts may be in flight
+
+    Queue(Key key, Object kind) {
+      this.key = key;
+      this.kind = kind;
+    }
+
+    boolean isAwake() {
+      return changed > empty;
+    }
+  }
+
+  /** The timeout of an attempt. Giving up earlier could lose an element. */
+  private static final Duration FOREVER = Duration.ofDays(36_500);
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final long LONGEST_TIMER_MILLIS = Duration.ofDays(1).toMillis();
+  private static final int MOST_IN_FLIGHT = 1024;
+  private static final int MOST_MOVES = 8;
+
+  private final Host host;
+  private final PendingRequests pending;
+  private final KeyPolls polls;
+  private final Clock clock;
+  private final LongAdder waiting;
+  private final Map<BlockingCall, Waiter> waiters = new LinkedHashMap<>();
+  private final Map<Key, Map<Object, Queue>> queues = new LinkedHashMap<>();
+  private final SequencedSet<Queue> touched = new LinkedHashSet<>();
+
+  /**
+   * @param waiting counts the calls that have found nothing
+   */
+  WaitingCalls(Host host, PendingRequests pending, KeyPolls polls, Clock clock, LongAdder waiting) {
+    this.host = host;
+    this.pending = pending;
+    this.polls = polls;
+    this.clock = clock;
+    this.waiting = waiting;
+  }
+
+  /** Makes the first attempt of a call, but not before the calls that are due at its keys. */
+  void add(BlockingCall call) {
+    Waiter waiter = new Waiter(call, clock.nanos());
+    waiters.put(call, waiter);
+    Object kind = call.kind();
+    boolean behind = false;
+    for (Key key : call.keys()) {
+      Queue queue =
+          queues
+              .computeIfAbsent(key, _ -> new LinkedHashMap<>(2))
+              .computeIfAbsent(kind, _ -> new Queue(key, kind));
+      waiter.queues.put(queue, 0L);
+      if (queue.waiters.add(waiter) && queue.isAwake()) {
+        behind = true;
+        queue.untried.add(waiter);
+        touch(queue);
+      }
+    }
+    if (!behind) {
+      attempt(waiter);
+    }
+    if (call.ending() != null) {
+      end(call);
+    }
+  }
+
+  /** Ends a call that was asked to, as soon as it is certain that it has taken nothing. */
+  void end(BlockingCall call) {
+    Waiter waiter = waiters.get(call);
+    if (waiter == null) {
+      return;
+    }
+    if (waiter.sequence == 0) {
+      giveUp(waiter);
+      return;
+    }
+    if (waiter.blocked == null) {
+      host.sendWaiting(); // a client that has closed its output gets what is there
+    }
+    pending.withdraw(waiter.sequence, BlockingCall.CANCELLED);
+  }
+
+  void endAll(Refusal refusal) {
+    for (BlockingCall call : List.copyOf(waiters.keySet())) {
+      call.end(refusal);
+      end(call);
+    }
+  }
+
+  /** The leader reports that a key may have changed at that revision. */
+  void changed(Key key, long revision) {
+    polls.remove(key);
+    for (Queue queue : queues.getOrDefault(key, Map.of()).values()) {
+      queue.changed = Math.max(queue.changed, revision);
+      touch(queue);
+    }
+  }
+
+  /**
+   * Sends an attempt right behind a write of this node that may feed it. Both are then mostly in
+   * one log entry. That saves the consumer a round, and the writer's next command can't overtake
+   * it.
+   */
+  void follow(Operation operation) {
+    follow(operation, List.of(), MOST_MOVES);
+  }
+
+  private void follow(Operation operation, List<Key> except, int moves) {
+    if (queues.isEmpty() || !(operation instanceof Operation.Steps write)) {
+      return;
+    }
+    for (Step step : write.steps()) {
+      if (step instanceof Step.Call || step instanceof Step.Copy) {
+        for (Key key : step.keys()) {
+          Map<Object, Queue> ofKey = queues.get(key);
+          if (ofKey != null && !except.contains(key) && adds(step)) {
+            List.copyOf(ofKey.values()).forEach(queue -> followWith(queue, moves));
+          }
+        }
+      }
+    }
+  }
+
+  private static boolean adds(Step step) {
+    return !(step instanceof Step.Call call)
+        || DataCommands.of(call.call().words()).has(DataCommand.Trait.DENYOOM);
+  }
+
+  private void followWith(Queue queue, int moves) {
+    Waiter first = queue.waiters.isEmpty() ? null : queue.waiters.getFirst();
+    if (first != null
+        && !first.busy
+        && first.call.request().operation() instanceof Operation.Write write) {
+      attempt(first);
+      if (first.sequence != 0 && moves > 0) {
+        follow(write, first.call.keys(), moves - 1); // its destination may have waiters
+      }
+    }
+  }
+
+  /** Starts the attempts that are due, and asks for the changes of keys that have nothing. */
+  void advance() {
+    while (!touched.isEmpty()) {
+      Queue queue = touched.removeFirst();
+      if (queue.isAwake()) {
+        int most = Math.clamp(queue.served, 1, MOST_IN_FLIGHT);
+        queue.waiters.stream().limit(most).toList().forEach(this::attempt);
+        queue.untried.removeIf(waiter -> waiter.busy || !queue.waiters.contains(waiter));
+        continue;
+      }
+      queue.served = 0;
+      queue.untried.stream().filter(each -> each.blocked == null).toList().forEach(this::attempt);
+      queue.untried.clear();
+      if (queue.empty > 0 && !queue.waiters.isEmpty()) {
+        polls.add(queue.key, queue.empty + 1);
+      }
+    }
+  }
+
+  private void touch(Queue queue) {
+    touched.add(queue);
+    host.flushSoon();
+  }
+
+  private void attempt(Waiter waiter) {
+    BlockingCall call = waiter.call;
+    ReplyValue.Blocked blocked = waiter.blocked;
+    if (waiter.busy || !waiters.containsKey(call)) {
+      return;
+    }
+    if (blocked != null && call.ending() != null) {
+      giveUp(waiter);
+      return;
+    }
+    Request request =
+        blocked == null ? call.request() : call.retry(blocked.retry(), clock.epochMillis());
+    Optional<Refusal> refusal = blocked == null ? Optional.empty() : call.refusal();
+    if (refusal.isEmpty()) {
+      refusal = pending.add(request.within(FOREVER), clock.nanos(), it -> answered(waiter, it));
+    }
+    if (refusal.isPresent()) {
+      answered(waiter, new Outcome.Refused(refusal.get()));
+      return;
+    }
+    waiter.busy = true;
+    waiter.sequence = pending.lastSequence();
+    waiter.queues.replaceAll((queue, _) -> queue.changed);
+    host.flushSoon();
+  }
+
+  private void answered(Waiter waiter, Outcome ofAttempt) {
+    waiter.busy = false;
+    waiter.sequence = 0;
+    Outcome outcome = BlockingCall.ofStep(ofAttempt);
+    switch (outcome) {
+      case Outcome.Done(Result.Replied(ReplyValue.Blocked blocked), Assurance assurance) -> {
+        waiter.assurance = assurance;
+        foundNothing(waiter, blocked);
+      }
+      case Outcome.Done(Result.Many _, _) -> {} // it was withdrawn in time
+      case Outcome.Refused(Refusal refusal) when waitsOn(waiter, refusal) -> {}
+      default -> {
+        waiter.queues.keySet().forEach(queue -> queue.served++);
+        finish(waiter, outcome);
+        return;
+      }
+    }
+    if (waiter.call.ending() != null) {
+      giveUp(waiter);
+    } else {
+      waiter.queues.keySet().forEach(this::touch);
+    }
+  }
+
+  private void foundNothing(Waiter waiter, ReplyValue.Blocked blocked) {
+    boolean isFirst = waiter.blocked == null;
+    waiter.blocked = blocked;
+    long seen = blocked.seen().index();
+    waiter.queues.forEach(
+        (queue, before) -> queue.empty = Math.max(queue.empty, Math.max(seen, before)));
+    if (isFirst) {
+      waiting.increment();
+      waiter.call.beginsToWait();
+      if (blocked.timeoutMillis() > 0) {
+        timeOutAfter(waiter, blocked.timeoutMillis());
+      }
+    }
+  }
+
+  private void timeOutAfter(Waiter waiter, long millis) {
+    long left = millis - (clock.nanos() - waiter.sinceNanos) / 1_000_000;
+    if (left <= 0) {
+      waiter.call.timeOut();
+    } else {
+      Duration delay = Duration.ofMillis(Math.min(left, LONGEST_TIMER_MILLIS));
+      host.schedule(waiter.call, delay, () -> timeOutAfter(waiter, millis));
+    }
+  }
+
+  /** Whether a refused attempt leaves the call without an outcome. */
+  private boolean waitsOn(Waiter waiter, Refusal refusal) {
+    if (waiter.blocked == null || refusal.equals(BlockingCall.CANCELLED)) {
+      return refusal.equals(BlockingCall.CANCELLED);
+    }
+    if (refusal instanceof Refusal.Busy busy && !busy.isLackOfRoom()) {
+      waiter.busy = true;
+      host.schedule(
+          waiter,
+          PAUSE,
+          () -> {
+            waiter.busy = false;
+            waiter.queues.keySet().forEach(this::touch);
+          });
+      return true;
+    }
+    // as in Redis, a key of another type wakes nobody, but it fails a call that another key wakes
+    List<Queue> wrong =
+        waiter.queues.keySet().stream().filter(queue -> isOtherType(refusal, queue.key)).toList();
+    if (wrong.isEmpty()
+        || waiter.call.needsKey()
+        || waiter.queues.keySet().stream().anyMatch(it -> it.isAwake() && !wrong.contains(it))) {
+      return false;
+    }
+    wrong.forEach(it -> it.empty = Math.max(it.empty, waiter.queues.getOrDefault(it, 0L)));
+    return true;
+  }
+
+  private static boolean isOtherType(Refusal refusal, Key key) {
+    return refusal.equals(Refusal.Invalid.notCollection(key))
+        || Stream.of(CollectionType.values())
+            .anyMatch(type -> refusal.equals(Refusal.Invalid.wrongType(key, type)));
+  }
+
+  private void giveUp(Waiter waiter) {
+    Refusal why = Optional.ofNullable(waiter.call.ending()).orElse(BlockingCall.CANCELLED);
+    finish(
+        waiter,
+        why.equals(BlockingCall.TIMED_OUT) && waiter.blocked != null && waiter.assurance != null
+            ? new Outcome.Done(new Result.Replied(waiter.blocked.otherwise()), waiter.assurance)
+            : new Outcome.Refused(why));
+  }
+
+  private void finish(Waiter waiter, Outcome outcome) {
+    waiters.remove(waiter.call);
+    for (Queue queue : waiter.queues.keySet()) {
+      queue.waiters.remove(waiter);
+      if (!queue.waiters.isEmpty()) {
+        touch(queue);
+        continue;
+      }
+      Map<Object, Queue> ofKey = queues.getOrDefault(queue.key, Map.of());
+      ofKey.remove(queue.kind);
+      if (ofKey.isEmpty()) {
+        queues.remove(queue.key);
+        polls.remove(queue.key);
+      }
+    }
+    if (waiter.blocked != null) {
+      waiting.decrement();
+      host.unschedule(waiter.call);
+    }
+    waiter.call.complete(outcome);
+  }
+}
