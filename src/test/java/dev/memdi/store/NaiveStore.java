@@ -180,6 +180,7 @@ final class NaiveStore {
 
   private Result perform(Step step) {
     return switch (step) {
+      case Step.Call _ -> throw new IllegalArgumentException("the model has no commands");
       case Step.Look(Key key) -> get(key);
       case Step.Peek(Key key) ->
           get(key) instanceof Result.Found found
