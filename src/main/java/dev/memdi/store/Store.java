@@ -189,7 +189,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.replies = new AnswerBatcher(shard, bounds.pieceBytes(), delivery);
 
     this.watches = new PendingWatches(shard, bounds, delivery);
-    this.waited = new WaitedKeys(shard, state);
+    this.waited = new WaitedKeys(shard, state, rules.pollsSeeEarlierChanges());
     this.expiry = new ExpiryScheduler(state, clock, rules, proposer, timers);
     this.reads = new ReadExecutor(state, rules, bounds, replies, expiry);
   }

@@ -89,6 +89,11 @@ public interface StoreRules {
     return true;
   }
 
+  /** A blocked client is woken by a change between its attempt and the poll of its node. */
+  default boolean pollsSeeEarlierChanges() {
+    return true;
+  }
+
   /** A published table is updated before any answer reports a change. */
   default boolean showsEveryChange() {
     return true;

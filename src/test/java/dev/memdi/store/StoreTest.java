@@ -11,6 +11,7 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -19,6 +20,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.codec.LoggedCommand.Expire;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
@@ -229,6 +231,24 @@ class StoreTest {
     assertThat(store.answers()).isEmpty();
     assertThat(clinging.answers()).containsExactly("5 Missing");
     assertThat(store.timers()).isZero();
+  }
+
+  @Test
+  void pollsSeeEarlierChanges() {
+    StoreRules bent =
+        new StoreRules() {
+          @Override
+          public boolean pollsSeeEarlierChanges() {
+            return false;
+          }
+        };
+    TestStore blind = new TestStore(bent, StoreBounds.DEFAULT);
+    for (TestStore one : List.of(store, blind)) {
+      one.apply(1000, set("a", "1", 50));
+      one.tell(new Store.AwaitKeys(Map.of(Key.utf8("a"), 1L), one.watcher.getRef()));
+    }
+    assertThat(store.watcher.getAllReceived()).hasSize(1);
+    assertThat(blind.watcher.getAllReceived()).isEmpty();
   }
 
   @Test

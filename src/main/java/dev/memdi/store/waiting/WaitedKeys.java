@@ -41,14 +41,16 @@ public final class WaitedKeys {
 
   private final int shard;
   private final Source source;
+  private final boolean looksBack; // false only for a planted bug
   private final Map<Key, Map<ActorRef<Changes>, Poll>> polls = new LinkedHashMap<>();
   private long bytes;
   private long reviewed;
   private long sweptNanos;
 
-  public WaitedKeys(int shard, Source source) {
+  public WaitedKeys(int shard, Source source, boolean looksBack) {
     this.shard = shard;
     this.source = source;
+    this.looksBack = looksBack;
   }
 
   /** Answers for each key as soon as it has a useful change from its revision on, or a gap. */
@@ -65,7 +67,7 @@ public final class WaitedKeys {
         tell(replyTo, key, source.appliedIndex());
       }
     });
-    if (!fresh.isEmpty()) {
+    if (!fresh.isEmpty() && looksBack) {
       source.visitChanges(
           Collections.min(fresh.values()),
           (change, causes) -> {
