@@ -145,12 +145,10 @@ final class CollectionExecutor {
     long added = 0;
     boolean changed = false;
     for (Element element : elements) {
-      boolean exists = target.reader.get(element.name()) != null;
-      if (replace || !exists) {
-        target.put(element.name(), element.value());
+      if (replace || target.reader.get(element.name()) == null) {
+        added += target.put(element.name(), element.value()) ? 1 : 0;
         target.clearDeadline(element.name());
         changed = true;
-        added += exists ? 0 : 1;
       }
     }
     if (changed) {
@@ -162,10 +160,7 @@ final class CollectionExecutor {
   private static Outcome remove(Target target, List<Bytes> names) {
     long removed = 0;
     for (Bytes name : names) {
-      if (target.reader.get(name) != null) {
-        target.remove(name);
-        removed++;
-      }
+      removed += target.remove(name) ? 1 : 0;
     }
     if (removed > 0) {
       boolean hash = target.type == CollectionType.HASH;
@@ -181,9 +176,7 @@ final class CollectionExecutor {
     Result taken = target.reader.read(sample, answerBytes, answerBytes);
     if (taken instanceof Result.Elements(List<Element> elements, _) && !elements.isEmpty()) {
       for (Element element : elements) {
-        if (target.reader.get(element.name()) != null) { // a sample may have it twice
-          target.remove(element.name());
-        }
+        target.remove(element.name());
       }
       target.removed(Causes.SPOP, Causes.SPOP_LAST);
     }
@@ -229,13 +222,16 @@ final class CollectionExecutor {
       return element == null ? null : element.value();
     }
 
-    void put(Bytes name, Bytes value) {
-      put(Elements.MAIN, name, value);
+    /** Returns whether the element is new. */
+    boolean put(Bytes name, Bytes value) {
+      boolean hidden = timed && reader.get(name) == null; // an expired field may still be stored
+      return put(Elements.MAIN, name, value) || hidden;
     }
 
-    void put(int part, Bytes name, Bytes value) {
+    boolean put(int part, Bytes name, Bytes value) {
       transaction.setWritten(transaction.written() + value.length());
-      transaction.elements().put(transaction.size(), Elements.key(number, part, name), value);
+      byte[] place = Elements.key(number, part, name);
+      return transaction.elements().put(transaction.size(), place, value) == null;
     }
 
     void setDeadline(Bytes name, long deadline) {
@@ -249,9 +245,14 @@ final class CollectionExecutor {
       }
     }
 
-    void remove(Bytes name) {
+    /** Returns whether the element existed. */
+    boolean remove(Bytes name) {
+      if (timed && reader.get(name) == null) {
+        return false;
+      }
       clearDeadline(name);
-      transaction.elements().remove(transaction.size(), Elements.key(number, Elements.MAIN, name));
+      byte[] place = Elements.key(number, Elements.MAIN, name);
+      return transaction.elements().remove(transaction.size(), place) != null;
     }
 
     /** Elements were added or replaced. */

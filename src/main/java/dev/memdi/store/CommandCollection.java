@@ -219,6 +219,7 @@ final class CommandCollection implements CollectionView {
         hasNumber = true;
       }
       touch();
+      mayBeEmpty &= part != Elements.MAIN;
       return valueOf(transaction.elements().put(transaction.size(), cell(name), value));
     }
 

@@ -69,8 +69,8 @@ final class ElementChanges {
 
   /** {@code after} is the number of keys that were changed before. Returns the previous value. */
   @Nullable StoredValue put(int after, byte[] key, Bytes value) {
-    StoredValue now = StoredValue.of(Bytes.wrap(key), value, index, StoredValue.NO_DEADLINE);
-    StoredValue before = elements.put(now);
+    StoredValue now = StoredValue.of(Bytes.wrap(key), value, 0, StoredValue.NO_DEADLINE);
+    StoredValue before = elements.put(key, now);
     changes.add(new Change(after, weight(now) - weight(before), key, before, null));
     return before;
   }
@@ -117,12 +117,16 @@ final class ElementChanges {
 
   /** A key has changed. Call it for all of them, in order, and then {@link #publish}. */
   void replaced(@Nullable StoredValue before, @Nullable StoredValue after) {
-    if (before != null && before.isCollection()) {
+    if (before != null && before.isCollection() && !holds(after, before.number())) {
       lost.add(before.number());
     }
     if (after != null && after.isCollection()) {
       lost.remove(after.number());
     }
+  }
+
+  private static boolean holds(@Nullable StoredValue stored, long number) {
+    return stored != null && stored.isCollection() && stored.number() == number;
   }
 
   /** Removes the elements of collections that no key has any more. */

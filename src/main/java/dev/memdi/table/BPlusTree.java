@@ -78,8 +78,30 @@ public final class BPlusTree implements RankedCells {
     }
   }
 
+  private final boolean packed;
   private Object owner = new Object();
-  private TreeNode root = new LeafNode(owner);
+  private TreeNode root;
+
+  public BPlusTree() {
+    this(false);
+  }
+
+  private BPlusTree(boolean packed) {
+    this.packed = packed;
+    this.root = emptyLeaf();
+  }
+
+  /**
+   * Creates a tree of {@linkplain PackedLeaf packed leaves}. It keeps only keys and values: what it
+   * returns has the revision 0 and no deadline.
+   */
+  static BPlusTree packed() {
+    return new BPlusTree(true);
+  }
+
+  private TreeNode emptyLeaf() {
+    return packed ? new PackedLeaf(owner) : new LeafNode(owner);
+  }
 
   /** The size of an entry for dividing by size. Engines store sums of it, so it can't change. */
   public static long weight(byte[] cell) {
@@ -140,7 +162,7 @@ public final class BPlusTree implements RankedCells {
 
   /** Returns the previous value. */
   public @Nullable StoredValue remove(byte[] key) {
-    if (root.get(key) == null) {
+    if (!root.isOwnedBy(owner) && root.get(key) == null) {
       return null; // before anything is copied needlessly
     }
     root = root.ownedBy(owner);
@@ -162,7 +184,7 @@ public final class BPlusTree implements RankedCells {
     root = root.ownedBy(owner);
     root.removeRange(from, to);
     if (root.count() == 0) {
-      root = new LeafNode(owner);
+      root = emptyLeaf();
     }
     while (root instanceof InnerNode top && top.size == 0) {
       root = top.child(0);
@@ -222,6 +244,6 @@ public final class BPlusTree implements RankedCells {
 
   public void clear() {
     owner = new Object();
-    root = new LeafNode(owner);
+    root = emptyLeaf();
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Hashes and sets have one part, {@link #MAIN}. The number leaves room for types that need a
- * second order of the same elements.
+ * second order of the same elements. An element has the revision 0 and no deadline.
  */
 public abstract class Elements {
   /** The elements by their names. */
@@ -24,8 +24,11 @@ public abstract class Elements {
   /** The length of the number and the part. */
   protected static final int PREFIX = Long.BYTES + 1;
 
-  /** The heap for an element besides its name and value: array, revision, lengths and place. */
-  private static final int HEAP = 16 + Long.BYTES + Integer.BYTES + PREFIX + 12 + 4;
+  /** The heap for an element's header, and for its share of the whole keys that begin groups. */
+  private static final int PACKED = 4;
+
+  /** The heap for a large element's own cell, besides its name and value. */
+  private static final int UNPACKED = 64;
 
   /** The key of an element in the tree. */
   public static byte[] key(long number, int part, Bytes name) {
@@ -62,6 +65,11 @@ public abstract class Elements {
   /** Returns the previous value. */
   public abstract @Nullable StoredValue put(StoredValue stored);
 
+  /** Like {@link #put(StoredValue)}, for a caller that has the key of {@code stored} at hand. */
+  public @Nullable StoredValue put(byte[] key, StoredValue stored) {
+    return put(stored);
+  }
+
   /** Returns the previous value. */
   public abstract @Nullable StoredValue remove(byte[] key);
 
@@ -94,9 +102,14 @@ public abstract class Elements {
     return BPlusTree.bytes(weight, count) - PREFIX * count;
   }
 
-  /** The approximate heap size of {@code count} elements with that weight in the tree. */
+  /**
+   * The approximate heap size of {@code count} elements with that weight in the tree. Nodes and
+   * spare room add an eighth to small elements. Shared prefixes count in full: how leaves are
+   * packed depends on their history, and all replicas must get the same number.
+   */
   static long footprint(long weight, long count) {
-    return weight + (HEAP - PREFIX - BPlusTree.OVERHEAD) * count;
+    long bytes = bytes(weight, count);
+    return bytes + PACKED * count + Math.min(bytes / 8, UNPACKED * count);
   }
 
   private static void putNumber(long number, byte[] key) {

@@ -7,8 +7,15 @@ import org.jspecify.annotations.Nullable;
  * A node with one more child than keys. All keys of the child before a key are below it; all keys
  * of the child after it are equal to or above it.
  */
-final class InnerNode extends TreeNode {
+final class InnerNode extends CellNode {
   private final @Nullable TreeNode[] children;
+
+  /**
+   * The counts of the children, so that a rank reads none of them. Only above packed leaves: other
+   * trees seldom need ranks, and would pay for each write.
+   */
+  private final long @Nullable [] counts;
+
   private long count;
   private long weight;
 
@@ -17,6 +24,9 @@ final class InnerNode extends TreeNode {
     super(owner);
     this.children = new @Nullable TreeNode[CAPACITY + 1];
     this.children[0] = child;
+    boolean counted =
+        child instanceof InnerNode inner ? inner.counts != null : child instanceof PackedLeaf;
+    this.counts = counted ? new long[CAPACITY + 1] : null;
     this.count = child.count();
     this.weight = child.weight();
   }
@@ -24,6 +34,7 @@ final class InnerNode extends TreeNode {
   private InnerNode(Object owner, InnerNode original) {
     super(owner, original);
     this.children = original.children.clone();
+    this.counts = original.counts == null ? null : original.counts.clone();
     this.count = original.count;
     this.weight = original.weight;
   }
@@ -53,7 +64,11 @@ final class InnerNode extends TreeNode {
 
   @Override
   @Nullable StoredValue get(byte[] key) {
-    return child(childOf(key)).get(key);
+    TreeNode node = this;
+    while (node instanceof InnerNode inner) {
+      node = inner.child(inner.childOf(key));
+    }
+    return node.get(key);
   }
 
   @Override
@@ -70,7 +85,7 @@ final class InnerNode extends TreeNode {
     StoredValue before = child.put(key, cell);
     weight += BPlusTree.weight(cell);
     if (before == null) {
-      count++;
+      addToCount(at, 1);
     } else {
       weight -= BPlusTree.weight(before.cell());
     }
@@ -86,19 +101,20 @@ final class InnerNode extends TreeNode {
     }
     child.putLast(cell);
     weight += BPlusTree.weight(cell);
-    count++;
+    addToCount(size, 1);
   }
 
   @Override
-  StoredValue remove(byte[] key) {
+  @Nullable StoredValue remove(byte[] key) {
     int at = childOf(key);
     TreeNode child = ownChild(at);
     StoredValue before = child.remove(key);
-    count--;
-    weight -= BPlusTree.weight(before.cell());
-    if (child.size < SPARSE && size > 0) {
-      mergeChildren(at == size ? at - 1 : at);
+    if (before == null) {
+      return null;
     }
+    addToCount(at, -1);
+    weight -= BPlusTree.weight(before.cell());
+    shrank(at);
     return before;
   }
 
@@ -106,27 +122,43 @@ final class InnerNode extends TreeNode {
   void removeRange(byte[] from, byte[] to) {
     int first = childOf(from);
     int last = childOf(to);
-    ownChild(first).removeRange(from, to);
+    removeRange(first, from, to);
     if (last > first) {
-      ownChild(last).removeRange(from, to);
+      removeRange(last, from, to);
+      for (int i = first + 1; i < last; i++) {
+        count -= countOf(i);
+        weight -= child(i).weight();
+      }
       dropChildren(first + 1, last);
-      last = first + 1;
+      shrank(first + 1);
     }
-    for (int at = last; at >= first; at--) {
-      if (size > 0 && child(at).count() == 0) {
-        dropChildren(at, at + 1);
-      }
+    shrank(first);
+  }
+
+  private void removeRange(int at, byte[] from, byte[] to) {
+    TreeNode child = ownChild(at);
+    long countBefore = child.count();
+    weight -= child.weight();
+    child.removeRange(from, to);
+    weight += child.weight();
+    addToCount(at, child.count() - countBefore);
+  }
+
+  private long countOf(int at) {
+    return counts == null ? child(at).count() : counts[at];
+  }
+
+  private void addToCount(int at, long difference) {
+    count += difference;
+    if (counts != null) {
+      counts[at] += difference;
     }
-    for (int at = Math.min(last, size); at >= first; at--) {
-      if (size > 0 && child(at).size < SPARSE) {
-        mergeChildren(at == size ? at - 1 : at);
-      }
-    }
-    count = 0;
-    weight = 0;
-    for (int i = 0; i <= size; i++) {
-      count += child(i).count();
-      weight += child(i).weight();
+  }
+
+  /** Call it after children were added, dropped or moved. */
+  private void recount() {
+    for (int i = 0; counts != null && i <= size; i++) {
+      counts[i] = child(i).count();
     }
   }
 
@@ -137,6 +169,7 @@ final class InnerNode extends TreeNode {
     Arrays.fill(children, from + kept, size + 1, null);
     int key = Math.max(from - 1, 0);
     removeCells(key, key + to - from);
+    recount();
   }
 
   @Override
@@ -154,8 +187,8 @@ final class InnerNode extends TreeNode {
   boolean scan(long rank, BPlusTree.Visitor visitor) {
     long rest = rank;
     int at = 0;
-    while (at <= size && child(at).count() <= rest) {
-      rest -= child(at).count();
+    while (at <= size && countOf(at) <= rest) {
+      rest -= countOf(at);
       at++;
     }
     return at > size || (child(at).scan(rest, visitor) && scanFrom(at + 1, visitor));
@@ -185,8 +218,14 @@ final class InnerNode extends TreeNode {
   long rank(byte[] key) {
     int at = childOf(key);
     long rank = child(at).rank(key);
+    if (at > size / 2) { // sums from the nearer end
+      for (int i = at; i <= size; i++) {
+        rank -= countOf(i);
+      }
+      return rank + count;
+    }
     for (int i = 0; i < at; i++) {
-      rank += child(i).count();
+      rank += countOf(i);
     }
     return rank;
   }
@@ -231,52 +270,53 @@ final class InnerNode extends TreeNode {
     count -= right.count;
     weight -= right.weight;
     truncateCells(at);
+    right.recount();
     return right;
   }
 
-  /**
-   * Splits a full child in two. Where keys are inserted in ascending order, the left half stays
-   * nearly full.
-   */
+  /** Splits a full child in two, before {@code key} is put. */
   void splitChild(int at, TreeNode child, byte[] key) {
-    boolean ascending = Cell.compare(child.cells[child.size - 1], key) < 0;
-    int middle = ascending ? child.size - 2 : child.size / 2;
-    byte[] separator = Cell.keyOnly(child.cells[middle]);
+    int middle = child.splitPoint(key);
+    byte[] separator = child.separator(middle);
     TreeNode right = child.split(middle);
     System.arraycopy(children, at + 1, children, at + 2, size - at);
     children[at + 1] = right;
     insertCell(at, separator);
+    recount();
   }
 
-  /** Merges a child with its right neighbour if both fit in one node. */
-  private void mergeChildren(int at) {
-    switch (child(at)) {
-      case LeafNode left when left.size + child(at + 1).size <= CAPACITY -> {
-        LeafNode merged = (LeafNode) ownChild(at);
-        merged.append((LeafNode) child(at + 1));
-        dropChild(at + 1);
+  /** Drops a child that is empty, and merges a sparse one with a neighbour if both fit in one. */
+  private void shrank(int at) {
+    if (size == 0 || !child(at).isSparse()) {
+      return;
+    }
+    if (child(at).count() == 0) {
+      dropChildren(at, at + 1);
+      return;
+    }
+    for (int left = Math.max(at - 1, 0); left <= at && left < size; left++) {
+      if (child(left).fits(child(left + 1))) {
+        ownChild(left).append(cells[left], child(left + 1));
+        dropChildren(left + 1, left + 2);
+        return;
       }
-      case InnerNode left when left.size + child(at + 1).size < CAPACITY -> {
-        InnerNode merged = (InnerNode) ownChild(at);
-        merged.append(cells[at], (InnerNode) child(at + 1));
-        dropChild(at + 1);
-      }
-      case LeafNode _, InnerNode _ -> {}
     }
   }
 
-  private void append(byte[] separator, InnerNode other) {
+  @Override
+  boolean fits(TreeNode right) {
+    return size + right.size < CAPACITY;
+  }
+
+  @Override
+  void append(byte[] separator, TreeNode right) {
+    InnerNode other = (InnerNode) right;
     System.arraycopy(other.children, 0, children, size + 1, other.size + 1);
     insertCell(size, separator);
     appendCells(other, 0, other.size);
     count += other.count;
     weight += other.weight;
-  }
-
-  private void dropChild(int at) {
-    System.arraycopy(children, at + 1, children, at, size - at);
-    children[size] = null;
-    removeCell(at - 1);
+    recount();
   }
 
   /** The child that a key belongs to. */

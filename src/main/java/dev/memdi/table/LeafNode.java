@@ -3,7 +3,7 @@ package dev.memdi.table;
 import org.jspecify.annotations.Nullable;
 
 /** A leaf, whose cells are the values of the table. */
-final class LeafNode extends TreeNode {
+final class LeafNode extends CellNode {
   private long weight;
 
   LeafNode(Object owner) {
@@ -57,10 +57,10 @@ final class LeafNode extends TreeNode {
   }
 
   @Override
-  StoredValue remove(byte[] key) {
+  @Nullable StoredValue remove(byte[] key) {
     int at = find(key);
     if (at < 0) {
-      throw new IllegalStateException("no such key in its leaf");
+      return null;
     }
     byte[] before = cells[at];
     weight -= BPlusTree.weight(before);
@@ -151,9 +151,14 @@ final class LeafNode extends TreeNode {
     return right;
   }
 
-  /** Moves all cells of the right neighbour into this node. */
-  void append(LeafNode other) {
-    append(other, 0, other.size);
+  @Override
+  boolean fits(TreeNode right) {
+    return size + right.size <= CAPACITY;
+  }
+
+  @Override
+  void append(byte[] separator, TreeNode right) {
+    append((LeafNode) right, 0, right.size);
   }
 
   private void append(LeafNode other, int from, int count) {

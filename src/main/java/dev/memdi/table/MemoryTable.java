@@ -18,7 +18,7 @@ public final class MemoryTable extends Table {
   }
 
   private final BPlusTree tree = new BPlusTree();
-  private final BPlusTree elementTree = new BPlusTree();
+  private final BPlusTree elementTree = BPlusTree.packed();
   private final Elements elements = new ElementsInTree();
   private long footprint;
 
@@ -29,7 +29,7 @@ public final class MemoryTable extends Table {
   public static TableBuilder builder() {
     return new TableBuilder() {
       private final BPlusTree allKeys = new BPlusTree();
-      private final BPlusTree allElements = new BPlusTree();
+      private final BPlusTree allElements = BPlusTree.packed();
 
       @Override
       public void add(List<StoredValue> keys, List<StoredValue> elements) {
@@ -115,6 +115,11 @@ public final class MemoryTable extends Table {
     }
 
     @Override
+    public @Nullable StoredValue put(byte[] key, StoredValue stored) {
+      return elementTree.put(key, stored);
+    }
+
+    @Override
     public @Nullable StoredValue remove(byte[] key) {
       return elementTree.remove(key);
     }
@@ -122,7 +127,7 @@ public final class MemoryTable extends Table {
     @Override
     public Removed removeRange(byte[] from, byte[] to) {
       long count = elementTree.rank(to) - elementTree.rank(from);
-      if (count <= TreeNode.CAPACITY) {
+      if (count <= CellNode.CAPACITY) {
         return super.removeRange(from, to); // after a view, writes would have to copy nodes
       }
       BPlusTree.View before = elementTree.view();

@@ -4,7 +4,7 @@
  * <pre>
  *   Table          the keys, elements and deadlines of a shard; MemoryTable, or one in layered
  *   BPlusTree      key -> StoredValue, in order of the keys; a View of it never changes
- *    `- TreeNode   a LeafNode or an InnerNode
+ *    `- TreeNode   an InnerNode, a LeafNode, or a PackedLeaf with many elements in one array
  *        `- Cell   a key with its value, revision and deadline in one array
  *   Elements       the fields of hashes and members of sets, in a tree of their own
  *   Deadlines      the keys that expire, in order of time

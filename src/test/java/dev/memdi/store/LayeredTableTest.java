@@ -296,8 +296,12 @@ class LayeredTableTest {
           shard.state.flushed(delta);
         });
 
-    assertThat(engine.image()).isEqualTo(Map.of(GOLDEN_STORE, goldenRows()));
-    assertThat(TwinShards.chunks(shard.capture(1000).forDisk())).isEqualTo(goldenChunks());
+    // The golden elements have revisions. New ones have the revision 0, in the same format.
+    SortedMap<String, String> rows = goldenRows();
+    rows.replaceAll((key, row) -> key.startsWith("02") ? "000076" : row);
+    assertThat(engine.image()).isEqualTo(Map.of(GOLDEN_STORE, rows));
+    assertThat(TwinShards.chunks(shard.capture(1000).forDisk()))
+        .isEqualTo(chunks(GOLDEN_CHUNKS.replace("000576  b18c463a", "000076  eca4bf91")));
   }
 
   @Test
@@ -309,7 +313,7 @@ class LayeredTableTest {
     TestShard expected = new TestShard();
     writeGolden(expected, () -> {});
 
-    read.state.install(TwinShards.assemble(goldenChunks(), Optional.of(stores)));
+    read.state.install(TwinShards.assemble(chunks(GOLDEN_CHUNKS), Optional.of(stores)));
 
     assertThat(StateMachines.digest(read.state)).isEqualTo(StateMachines.digest(expected.state));
     assertThat(read.state.bytes()).isEqualTo(expected.state.bytes());
@@ -338,11 +342,8 @@ class LayeredTableTest {
             .collect(Collectors.toMap(row -> row[0], row -> row[1])));
   }
 
-  private static List<Bytes> goldenChunks() {
-    return GOLDEN_CHUNKS
-        .lines()
-        .map(line -> Bytes.wrap(HEX.parseHex(line.replace(" ", ""))))
-        .toList();
+  private static List<Bytes> chunks(String lines) {
+    return lines.lines().map(line -> Bytes.wrap(HEX.parseHex(line.replace(" ", "")))).toList();
   }
 
   private static Operation.Write put(String key, int from, int to) {

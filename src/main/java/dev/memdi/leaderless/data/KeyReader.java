@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Context;
+import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
@@ -27,6 +28,9 @@ import java.util.function.Function;
  * the keyspace has siblings.
  */
 public final class KeyReader {
+  /** The heap for an element besides its weight. Partitions do not pack their elements. */
+  private static final int ELEMENT_HEAP = 12;
+
   private final KeyTable table;
   private final Clock clock;
   private final long pageBytes;
@@ -107,10 +111,13 @@ public final class KeyReader {
     if (shown.isEmpty()) {
       return ElementReader.ofNothing(read.query());
     }
-    return holds(shown.get(), read.type())
-        ? ElementCells.reader(table, read.key(), read.type())
-            .read(read.query(), pageBytes, answerBytes)
-        : new Result.Failed(wrongType(read.key(), shown.get()));
+    if (!holds(shown.get(), read.type())) {
+      return new Result.Failed(wrongType(read.key(), shown.get()));
+    }
+    ElementReader reader = ElementCells.reader(table, read.key(), read.type());
+    return read.query() instanceof ElementQuery.Memory
+        ? new Result.Counted(reader.weight() + ELEMENT_HEAP * reader.count())
+        : reader.read(read.query(), pageBytes, answerBytes);
   }
 
   static boolean holds(Version shown, CollectionType type) {

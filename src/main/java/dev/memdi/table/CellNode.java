@@ -1,0 +1,172 @@
+package dev.memdi.table;
+
+import java.util.Arrays;
+
+/**
+ * A node that has each key in a {@link Cell}. For each key, it caches the four bytes after the
+ * common prefix of its keys as a number. So a search seldom has to read a key itself.
+ */
+abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
+  static final int CAPACITY = 64;
+
+  /** A node with fewer keys is merged with a neighbour if both fit in one. */
+  private static final int SPARSE = CAPACITY / 4;
+
+  /** Fills unused places, so that removed cells can be freed. */
+  private static final byte[] NO_CELL = {};
+
+  final byte[][] cells;
+  final int[] heads;
+  private int common; // length of the common prefix of all keys
+
+  CellNode(Object owner) {
+    super(owner);
+    this.cells = new byte[CAPACITY][];
+    this.heads = new int[CAPACITY];
+  }
+
+  /** Creates a copy for another owner. */
+  CellNode(Object owner, CellNode original) {
+    super(owner);
+    this.cells = original.cells.clone();
+    this.heads = original.heads.clone();
+    this.size = original.size;
+    this.common = original.common;
+  }
+
+  @Override
+  final boolean isFull() {
+    return size == CAPACITY;
+  }
+
+  @Override
+  final boolean isSparse() {
+    return size < SPARSE;
+  }
+
+  /** Where keys are inserted in ascending order, the left half stays nearly full. */
+  @Override
+  final int splitPoint(byte[] key) {
+    return Cell.compare(cells[size - 1], key) < 0 ? size - 2 : size / 2;
+  }
+
+  @Override
+  final byte[] separator(int at) {
+    return Cell.keyOnly(cells[at]);
+  }
+
+  /** The position of a key, or a negative number. */
+  final int find(byte[] key) {
+    // A key with another prefix is not found, whatever position its four bytes lead to.
+    return search(key);
+  }
+
+  /** The position of a key; if it is not there, -1 minus the number of keys below it. */
+  final int locate(byte[] key) {
+    if (size > 0 && common > 0) {
+      int order = Cell.compareStart(key, cells[0], Math.min(common, key.length));
+      if (order != 0 || key.length < common) {
+        return order > 0 ? -1 - size : -1;
+      }
+    }
+    return search(key);
+  }
+
+  /** The number of keys of this node that are below {@code key}. */
+  final int below(byte[] key) {
+    int at = locate(key);
+    return at < 0 ? -1 - at : at;
+  }
+
+  final void insertCell(int at, byte[] cell) {
+    System.arraycopy(cells, at, cells, at + 1, size - at);
+    System.arraycopy(heads, at, heads, at + 1, size - at);
+    cells[at] = cell;
+    size++;
+    if (size > 1 && Cell.common(cell, cells[at == 0 ? 1 : 0]) >= common) {
+      heads[at] = Cell.head(cell, common);
+    } else {
+      refreshHeads();
+    }
+  }
+
+  final void removeCell(int at) {
+    System.arraycopy(cells, at + 1, cells, at, size - at - 1);
+    System.arraycopy(heads, at + 1, heads, at, size - at - 1);
+    size--;
+    cells[size] = NO_CELL;
+  }
+
+  /** Drops the cells from {@code from} on and before {@code to}. */
+  final void removeCells(int from, int to) {
+    System.arraycopy(cells, to, cells, from, size - to);
+    System.arraycopy(heads, to, heads, from, size - to);
+    Arrays.fill(cells, size - (to - from), size, NO_CELL);
+    size -= to - from;
+  }
+
+  /** Appends {@code count} cells of another node. */
+  final void appendCells(CellNode other, int from, int count) {
+    System.arraycopy(other.cells, from, cells, size, count);
+    size += count;
+    refreshHeads();
+  }
+
+  /** Drops the cells from {@code at} on. */
+  final void truncateCells(int at) {
+    Arrays.fill(cells, at, size, NO_CELL);
+    size = at;
+    refreshHeads();
+  }
+
+  /** As {@link #locate}, for a key with the common prefix. Reads only keys with the same head. */
+  private int search(byte[] key) {
+    int head = Cell.headOfKey(key, common);
+    int low = headsBelow(head);
+    if (low == size || heads[low] != head) {
+      return -1 - low;
+    }
+    int high = low + 1;
+    if (high < size && heads[high] == head) {
+      high = head == Integer.MAX_VALUE ? size : headsBelow(head + 1);
+    }
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      int order = Cell.compare(cells[middle], key);
+      if (order == 0) {
+        return middle;
+      } else if (order < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return -1 - low;
+  }
+
+  /**
+   * The number of cached heads below that one. Without branches, which the processor would
+   * mispredict.
+   */
+  private int headsBelow(int head) {
+    int base = 0;
+    int length = size;
+    while (length > 1) {
+      int half = length >>> 1;
+      base = heads[base + half - 1] < head ? base + half : base;
+      length -= half;
+    }
+    return length == 1 && heads[base] < head ? base + 1 : base;
+  }
+
+  private void refreshHeads() {
+    if (size == 0) {
+      common = 0;
+      return;
+    }
+    common = Cell.common(cells[0], cells[size - 1]);
+    for (int i = 0; i < size; i++) {
+      heads[i] = Cell.head(cells[i], common);
+    }
+  }
+}

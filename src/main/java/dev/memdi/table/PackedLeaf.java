@@ -1,0 +1,538 @@
+package dev.memdi.table;
+
+import static dev.memdi.table.PackedHeader.IN_CELL;
+import static dev.memdi.table.PackedHeader.KEY_IN_CELL;
+import static dev.memdi.table.PackedHeader.LONGEST;
+import static dev.memdi.table.PackedHeader.has;
+import static dev.memdi.table.PackedHeader.length;
+import static dev.memdi.table.PackedHeader.read;
+import static dev.memdi.table.PackedHeader.shared;
+import static dev.memdi.table.PackedHeader.suffix;
+import static dev.memdi.table.PackedHeader.value;
+import static dev.memdi.table.PackedHeader.width;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leaf with its entries in one array. An entry is a {@link PackedHeader}, the rest of its key
+ * after the prefix that it shares with the key before it, and its value. A large entry stays in its
+ * {@link Cell}, so that a write copies little.
+ *
+ * <p>The entries form groups, like the restart points of LevelDB. The first entry of a group shares
+ * nothing, so a search finds the group by bisection. Each other entry shares as much as it can, up
+ * to {@link PackedHeader#LONGEST}. The search within a group relies on that.
+ */
+final class PackedLeaf extends TreeNode {
+  private static final int FULL_BYTES = 2048;
+  private static final int FULL_SIZE = 256;
+  private static final int MOST_IN_GROUP = 20;
+
+  /** The longest key of a large entry that the array repeats, so that searches skip the cell. */
+  private static final int SHORT_KEY = 64;
+
+  /** The room for further entries in a new array. */
+  private static final int SPARE = 96;
+
+  private static final byte[] NOTHING = {};
+
+  private byte[] data = NOTHING;
+  private int used;
+  private int[] groups = {0}; // the position of each group's first entry
+  private byte @Nullable [] @Nullable [] large; // cells by index; null if there are none
+  private int lastAdded = -1; // its index
+  private long weight;
+
+  PackedLeaf(Object owner) {
+    super(owner);
+  }
+
+  @Override
+  PackedLeaf copyFor(Object newOwner) {
+    PackedLeaf copy = new PackedLeaf(newOwner);
+    copy.data = data.clone();
+    copy.used = used;
+    copy.groups = groups.clone();
+    copy.large = large == null ? null : large.clone();
+    copy.lastAdded = lastAdded;
+    copy.weight = weight;
+    copy.size = size;
+    return copy;
+  }
+
+  @Override
+  long count() {
+    return size;
+  }
+
+  @Override
+  long weight() {
+    return weight;
+  }
+
+  // A position is an entry's offset in the array and its index, in one int.
+
+  private static int position(int offset, int index) {
+    return (offset << 16) + index;
+  }
+
+  private static int offset(int position) {
+    return position >>> 16;
+  }
+
+  private static int index(int position) {
+    return position & 0xFFFF;
+  }
+
+  private int header(int position) {
+    return read(data, offset(position));
+  }
+
+  private static int next(int position, int header) {
+    return position + position(length(header), 1);
+  }
+
+  private int positionOf(int index) {
+    int at = groups[groupOf(index)];
+    while (index(at) < index) {
+      at = next(at, header(at));
+    }
+    return at;
+  }
+
+  private int groupOf(int index) {
+    int group = groups.length - 1;
+    while (index(groups[group]) > index) {
+      group--;
+    }
+    return group;
+  }
+
+  private int endOfGroup(int group) {
+    return group + 1 < groups.length ? index(groups[group + 1]) : size;
+  }
+
+  /**
+   * Finds the first entry that is not below the key. The low half of the result is its position.
+   * The result is negative if the entry has that key. Else the high half has the lengths that the
+   * key shares with the entries of the group before and after it.
+   */
+  private long search(byte[] key) {
+    int group = 0;
+    for (int high = groups.length - 1; group < high; ) {
+      int middle = (group + high + 1) >>> 1;
+      if (compareFirst(groups[middle], key) <= 0) {
+        group = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    int at = groups[group];
+    int matched = 0;
+    for (int end = endOfGroup(group); index(at) < end; ) {
+      int header = header(at);
+      if (shared(header) < matched) {
+        return between(at, matched, shared(header));
+      }
+      if (shared(header) == matched) {
+        boolean inCell = has(header, KEY_IN_CELL);
+        byte[] bytes = inCell ? large(at) : data;
+        int from = inCell ? Cell.keyAt(bytes) + matched : offset(at) + width(header);
+        int to = inCell ? Cell.valueAt(bytes) : from + suffix(header);
+        int same =
+            from < to && matched < key.length && bytes[from] != key[matched]
+                ? 0
+                : Arrays.mismatch(bytes, from, to, key, matched, key.length);
+        if (same < 0) {
+          return Long.MIN_VALUE | at;
+        }
+        int common = matched + same;
+        if (common == key.length
+            || (from + same < to && Byte.compareUnsigned(bytes[from + same], key[common]) > 0)) {
+          return between(at, matched, Math.min(common, LONGEST));
+        }
+        matched = Math.min(common, LONGEST);
+      }
+      at = next(at, header);
+    }
+    return between(at, matched, 0);
+  }
+
+  private static long between(int position, long before, long after) {
+    return after << 40 | before << 32 | position;
+  }
+
+  private int compareFirst(int position, byte[] key) {
+    int header = header(position);
+    int from = offset(position) + width(header);
+    return has(header, KEY_IN_CELL)
+        ? Cell.compare(large(position), key)
+        : Arrays.compareUnsigned(data, from, from + suffix(header), key, 0, key.length);
+  }
+
+  private byte[] large(int position) {
+    return Objects.requireNonNull(Objects.requireNonNull(large)[index(position)]);
+  }
+
+  /** The cell of an entry, whose shared prefix is in {@code prefix} from {@code from} on. */
+  private byte[] cell(int position, byte[] prefix, int from) {
+    int header = header(position);
+    if (has(header, IN_CELL)) {
+      return large(position);
+    }
+    int shared = shared(header);
+    byte[] cell = Cell.blank(shared + suffix(header), value(header), 0, StoredValue.NO_DEADLINE);
+    int rest = suffix(header) + value(header);
+    System.arraycopy(prefix, from, cell, cell.length - rest - shared, shared);
+    System.arraycopy(data, offset(position) + width(header), cell, cell.length - rest, rest);
+    return cell;
+  }
+
+  private byte[] cellAt(int index) {
+    int position = positionOf(index);
+    return cell(position, prefixOf(position), 0);
+  }
+
+  /** Collects an entry's shared prefix from the entries before it. */
+  private byte[] prefixOf(int position) {
+    byte[] prefix = new byte[shared(header(position))];
+    for (int at = groups[groupOf(index(position))]; at < position; ) {
+      int header = header(at);
+      int wanted = prefix.length - shared(header);
+      if (wanted > 0 && has(header, KEY_IN_CELL)) {
+        byte[] cell = large(at);
+        System.arraycopy(
+            cell, Cell.keyAt(cell), prefix, 0, Math.min(prefix.length, Cell.keyLength(cell)));
+      } else if (wanted > 0) {
+        int from = offset(at) + width(header);
+        System.arraycopy(data, from, prefix, shared(header), Math.min(wanted, suffix(header)));
+      }
+      at = next(at, header);
+    }
+    return prefix;
+  }
+
+  private long weightAt(int position, int header) {
+    return has(header, IN_CELL)
+        ? BPlusTree.weight(large(position))
+        : BPlusTree.OVERHEAD + shared(header) + suffix(header) + value(header);
+  }
+
+  @Override
+  @Nullable StoredValue get(byte[] key) {
+    long found = search(key);
+    return found < 0 ? StoredValue.at(cell((int) found, key, 0)) : null;
+  }
+
+  @Override
+  @Nullable StoredValue put(byte[] key, byte[] cell) {
+    long found = search(key);
+    int at = (int) found;
+    weight += BPlusTree.weight(cell);
+    if (found < 0) {
+      byte[] before = cell(at, key, 0);
+      weight -= BPlusTree.weight(before);
+      write(at, length(header(at)), shared(header(at)), key, cell);
+      return StoredValue.at(before);
+    }
+    int index = index(at);
+    if (index < size) {
+      reshare(at, (int) (found >> 40), key);
+    }
+    if (large != null) {
+      large = size < large.length ? large : Arrays.copyOf(large, size + 4);
+      System.arraycopy(large, index, large, index + 1, size - index);
+    }
+    size++;
+    write(at, 0, (int) (found >> 32) & LONGEST, key, cell);
+    lastAdded = index;
+    divideGroup(index);
+    return null;
+  }
+
+  @Override
+  void putLast(byte[] cell) {
+    put(Cell.key(cell), cell);
+  }
+
+  /** Writes an entry in place of one of {@code replaced} bytes, or inserts it if that is 0. */
+  private void write(int position, int replaced, int shared, byte[] key, byte[] cell) {
+    int value = cell.length - Cell.valueAt(cell);
+    boolean small = key.length <= LONGEST && value <= LONGEST;
+    int header =
+        small
+            ? PackedHeader.of(0, shared, key.length - shared, value)
+            : key.length <= SHORT_KEY
+                ? PackedHeader.of(IN_CELL, shared, key.length - shared, 0)
+                : PackedHeader.of(IN_CELL | KEY_IN_CELL, shared, 0, 0);
+    int at = offset(position);
+    splice(at, replaced, length(header), replaced == 0 ? 1 : 0);
+    PackedHeader.write(header, data, at);
+    int from = Cell.keyAt(cell) + shared;
+    System.arraycopy(cell, from, data, at + width(header), suffix(header) + value(header));
+    if (!small) {
+      boolean plain = Cell.revision(cell) == 0 && !Cell.hasDeadline(cell);
+      large = large == null ? new byte[size][] : large;
+      large[index(position)] = plain ? cell : Cell.repack(cell, key, 0, StoredValue.NO_DEADLINE);
+    } else if (large != null) {
+      large[index(position)] = null;
+    }
+  }
+
+  /** Lets an entry share that many bytes. If that is less than before, {@code prefix} has them. */
+  private void reshare(int position, int shared, byte[] prefix) {
+    int old = header(position);
+    if (shared == shared(old)) {
+      return;
+    }
+    int gained = has(old, KEY_IN_CELL) ? 0 : shared(old) - shared;
+    int header = PackedHeader.of(PackedHeader.flags(old), shared, suffix(old) + gained, value(old));
+    int at = offset(position);
+    splice(at, width(old) + Math.max(-gained, 0), width(header) + Math.max(gained, 0), 0);
+    PackedHeader.write(header, data, at);
+    if (gained > 0) {
+      System.arraycopy(prefix, shared, data, at + width(header), gained);
+    }
+  }
+
+  /** Replaces bytes by a gap, and moves the groups behind them by that and by {@code entries}. */
+  private void splice(int at, int removed, int added, int entries) {
+    if (added == removed && entries == 0) {
+      return;
+    }
+    int now = used + added - removed;
+    byte[] old = data;
+    if (now > old.length || now < old.length - 2 * SPARE) {
+      data = new byte[now + SPARE];
+      System.arraycopy(old, 0, data, 0, at);
+    }
+    System.arraycopy(old, at + removed, data, at + added, used - at - removed);
+    used = now;
+    for (int i = groups.length - 1; i > 0 && offset(groups[i]) >= at + removed; i--) {
+      groups[i] += position(added - removed, entries);
+    }
+  }
+
+  /** Divides the group of a new entry if it is too long. Pushes at its ends leave it full. */
+  private void divideGroup(int added) {
+    int group = groupOf(added);
+    int first = index(groups[group]);
+    int end = endOfGroup(group);
+    if (end - first > MOST_IN_GROUP) {
+      int at =
+          positionOf(added == end - 1 ? added : added == first ? first + 1 : (first + end) / 2);
+      reshare(at, 0, prefixOf(at));
+      groups = Arrays.copyOf(groups, groups.length + 1);
+      System.arraycopy(groups, group + 1, groups, group + 2, groups.length - group - 2);
+      groups[group + 1] = at;
+    }
+  }
+
+  @Override
+  @Nullable StoredValue remove(byte[] key) {
+    long found = search(key);
+    if (found >= 0) {
+      return null;
+    }
+    StoredValue before = StoredValue.at(cell((int) found, key, 0));
+    cut((int) found, index((int) found) + 1, key);
+    return before;
+  }
+
+  @Override
+  void removeRange(byte[] from, byte[] to) {
+    cut(index((int) search(from)), index((int) search(to)));
+  }
+
+  private void cut(int first, int end) {
+    if (first < end) {
+      cut(positionOf(first), end, Cell.key(cellAt(end - 1)));
+    }
+  }
+
+  /** Removes the entries from a position on and before the index {@code end}. */
+  private void cut(int position, int end, byte[] lastKey) {
+    int first = index(position);
+    int behind = position;
+    int shared = LONGEST;
+    while (index(behind) < end) {
+      int header = header(behind);
+      shared = Math.min(shared, shared(header));
+      weight -= weightAt(behind, header);
+      behind = next(behind, header);
+    }
+    // The last group that loses its first entry begins at the position, if it has entries left.
+    int last = groupOf(end - 1);
+    int kept = first == 0 ? 0 : groupOf(first - 1) + 1;
+    if (kept <= last && (end < endOfGroup(last) || end - first == size)) {
+      groups[kept++] = position;
+    }
+    if (kept <= last) {
+      System.arraycopy(groups, last + 1, groups, kept, groups.length - last - 1);
+      groups = Arrays.copyOf(groups, groups.length - (last + 1 - kept));
+    }
+    splice(offset(position), offset(behind) - offset(position), 0, first - end);
+    groups[0] = 0; // it may have been a later group
+    if (large != null) {
+      System.arraycopy(large, end, large, first, size - end);
+      Arrays.fill(large, size - (end - first), size, null);
+    }
+    size -= end - first;
+    if (first < size) {
+      reshare(position, Math.min(shared, shared(header(position))), lastKey);
+    }
+  }
+
+  @Override
+  boolean scan(BPlusTree.Visitor visitor) {
+    return scan(0, size, NOTHING, visitor);
+  }
+
+  @Override
+  boolean scan(byte[] from, boolean inclusive, BPlusTree.Visitor visitor) {
+    long found = search(from);
+    int at = (int) found;
+    return scan(found < 0 && !inclusive ? next(at, header(at)) : at, size, from, visitor);
+  }
+
+  @Override
+  boolean scan(long rank, BPlusTree.Visitor visitor) {
+    if (rank >= size) {
+      return true;
+    }
+    int at = positionOf((int) rank);
+    return scan(at, size, prefixOf(at), visitor);
+  }
+
+  /** {@code prefix} begins with what the first entry shares. */
+  private boolean scan(int position, int end, byte[] prefix, BPlusTree.Visitor visitor) {
+    byte[] cell = prefix;
+    for (int at = position; index(at) < end; at = next(at, header(at))) {
+      cell = cell(at, cell, at == position ? 0 : Cell.keyAt(cell));
+      if (!visitor.visit(StoredValue.at(cell))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  boolean scanBackward(byte @Nullable [] to, BPlusTree.Visitor visitor) {
+    int end = to == null ? size : index((int) search(to));
+    // Most callers want a single entry. For the others, each group is decoded at once.
+    if (end > 0 && !visitor.visit(StoredValue.at(cellAt(--end)))) {
+      return false;
+    }
+    while (end > 0) {
+      int start = groups[groupOf(end - 1)];
+      List<StoredValue> group = new ArrayList<>(MOST_IN_GROUP);
+      scan(start, end, NOTHING, group::add);
+      for (; end > index(start); end--) {
+        if (!visitor.visit(group.removeLast())) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  @Override
+  long rank(byte[] key) {
+    return index((int) search(key));
+  }
+
+  @Override
+  long countWithin(long limit) {
+    long rest = limit;
+    int at = 0;
+    while (index(at) < size && (rest -= weightAt(at, header(at))) >= 0) {
+      at = next(at, header(at));
+    }
+    return index(at);
+  }
+
+  @Override
+  long weightOf(long rank) {
+    long sum = 0;
+    for (int at = 0; index(at) < Math.min(rank, size); at = next(at, header(at))) {
+      sum += weightAt(at, header(at));
+    }
+    return sum;
+  }
+
+  @Override
+  boolean isFull() {
+    return used >= FULL_BYTES || size >= FULL_SIZE;
+  }
+
+  @Override
+  boolean isSparse() {
+    return used < FULL_BYTES * 3 / 8 && size < FULL_SIZE * 3 / 8;
+  }
+
+  @Override
+  boolean fits(TreeNode right) {
+    return used + ((PackedLeaf) right).used <= FULL_BYTES * 3 / 4
+        && size + right.size <= FULL_SIZE * 3 / 4;
+  }
+
+  /** Encodes all entries again, since removals leave short groups. */
+  @Override
+  void append(byte[] separator, TreeNode right) {
+    List<StoredValue> all = new ArrayList<>();
+    scan(all::add);
+    right.scan(all::add);
+    cut(0, size);
+    large = null;
+    all.forEach(stored -> putLast(stored.cell()));
+  }
+
+  /**
+   * Splits where keys are being pushed, so that full leaves stay behind. That is at an end of the
+   * leaf, or beside the key that was added last. Else it halves the bytes.
+   */
+  @Override
+  int splitPoint(byte[] key) {
+    int at = (int) rank(key);
+    boolean pushed = at == 0 || at == size || at == lastAdded || at == lastAdded + 1;
+    if (!pushed || used > FULL_BYTES * 5 / 4 || size > FULL_SIZE * 5 / 4) {
+      int middle = 0;
+      while (offset(middle) < used / 2) {
+        middle = next(middle, header(middle));
+      }
+      at = index(middle);
+    }
+    return Math.clamp(at, 1, size - 1);
+  }
+
+  /** The shortest key that is above the left half. */
+  @Override
+  byte[] separator(int at) {
+    byte[] first = cellAt(at);
+    int from = Cell.keyAt(first);
+    byte[] key = Arrays.copyOfRange(first, from, from + Cell.common(cellAt(at - 1), first) + 1);
+    return Cell.pack(key, NOTHING, 0, StoredValue.NO_DEADLINE);
+  }
+
+  @Override
+  PackedLeaf split(int at) {
+    PackedLeaf right = copyFor(owner);
+    right.cut(0, at);
+    right.trim();
+    cut(at, size);
+    trim();
+    return right;
+  }
+
+  /** Gives up all spare room, since this half may never grow again. */
+  private void trim() {
+    data = Arrays.copyOf(data, used);
+    lastAdded = -1;
+    if (large != null) {
+      large = Arrays.stream(large).anyMatch(Objects::nonNull) ? Arrays.copyOf(large, size) : null;
+    }
+  }
+}
