@@ -48,7 +48,10 @@ public final class PlainShard {
 
   /** Runs a command whose words are separated by spaces. */
   public String run(String line) {
-    Operation operation = operation(line);
+    return run(operation(line));
+  }
+
+  public String run(Operation operation) {
     if (operation instanceof Operation.Read read) {
       return text(state.read(read, time));
     }

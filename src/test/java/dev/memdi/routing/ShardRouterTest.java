@@ -13,6 +13,7 @@ import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.command.PlainShard;
 import dev.memdi.raft.DirectReads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,6 +85,14 @@ class ShardRouterTest {
     Operation count = new Operation.Count(Bytes.utf8("{tag}"));
     assertThat(asked(count)).hasSize(1).containsEntry(shard, count);
     assertThat(asked(new Operation.Count(Bytes.utf8("{ta")))).hasSize(SHARDS);
+  }
+
+  @Test
+  void aSortWhosePatternMayLeaveTheShardIsNotSent() {
+    for (String name : List.of("SORT", "SORT_RO")) {
+      assertThat(asked(PlainShard.operation(name + " {t}k BY {t}w*"))).hasSize(1);
+      assertThat(asked(PlainShard.operation(name + " {t}k BY w*"))).isEmpty();
+    }
   }
 
   /** What one shard has done, no other can undo that has no room. */

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -138,8 +137,8 @@ public final class SetAlgebraCommands {
     return found;
   }
 
-  private static SortedSet<Bytes> union(List<Part> sets) {
-    SortedSet<Bytes> found = new TreeSet<>();
+  private static Collection<Bytes> union(List<Part> sets) {
+    Collection<Bytes> found = new TreeSet<>();
     for (Part set : sets) {
       set.scan(
           null,
@@ -154,8 +153,8 @@ public final class SetAlgebraCommands {
   }
 
   /** For each further set, reads it or the remaining members, whichever are fewer. */
-  private static SortedSet<Bytes> difference(List<Part> sets) {
-    SortedSet<Bytes> left = union(sets.subList(0, 1));
+  private static Collection<Bytes> difference(List<Part> sets) {
+    Collection<Bytes> left = union(sets.subList(0, 1));
     for (Part set : sets.subList(1, sets.size())) {
       if (set.size() < left.size()) {
         union(List.of(set)).forEach(left::remove);

@@ -45,6 +45,9 @@ record KeyPattern(@Nullable Bytes prefix, Bytes suffix, @Nullable Bytes field) {
     long length = (long) prefix.length() + element.length() + suffix.length();
     keys.spend((length + (field == null ? 0 : field.length())) / BYTES_PER_UNIT);
     Key key = Database.key(database, prefix.concat(element).concat(suffix));
+    if (Database.of(key) != database) {
+      return null; // the element has supplied the prefix of another database
+    }
     CollectionType type = keys.collectionType(key);
     if (field == null) {
       return type == null ? keys.string(key) : null;

@@ -7,8 +7,8 @@ import dev.memdi.api.Bytes;
 import dev.memdi.command.PlainShard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Random;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +17,7 @@ class ListViewTest {
 
   @Test
   void namesKeepTheOrderOfPositions() {
-    SortedSet<Long> positions = new TreeSet<>();
+    NavigableSet<Long> positions = new TreeSet<>();
     for (int shift = 0; shift < Long.SIZE; shift++) {
       for (long near = -1; near <= 1; near++) {
         positions.addAll(List.of((1L << shift) + near, -(1L << shift) + near));

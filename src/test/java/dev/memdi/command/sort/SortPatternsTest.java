@@ -2,14 +2,19 @@ package dev.memdi.command.sort;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.command.PlainShard;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.testing.SharesClusters;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 @SharesClusters
 class SortPatternsTest {
   private final PlainShard shard = new PlainShard();
@@ -28,6 +33,24 @@ class SortPatternsTest {
   }
 
   @Test
+  void aPatternStaysInTheDatabaseOfItsCommand() {
+    Bytes name = Bytes.utf8("w");
+    Bytes stored = Database.key(3, name).bytes();
+    shard.run("SET w zero");
+    run(3, "SET w", Bytes.utf8("three"));
+    run(3, "RPUSH k", name);
+    run(0, "RPUSH k w", stored);
+    assertThat(run(3, "SORT k BY no GET", Bytes.utf8("*"))).isEqualTo("[three]");
+    assertThat(shard.run("SORT k BY no GET *")).isEqualTo("[zero, nil]");
+  }
+
+  private String run(int database, String start, Bytes last) {
+    List<Bytes> words =
+        Stream.concat(Stream.of(start.split(" ")).map(Bytes::utf8), Stream.of(last)).toList();
+    return shard.run(DataCommands.operation(words, database, 0, 0));
+  }
+
+  @Test
   void onlyTheLastRealStoreNamesAKey() {
     assertThat(keys("SORT k BY store x")).containsExactly("k");
     assertThat(keys("SORT k GET store STORE by")).containsExactly("k", "by");
@@ -40,7 +63,6 @@ class SortPatternsTest {
   }
 
   @Test
-  @Tag("cluster")
   void withSeveralShardsAPatternNeedsTheTagOfTheKey() {
     try (RawRespClient client = RespNode.sharedOne().raw(0)) {
       client.call("RPUSH", "{sorted}k", "1");
