@@ -35,7 +35,8 @@ final class EditModel {
           Step.Inspect _,
           Step.Alter _,
           Step.OnStrings _,
-          Step.AsOf _ ->
+          Step.AsOf _,
+          Step.Call _ ->
           throw new IllegalArgumentException("no edit of one key: " + part);
     };
   }
@@ -53,7 +54,8 @@ final class EditModel {
           Step.Inspect _,
           Step.Alter _,
           Step.OnStrings _,
-          Step.AsOf _ ->
+          Step.AsOf _,
+          Step.Call _ ->
           throw new IllegalArgumentException("no edit of one key: " + part);
     };
   }

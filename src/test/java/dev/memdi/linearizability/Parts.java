@@ -102,7 +102,7 @@ final class Parts {
       case Step.Retime retime -> List.of(edit(retime.key(), retime, result));
       case Step.Splice splice -> List.of(edit(splice.key(), splice, result));
       case Step.AddDecimal add -> List.of(edit(add.key(), add, result));
-      case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _ ->
+      case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _, Step.Call _ ->
           throw new IllegalArgumentException("no history here has collections");
       case Step.Copy copy ->
           List.of(
@@ -123,7 +123,7 @@ final class Parts {
   private static boolean mayBeRefused(Step step) {
     return switch (step) {
       case Step.Look _, Step.Peek _, Step.Splice _ -> false;
-      case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _ -> true;
+      case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _, Step.Call _ -> true;
       case Step.Make(Operation.Set set) -> !(set.condition() instanceof Condition.Always);
       case Step.Make(Operation.Delete delete) -> !(delete.condition() instanceof Condition.Always);
       case Step.Make(Operation.Append append) -> false;

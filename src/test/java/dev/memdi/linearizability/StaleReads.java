@@ -68,7 +68,7 @@ final class StaleReads {
     }
     switch (step) {
       case Step.Look _, Step.Peek _ -> {}
-      case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _ ->
+      case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _, Step.Call _ ->
           throw new IllegalArgumentException("no history here has collections");
       case Step.Make(Operation.Change change) -> note(call, List.of(change), result);
       case Step.Together(Operation.Batch batch) -> note(call, batch.changes(), result);
