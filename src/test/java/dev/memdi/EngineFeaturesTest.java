@@ -8,12 +8,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.HttpOf;
 import dev.memdi.cli.admin.KeyspaceCommand;
 import dev.memdi.cli.admin.ShardCommands;
 import dev.memdi.cli.backup.BackupCommand;
 import dev.memdi.cli.backup.RestoreCommand;
+import dev.memdi.command.RandomCalls;
 import dev.memdi.edge.grpc.GrpcEdgeFixture;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.engine.ObservedEngine;
@@ -276,6 +280,14 @@ class EngineFeaturesTest {
   @Order(5)
   void movedReplicaHasTheDataAndTheOldOneFreesItsDisk() {
     archive.hashes().setAll("moved", FIELDS);
+    var _ =
+        cluster
+            .node(0)
+            .keyspace(ARCHIVE)
+            .execute(RandomCalls.writes(1))
+            .toCompletableFuture()
+            .join();
+    List<Result> types = readAllTypes(0, Consistency.LINEARIZABLE);
     flush();
     int from = IntStream.range(0, 4).filter(this::hasRows).findFirst().orElseThrow();
     int to = IntStream.range(0, 4).filter(node -> !hasRows(node)).findFirst().orElseThrow();
@@ -289,6 +301,15 @@ class EngineFeaturesTest {
     assertThat(hasRows(to)).isTrue();
     Texts local = cluster.node(to).keyspace(ARCHIVE).with(Consistency.LOCAL).texts();
     assertThat(local.hashes().getAll("moved")).isEqualTo(FIELDS);
+    assertThat(readAllTypes(to, Consistency.LOCAL)).isEqualTo(types);
+  }
+
+  private List<Result> readAllTypes(int node, Consistency consistency) {
+    KeyValues keys = cluster.node(node).keyspace(ARCHIVE).with(consistency);
+    return Stream.of("LRANGE {t}l 0 -1", "ZREVRANGE {t}z 0 -1 WITHSCORES", "XINFO STREAM {t}x FULL")
+        .map(line -> keys.execute(new Operation.Call(RandomCalls.of(line).call())))
+        .map(outcome -> ((Outcome.Done) outcome.toCompletableFuture().join()).result())
+        .toList();
   }
 
   private boolean hasRows(int node) {
@@ -310,6 +331,7 @@ class EngineFeaturesTest {
     archive.set("saved", "value", Duration.ofHours(1));
     flush();
     long keys = count("");
+    List<Result> types = readAllTypes(0, Consistency.LINEARIZABLE);
     String file = folder.resolve("backup").toString();
     run(new BackupCommand(), file);
 
@@ -321,6 +343,7 @@ class EngineFeaturesTest {
     archive = cluster.node(0).keyspace(ARCHIVE).texts();
     flush();
     assertThat(count("")).isEqualTo(keys);
+    assertThat(readAllTypes(0, Consistency.LINEARIZABLE)).isEqualTo(types);
     assertThat(archive.hashes().getAll("saved-hash")).isEqualTo(FIELDS);
     assertThat(archive.sets().members("saved-set")).isEqualTo(Set.of("a", "b"));
     assertThat(archive.getMany(List.of("saved"))).containsExactly(Optional.of("value"));

@@ -32,6 +32,13 @@ public final class RandomCalls {
       LSET {t}l # %
       LMOVE {t}l {t}m LEFT RIGHT
       LMOVE {t}m {t}z LEFT RIGHT
+      ZADD {t}z # % # % # $ -#.5 $
+      ZADD {t}z # % # $
+      ZINCRBY {t}z # $
+      ZPOPMIN {t}z
+      ZPOPMAX {t}z #
+      ZREMRANGEBYSCORE {t}z # #
+      ZREMRANGEBYRANK {t}z 1 #
       XADD {t}x * $ % f %
       XADD {t}x * f % g %
       XADD {t}x MAXLEN # * f %
@@ -53,6 +60,11 @@ public final class RandomCalls {
       LINDEX {t}l #
       LINDEX {t}l -#
       LPOS {t}l $ RANK -1
+      ZRANGE {t}z 0 -1 WITHSCORES
+      ZRANGE {t}z # -inf BYSCORE REV LIMIT 1 #
+      ZRANK {t}z $
+      ZCOUNT {t}z # +inf
+      ZRANDMEMBER {t}z -#
       XRANGE {t}x - +
       XREVRANGE {t}x + - COUNT #
       XPENDING {t}x g
@@ -73,6 +85,13 @@ public final class RandomCalls {
 
   public static Operation.Call read(Random random) {
     return new Operation.Call(draw(READS, random).call());
+  }
+
+  /** Many writes in one operation, which leave keys of all types. */
+  public static Operation.Steps writes(long seed) {
+    Random random = new Random(seed);
+    return new Operation.Steps(
+        List.of(), Stream.<Step>generate(() -> write(random)).limit(200).toList());
   }
 
   /** The call of a command whose words have no spaces. */

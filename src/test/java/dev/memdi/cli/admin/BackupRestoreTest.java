@@ -182,10 +182,7 @@ class BackupRestoreTest {
   @Test
   void allTypesAreRestored() throws Exception {
     Random random = new Random(1);
-    for (int i = 0; i < 10; i++) {
-      List<Step> calls = Stream.<Step>generate(() -> RandomCalls.write(random)).limit(30).toList();
-      submit(source, new Operation.Steps(List.of(), calls));
-    }
+    submit(source, RandomCalls.writes(1));
 
     Path file = directory.resolve("types");
     backup(file);
