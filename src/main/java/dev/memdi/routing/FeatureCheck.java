@@ -39,6 +39,11 @@ public final class FeatureCheck {
                 + " has an earlier version"));
   }
 
+  /** Whether a leaderless keyspace refuses an operation with {@link #CANNOT_MERGE}. */
+  public static boolean needsLeader(Operation operation) {
+    return level(operation) >= ClusterView.Node.COMMANDS;
+  }
+
   private static int level(Operation operation) {
     return switch (operation) {
       case Operation.Elements read -> level(read.type());
@@ -77,9 +82,7 @@ public final class FeatureCheck {
       return mode;
     }
     if (keyspace.isLeaderless()) {
-      return level(request.operation()) < ClusterView.Node.COMMANDS
-          ? Optional.empty()
-          : Optional.of(CANNOT_MERGE);
+      return needsLeader(request.operation()) ? Optional.of(CANNOT_MERGE) : Optional.empty();
     }
     if (hasContext(request.operation())) {
       return Optional.of(

@@ -1,6 +1,9 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
@@ -16,7 +19,9 @@ import java.util.stream.Stream;
 public final class RandomCalls {
   private static final long EPOCH_MILLIS = 1_700_000_000_000L;
   public static final List<Key> KEYS =
-      Stream.of("l", "m", "z", "x", "h", "s").map(name -> Key.utf8("{t}" + name)).toList();
+      Stream.of("l", "m", "z", "x", "h", "s", "b", "p")
+          .map(name -> Key.utf8("{t}" + name))
+          .toList();
 
   private static final List<String> WRITES =
       """
@@ -31,7 +36,11 @@ public final class RandomCalls {
       LREM {t}l 0 $
       LSET {t}l # %
       LMOVE {t}l {t}m LEFT RIGHT
-      LMOVE {t}m {t}z LEFT RIGHT
+      LMOVE {t}m {t}l RIGHT LEFT
+      SORT {t}l ALPHA LIMIT 0 # STORE {t}m
+      SUNIONSTORE {t}m {t}s {t}s
+      SETBIT {t}b #0 1
+      PFADD {t}p $ $
       ZADD {t}z # % # % # $ -#.5 $
       ZADD {t}z # % # $
       ZINCRBY {t}z # $
@@ -79,7 +88,14 @@ public final class RandomCalls {
     return KEYS.get(random.nextInt(KEYS.size()));
   }
 
-  public static Step.Call write(Random random) {
+  /** Hashes and sets get their elements by edits. */
+  public static Step write(Random random) {
+    if (random.nextInt(12) == 0) {
+      Bytes name = Bytes.utf8(fill("$", random));
+      return random.nextInt(3) == 0
+          ? put("{t}s", CollectionType.SET, Element.named(name))
+          : put("{t}h", CollectionType.HASH, new Element(name, name));
+    }
     return draw(WRITES, random);
   }
 
@@ -90,13 +106,16 @@ public final class RandomCalls {
   /** Many writes in one operation, which leave keys of all types. */
   public static Operation.Steps writes(long seed) {
     Random random = new Random(seed);
-    return new Operation.Steps(
-        List.of(), Stream.<Step>generate(() -> write(random)).limit(200).toList());
+    return new Operation.Steps(List.of(), Stream.generate(() -> write(random)).limit(200).toList());
   }
 
   /** The call of a command whose words have no spaces. */
   public static Step.Call of(String line) {
     return of(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 1);
+  }
+
+  private static Step put(String key, CollectionType type, Element element) {
+    return new Step.Alter(Key.utf8(key), type, new ElementEdit.Put(List.of(element), true));
   }
 
   private static Step.Call of(List<Bytes> words, long seed) {

@@ -1,7 +1,6 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.compression.Zstandard;
 import dev.memdi.config.DurableFile;
 import java.io.Closeable;
@@ -95,10 +94,8 @@ public final class BackupWriter implements Closeable {
     write(page);
     shardKeys += page.keys();
     if (page.collections()) {
-      boolean parts =
-          page.entries().stream().anyMatch(it -> CollectionPart.of(it.value()).needsCommands());
-      shardVersion =
-          Math.max(shardVersion, parts ? PartCodec.WITH_PARTS : PartCodec.WITH_COLLECTIONS);
+      int needed = page.needsCommands() ? PartCodec.WITH_PARTS : PartCodec.WITH_COLLECTIONS;
+      shardVersion = Math.max(shardVersion, needed);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.api.Result;
+import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
 import java.util.Collections;
 import java.util.List;
@@ -72,6 +73,12 @@ public sealed interface Part {
   record Page(List<Result.Entry> entries, boolean collections) implements Part {
     public Page {
       entries = List.copyOf(entries);
+    }
+
+    /** Whether it has a list, a sorted set, a stream or TTLs of fields. */
+    boolean needsCommands() {
+      return collections
+          && entries.stream().anyMatch(entry -> CollectionPart.of(entry.value()).needsCommands());
     }
 
     /** The number of keys that begin in this page. */

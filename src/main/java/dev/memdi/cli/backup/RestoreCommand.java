@@ -101,6 +101,8 @@ public final class RestoreCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "A file that memdi backup wrote.")
   private Path file = Path.of("");
 
+  private final Set<String> needLeaders = new HashSet<>(); // keyspaces of the backup
+
   @Override
   public Integer call() throws InterruptedException {
     if (check && (to.isPresent() || at.given().isPresent())) {
@@ -127,7 +129,14 @@ public final class RestoreCommand implements Callable<Integer> {
 
   /** Checks the whole file, and prints what is in it. */
   private BackupReader.Summary read() throws IOException {
-    BackupReader.Summary summary = BackupReader.read(file, (keyspace, shard, page) -> {});
+    BackupReader.Summary summary =
+        BackupReader.read(
+            file,
+            (keyspace, _, page) -> {
+              if (page.needsCommands()) {
+                needLeaders.add(keyspace);
+              }
+            });
     describe(summary);
     return summary;
   }
@@ -179,6 +188,14 @@ public final class RestoreCommand implements Callable<Integer> {
             missing.stream().map(Part.Keyspace::name).collect(Collectors.joining(", ")),
             known ? ", or add --create-keyspaces" : "; the backup does not have its settings");
         return ExitCode.SOFTWARE;
+      }
+      for (Part.Keyspace keyspace : there.tailMap(Keyspaces.FIRST_LEADERLESS).values()) {
+        if (needLeaders.contains(keyspace.name())) {
+          err.printf(
+              "memdi: the leaderless keyspace %s can't hold the backup's lists, sorted sets, streams or TTLs of fields: nothing was written. Give it leaders%n",
+              keyspace.name());
+          return ExitCode.SOFTWARE;
+        }
       }
       long present = 0;
       for (Map.Entry<Integer, Part.Keyspace> keyspace : there.entrySet()) {

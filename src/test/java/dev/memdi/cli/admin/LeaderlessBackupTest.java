@@ -20,6 +20,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.cli.backup.BackupCommand;
 import dev.memdi.cli.backup.RestoreCommand;
+import dev.memdi.command.RandomCalls;
 import dev.memdi.testkit.MemdiTestKit;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,6 +115,25 @@ class LeaderlessBackupTest {
 
       assertThat(restore.out()).as(restore.err()).contains("2 keys were written");
       assertThat(((Result.Versions) submit(cluster, versions)).versions()).hasSize(1);
+    }
+  }
+
+  @Test
+  void listsAreRefusedBeforeAnythingIsWritten() throws Exception {
+    String file = directory.resolve("backup").toString();
+    try (MemdiTestKit cluster = MemdiTestKit.start(1)) {
+      String url = HttpOf.url(cluster.node(0));
+      create(url, "carts", "--shards", "1");
+      submit(cluster, Operation.Set.of(HASH, Bytes.utf8("comes first")));
+      submit(cluster, new Operation.Steps(List.of(), List.of(RandomCalls.of("RPUSH l a"))));
+      assertThat(Ended.run(new BackupCommand(), "--from", url, file).code()).isZero();
+      assertThat(Ended.run(new KeyspaceCommand.Drop(), "--at", url, "carts", "--yes").code())
+          .isZero();
+      create(url, "carts", "--mode", "leaderless");
+
+      assertThat(Ended.run(new RestoreCommand(), "--to", url, file).err())
+          .contains("the leaderless keyspace carts can't hold");
+      assertThat(submit(cluster, new Operation.Get(HASH))).isNotInstanceOf(Result.Found.class);
     }
   }
 

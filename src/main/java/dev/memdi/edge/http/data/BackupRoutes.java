@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -165,6 +166,9 @@ public final class BackupRoutes {
             .toList();
     // before the first write, since a refused request must have changed nothing
     for (Operation write : writes) {
+      if (sending.router().keyspace().isLeaderless() && FeatureCheck.needsLeader(write)) {
+        context.rejectIf(Optional.of(FeatureCheck.CANNOT_MERGE));
+      }
       context.rejectIf(SizeCheck.refuse(write, context.limits()));
       context.rejectIf(FeatureCheck.ofCluster(sending.router(), write));
     }
