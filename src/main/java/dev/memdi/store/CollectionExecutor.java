@@ -14,10 +14,12 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
+import dev.memdi.table.FieldDeadlines;
 import dev.memdi.table.LiveFields;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,11 +94,26 @@ final class CollectionExecutor {
   }
 
   private Outcome restore(Target target, ElementEdit.Restore restore) {
+    boolean ttls = target.type == CollectionType.HASH && restore.part() == FieldDeadlines.BY_FIELD;
+    if (ttls
+        ? restore.elements().stream().anyMatch(field -> field.value().length() != Long.BYTES)
+        : !target.type.needsCommands()) {
+      return new Outcome.Refused(
+          new Refusal.Invalid(
+              "no backup of a %s has such elements in part %d"
+                  .formatted(target.type.text(), restore.part())));
+    }
     transaction.noteCommands();
     boolean exists = target.stored != null || (restore.first() && !restore.elements().isEmpty());
     if (exists) {
       for (Element element : restore.elements()) {
-        target.put(restore.part(), element.name(), element.value());
+        if (!ttls) {
+          target.put(restore.part(), element.name(), element.value());
+        } else if (target.reader.get(element.name()) != null) {
+          long left = ByteBuffer.wrap(element.value().array()).getLong();
+          target.setDeadline(
+              element.name(), transaction.stamp() + Math.clamp(left, 0, Long.MAX_VALUE / 2));
+        }
       }
       target.changed(Causes.of(Cause.RESTORE));
     }

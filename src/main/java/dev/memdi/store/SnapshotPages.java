@@ -5,12 +5,15 @@ import dev.memdi.api.Element;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.command.CollectionView;
 import dev.memdi.engine.EngineException;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Elements;
+import dev.memdi.table.FieldDeadlines;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -142,12 +145,17 @@ final class SnapshotPages {
       if (stored.isCollection() && !stored.isDue(shardTime)) {
         byte[] prefix = Elements.prefix(stored.number());
         byte[] from = after.map(last -> OrderedCells.after(last.array())).orElse(prefix);
-        table.elements().scan(from, OrderedCells.behind(prefix), row -> element(stored, row));
+        // A restore builds the order of the fields' deadlines again.
+        int parts = stored.hasFieldDeadlines() ? FieldDeadlines.BY_TIME : CollectionView.PARTS;
+        byte[] end = Elements.start(stored.number(), parts);
+        table.elements().scan(from, end, row -> element(stored, row));
         endEntry(stored);
         if (next != null) {
           return false;
         }
-        if (offset != table.elements().count(prefix)) {
+        if (offset
+            != table.elements().count(prefix)
+                - (stored.hasFieldDeadlines() ? table.elements().count(end) : 0)) {
           throw missingRows();
         }
       }
@@ -158,7 +166,7 @@ final class SnapshotPages {
     }
 
     private boolean element(StoredValue owner, StoredValue row) {
-      Element element = new Element(Elements.nameOf(row), row.value());
+      Element element = new Element(Elements.nameOf(row), exported(owner, row));
       if (bytes > 0 && bytes + SizeEstimate.of(element) > maxBytes) {
         return endAt(owner);
       }
@@ -169,6 +177,15 @@ final class SnapshotPages {
       bytes += SizeEstimate.of(element);
       after = Optional.of(row.key());
       return elements.add(element);
+    }
+
+    /** Shard time means nothing elsewhere, so a field has the milliseconds that it has left. */
+    private Bytes exported(StoredValue owner, StoredValue row) {
+      if (!owner.hasFieldDeadlines() || Elements.partOf(row) != FieldDeadlines.BY_FIELD) {
+        return row.value();
+      }
+      long left = FieldDeadlines.decode(row.value()) - shardTime;
+      return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(left).array());
     }
 
     private void endEntry(StoredValue owner) {

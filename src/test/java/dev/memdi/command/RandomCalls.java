@@ -39,6 +39,8 @@ public final class RandomCalls {
       LMOVE {t}m {t}l RIGHT LEFT
       SORT {t}l ALPHA LIMIT 0 # STORE {t}m
       SUNIONSTORE {t}m {t}s {t}s
+      HPEXPIRE {t}h #00000 FIELDS 2 $ $
+      HPERSIST {t}h FIELDS 1 $
       SETBIT {t}b #0 1
       PFADD {t}p $ $
       ZADD {t}z # % # % # $ -#.5 $

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,14 +40,47 @@ class AllTypesTest {
     Random random = new Random(pageBytes);
     IntStream.range(0, 300).forEach(_ -> apply(shard, RandomCalls.write(random)));
     TestShard restored = new TestShard();
-    for (Result.Entry entry : collections(shard, pageBytes)) {
-      CollectionPart part = CollectionPart.of(entry.value());
-      apply(restored, new Step.Alter(entry.key(), part.type(), part.toEdit()));
-    }
+    restore(collections(shard, pageBytes, 0), restored);
 
     for (int i = 0; i < 200; i++) {
       Operation.Call read = RandomCalls.read(random);
       assertThat(restored.state.read(read, 0)).as("%s", read).isEqualTo(shard.state.read(read, 0));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1 << 20})
+  void fieldsKeepTheTimeThatTheyHadLeft(int pageBytes) {
+    List<Element> fields =
+        Stream.of("a", "b", "c").map(name -> Element.named(bytes(name))).toList();
+    apply(
+        shard.at(1000),
+        new Step.Alter(key("h"), CollectionType.HASH, new ElementEdit.Put(fields, true)));
+    run("HPEXPIRE h 100 FIELDS 1 a");
+    run("HPEXPIRE h 700 FIELDS 1 b");
+
+    TestShard restored = new TestShard().at(50_000);
+    restore(collections(shard, pageBytes, 1200), restored);
+
+    Operation.Read all =
+        new Operation.Elements(key("h"), CollectionType.HASH, new ElementQuery.All(true));
+    assertThat(restored.state.read(all, 50_499))
+        .isEqualTo(new Result.Elements(fields.subList(1, 3), false));
+    restored.expire(50_000);
+    assertThat(restored.state.nextDeadline()).isEqualTo(50_500);
+    assertThat(restored.state.read(all, 50_500))
+        .isEqualTo(new Result.Elements(fields.subList(2, 3), false));
+  }
+
+  @Test
+  void hashesAndSetsTakeNoRawParts() {
+    for (CollectionType type : List.of(CollectionType.HASH, CollectionType.SET)) {
+      for (int part = 1; part <= 2; part++) {
+        ElementEdit edit = new ElementEdit.Restore(part, false, List.of(Element.named(bytes("a"))));
+        assertThat(apply(shard, new Step.Alter(key("k"), type, edit)))
+            .asString()
+            .contains("no backup of a");
+      }
     }
   }
 
@@ -145,12 +179,20 @@ class AllTypesTest {
     return ((Result.Many) ((Outcome.Done) outcome).result()).results().getFirst();
   }
 
-  private static List<Result.Entry> collections(TestShard shard, int pageBytes) {
+  private static void restore(List<Result.Entry> entries, TestShard into) {
+    for (Result.Entry entry : entries) {
+      CollectionPart part = CollectionPart.of(entry.value());
+      assertThat(apply(into, new Step.Alter(entry.key(), part.type(), part.toEdit())))
+          .isInstanceOf(Result.Counted.class);
+    }
+  }
+
+  private static List<Result.Entry> collections(TestShard shard, int pageBytes, long now) {
     ShardSnapshot snapshot = shard.capture(100);
     List<Result.Entry> entries = new ArrayList<>();
-    for (var page = snapshot.page(0, pageBytes, 0);
+    for (var page = snapshot.page(0, pageBytes, now);
         ;
-        page = snapshot.page(page.next(), pageBytes, 0)) {
+        page = snapshot.page(page.next(), pageBytes, now)) {
       entries.addAll(page.collections() ? page.entries() : List.of());
       if (page.last()) {
         return entries;

@@ -313,7 +313,11 @@ class LayeredTablePropertyTest {
     }
 
     private Step step() {
-      return switch (random.nextInt(24)) {
+      return switch (random.nextInt(25)) {
+        case 24 ->
+            RandomCalls.of(
+                "HPEXPIRE {t}h %d FIELDS 1 n%d"
+                    .formatted(1 + random.nextInt(60), random.nextInt(12)));
         case 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22 -> RandomCalls.write(random);
         case 23 ->
             new Step.Copy(

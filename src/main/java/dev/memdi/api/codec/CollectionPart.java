@@ -11,7 +11,8 @@ import java.util.List;
  * Elements of a collection in a snapshot of a shard or in a backup. There, an entry has them as its
  * value. A large collection takes several entries that follow each other.
  *
- * @param part of the type's layout; the parts of a collection ascend
+ * @param part of the type's layout; the parts of a collection ascend. Part 1 of a hash has the
+ *     milliseconds that fields have left, in 8 bytes
  * @param first whether these are the collection's first elements
  */
 public record CollectionPart(CollectionType type, int part, boolean first, List<Element> elements) {
