@@ -38,7 +38,7 @@ public abstract class RandomComparison {
   protected abstract List<DataCommand> covers();
 
   /** Removes from a reply what Redis leaves open, such as the order of a set. */
-  protected Answer comparable(List<String> words, Answer answer) {
+  protected WireReply comparable(List<String> words, WireReply answer) {
     return answer;
   }
 
@@ -89,7 +89,7 @@ public abstract class RandomComparison {
     List<String> sent = new ArrayList<>();
     for (int i = 0; i < COMMANDS_PER_SEED; i++) {
       List<String> words = next(random);
-      Answer expected = comparable(words, theirs.call(words));
+      WireReply expected = comparable(words, theirs.call(words));
       sent.add(String.join(" ", words) + " -> " + expected);
       assertThat(comparable(words, ours.call(words)))
           .as(() ->
@@ -122,7 +122,7 @@ public abstract class RandomComparison {
       subscriber.call("PSUBSCRIBE", "__keyspace@*");
     }
 
-    Answer call(List<String> words) {
+    WireReply call(List<String> words) {
       return client.exactly(words);
     }
 
@@ -130,7 +130,7 @@ public abstract class RandomComparison {
       client.call("SET", "end of events", "");
       Map<String, List<String>> events = new TreeMap<>();
       while (true) {
-        List<Answer> message = subscriber.readExactly().items();
+        List<WireReply> message = subscriber.readExactly().items();
         if (message.get(2).text().endsWith("end of events")) {
           return events;
         }

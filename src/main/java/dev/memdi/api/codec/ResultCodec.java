@@ -80,10 +80,7 @@ public final class ResultCodec {
         out.putBoolean(more);
         out.putVarint(entries.size());
         for (Result.Entry entry : entries) {
-          OperationCodec.putKey(entry.key(), out);
-          out.putBytes(entry.value());
-          out.putVarint(entry.revision().index());
-          putTtl(entry.ttl(), out);
+          putEntry(entry, out);
         }
       }
       case Result.Elements(List<Element> elements, boolean more) -> {
@@ -157,6 +154,13 @@ public final class ResultCodec {
       }
       default -> throw new MalformedBytesException("unknown result tag " + tag);
     };
+  }
+
+  private static void putEntry(Result.Entry entry, ByteWriter out) {
+    OperationCodec.putKey(entry.key(), out);
+    out.putBytes(entry.value());
+    out.putVarint(entry.revision().index());
+    putTtl(entry.ttl(), out);
   }
 
   private static Result.Entry takeEntry(ByteReader in) {

@@ -1,8 +1,8 @@
 package dev.memdi.command.hash;
 
-import dev.memdi.command.Answer;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.RandomComparison;
+import dev.memdi.command.WireReply;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +73,7 @@ class FieldTtlComparisonTest extends RandomComparison {
   }
 
   @Override
-  protected Answer comparable(List<String> words, Answer answer) {
+  protected WireReply comparable(List<String> words, WireReply answer) {
     return switch (words.getFirst()) {
       case "HGETALL" -> answer.sorted(2);
       case "HTTL" -> slots(answer, 1, 0);
@@ -84,8 +84,8 @@ class FieldTtlComparisonTest extends RandomComparison {
     };
   }
 
-  private static Answer slots(Answer answer, long perSecond, long zero) {
-    return new Answer(
+  private static WireReply slots(WireReply answer, long perSecond, long zero) {
+    return new WireReply(
         answer.kind(),
         answer.kind() == ':' && !answer.text().startsWith("-")
             ? "slot " + (Long.parseLong(answer.text()) / perSecond - zero) / SLOT

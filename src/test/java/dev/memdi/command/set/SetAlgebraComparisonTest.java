@@ -1,8 +1,8 @@
 package dev.memdi.command.set;
 
-import dev.memdi.command.Answer;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.RandomComparison;
+import dev.memdi.command.WireReply;
 import dev.memdi.command.hash.RandomFieldCommand;
 import java.util.List;
 import java.util.Random;
@@ -50,7 +50,7 @@ class SetAlgebraComparisonTest extends RandomComparison {
   }
 
   @Override
-  protected Answer comparable(List<String> words, Answer answer) {
+  protected WireReply comparable(List<String> words, WireReply answer) {
     return words.getFirst().equals("HRANDFIELD") ? answer.shape() : answer.sorted(1);
   }
 

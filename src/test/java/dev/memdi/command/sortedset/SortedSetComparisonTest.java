@@ -1,8 +1,8 @@
 package dev.memdi.command.sortedset;
 
-import dev.memdi.command.Answer;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.RandomComparison;
+import dev.memdi.command.WireReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -281,7 +281,7 @@ class SortedSetComparisonTest extends RandomComparison {
   }
 
   @Override
-  protected Answer comparable(List<String> words, Answer answer) {
+  protected WireReply comparable(List<String> words, WireReply answer) {
     return switch (words.getFirst()) {
       case "ZRANDMEMBER" -> answer.shape();
       case "ZSCAN" -> answer.kind() == '-' ? answer : answer.items().getLast().sorted(2);

@@ -1,8 +1,8 @@
 package dev.memdi.command.stream;
 
-import dev.memdi.command.Answer;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.RandomComparison;
+import dev.memdi.command.WireReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -201,20 +201,20 @@ class StreamComparisonTest extends RandomComparison {
   }
 
   @Override
-  protected Answer comparable(List<String> words, Answer answer) {
+  protected WireReply comparable(List<String> words, WireReply answer) {
     if (answer.kind() == '-') { // Redis 7.4 has one more symbol than 7.2
-      return new Answer('-', answer.text().replace("ID, '+', or", "ID or"), List.of());
+      return new WireReply('-', answer.text().replace("ID, '+', or", "ID or"), List.of());
     }
     return words.getFirst().equals("XINFO") || words.getFirst().equals("XPENDING")
         ? masked(answer)
         : answer;
   }
 
-  private static Answer masked(Answer answer) {
-    List<Answer> items = new ArrayList<>();
+  private static WireReply masked(WireReply answer) {
+    List<WireReply> items = new ArrayList<>();
     int size = answer.items().size();
     for (int i = 0; i < size; i++) {
-      Answer item = answer.items().get(i);
+      WireReply item = answer.items().get(i);
       String name = i == 0 ? "" : answer.items().get(i - 1).text();
       boolean isOfPendingEntry = i == size - 2 && answer.items().getFirst().text().contains("-");
       if (item.kind() != ':') {
@@ -225,14 +225,14 @@ class StreamComparisonTest extends RandomComparison {
         items.add(TIMES.contains(name) || isOfPendingEntry ? roughly(item) : item);
       }
     }
-    return new Answer(answer.kind(), answer.text(), items);
+    return new WireReply(answer.kind(), answer.text(), items);
   }
 
   /** Keeps the difference between never, now, hours and the start of the epoch. */
-  private static Answer roughly(Answer time) {
+  private static WireReply roughly(WireReply time) {
     long millis = Long.parseLong(time.text());
     String size =
         millis < 0 ? "never" : millis < 3_600_000 ? "small" : millis < 1e9 ? "hours" : "large";
-    return new Answer(':', size, List.of());
+    return new WireReply(':', size, List.of());
   }
 }

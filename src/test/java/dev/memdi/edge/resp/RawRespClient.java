@@ -2,7 +2,7 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.command.Answer;
+import dev.memdi.command.WireReply;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -110,25 +110,25 @@ public final class RawRespClient implements AutoCloseable {
   }
 
   /** The answer to one command, with the types of all its parts. */
-  public Answer exactly(List<String> words) {
+  public WireReply exactly(List<String> words) {
     send(words.toArray(String[]::new));
     return readExactly();
   }
 
-  public Answer readExactly() {
+  public WireReply readExactly() {
     try {
       String line = line();
       char kind = line.charAt(0);
       String text = line.substring(1);
       if ("$=".indexOf(kind) >= 0 && !text.equals("-1")) {
-        return new Answer('$' == kind ? '"' : kind, bytes(Integer.parseInt(text)), List.of());
+        return new WireReply('$' == kind ? '"' : kind, bytes(Integer.parseInt(text)), List.of());
       }
       int count = "*~>%".indexOf(kind) < 0 ? 0 : Integer.parseInt(text) * (kind == '%' ? 2 : 1);
-      List<Answer> items = new ArrayList<>();
+      List<WireReply> items = new ArrayList<>();
       while (items.size() < count) {
         items.add(readExactly());
       }
-      return new Answer(kind, text, items);
+      return new WireReply(kind, text, items);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

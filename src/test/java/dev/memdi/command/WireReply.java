@@ -10,22 +10,22 @@ import java.util.List;
  * @param kind the first byte, such as {@code :}; a quotation mark for a string that is not null
  * @param text the line or the string; for an aggregate, its announced length
  */
-public record Answer(char kind, String text, List<Answer> items) {
+public record WireReply(char kind, String text, List<WireReply> items) {
   /** With its items in order, for replies whose order is open. A group of items stays together. */
-  public Answer sorted(int group) {
-    List<List<Answer>> groups = new ArrayList<>();
+  public WireReply sorted(int group) {
+    List<List<WireReply>> groups = new ArrayList<>();
     for (int i = 0; i < items.size(); i += group) {
       groups.add(items.subList(i, Math.min(items.size(), i + group)));
     }
     groups.sort(Comparator.comparing(Object::toString));
-    return new Answer(kind, text, groups.stream().flatMap(List::stream).toList());
+    return new WireReply(kind, text, groups.stream().flatMap(List::stream).toList());
   }
 
   /** Without the strings and numbers, for replies that are random. Errors keep their text. */
-  public Answer shape() {
+  public WireReply shape() {
     boolean keeps =
         kind == '-' || !items.isEmpty() || ("$*".indexOf(kind) >= 0 && text.equals("-1"));
-    return new Answer(kind, keeps ? text : "", items.stream().map(Answer::shape).toList());
+    return new WireReply(kind, keeps ? text : "", items.stream().map(WireReply::shape).toList());
   }
 
   @Override
