@@ -779,6 +779,48 @@ paths:
         '504': {$ref: '#/components/responses/unknown'}
         '507': {$ref: '#/components/responses/full'}
 
+  /command:
+    post:
+      operationId: runCommand
+      tags: [many]
+      summary: Run a Redis command on keys of one shard
+      description: All or nothing. A blocking command waits until the request's timeout at most, and then replies with null.
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/ack'
+        - $ref: '#/components/parameters/read'
+        - $ref: '#/components/parameters/timeout'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Command'}
+      responses:
+        '200':
+          description: The reply of the command
+          headers:
+            Memdi-Ack: {$ref: '#/components/headers/Memdi-Ack'}
+            Memdi-Staleness-Millis: {$ref: '#/components/headers/Memdi-Staleness-Millis'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [reply]
+                properties:
+                  reply:
+                    description: >
+                      A string, an integer, null, an object with valueBase64, or a list of these. A map is
+                      a list of pairs, and a floating-point number is a string.
+        '400': {$ref: '#/components/responses/invalid'}
+        '408': {$ref: '#/components/responses/bodyTimeout'}
+        '413': {$ref: '#/components/responses/tooLarge'}
+        '415': {$ref: '#/components/responses/unsupportedEncoding'}
+        '422': {$ref: '#/components/responses/unprocessable'}
+        '429': {$ref: '#/components/responses/busy'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
+        '507': {$ref: '#/components/responses/full'}
+
   /collections:
     post:
       operationId: restoreCollections
@@ -2165,6 +2207,23 @@ components:
         value: {type: string}
         valueBase64: {type: string, contentEncoding: base64}
         ttl: {type: string}
+    Command:
+      type: object
+      additionalProperties: false
+      required: [words]
+      properties:
+        words:
+          description: The name of the command, and then its arguments
+          type: array
+          minItems: 1
+          items:
+            oneOf:
+              - type: string
+              - type: object
+                additionalProperties: false
+                properties:
+                  value: {type: string}
+                  valueBase64: {type: string}
     SetMany:
       type: object
       additionalProperties: false

@@ -13,6 +13,8 @@ public enum Need {
   USER,
   READ(Verb.READ),
   WRITE(Verb.WRITE),
+  /** One of the two, for a request that may be of either kind. A denial names the first. */
+  READ_OR_WRITE(Verb.READ),
   PUBLISH(Verb.PUBLISH),
   SUBSCRIBE(Verb.SUBSCRIBE),
   STATUS(Verb.STATUS),
@@ -38,6 +40,7 @@ public enum Need {
     return switch (this) {
       case NOTHING -> true;
       case USER -> !user.isAnonymous() || !user.grants().list().isEmpty();
+      case READ_OR_WRITE -> READ.isMetBy(user) || WRITE.isMetBy(user);
       default -> user.grants().allows(verb.orElseThrow());
     };
   }

@@ -1,6 +1,7 @@
 package dev.memdi.api;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The reply to a Redis command, with the types of RESP3. Errors are {@link Refusal refusals}. */
@@ -29,6 +30,15 @@ public sealed interface ReplyValue {
       if (shape.hasPairs() && items.size() % 2 != 0) {
         throw new IllegalArgumentException("half of a pair is missing");
       }
+    }
+
+    /** The items, with each pair as an array of two. */
+    public List<ReplyValue> elements() {
+      return shape.hasPairs()
+          ? IntStream.range(0, items.size() / 2)
+              .mapToObj(pair -> array(items.subList(2 * pair, 2 * pair + 2)))
+              .toList()
+          : items;
     }
   }
 

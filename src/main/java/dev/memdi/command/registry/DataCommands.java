@@ -110,13 +110,21 @@ public final class DataCommands {
 
   /** The operation that runs a command in its shard. Throws {@link CommandException}. */
   public static Operation operation(List<Bytes> words, int database, long epochMillis, long seed) {
-    if (words.isEmpty()) {
-      throw new CommandException("ERR a command needs at least its name");
-    }
-    Step.Call step = of(words).step(words, database, epochMillis, seed);
+    return operation(step(words, database, epochMillis, seed));
+  }
+
+  public static Operation operation(Step.Call step) {
     return step.writes()
         ? new Operation.Steps(List.of(), List.of(step))
         : new Operation.Call(step.call());
+  }
+
+  /** The step that runs a command. Throws {@link CommandException}. */
+  public static Step.Call step(List<Bytes> words, int database, long epochMillis, long seed) {
+    if (words.isEmpty()) {
+      throw new CommandException("ERR a command needs at least its name");
+    }
+    return of(words).step(words, database, epochMillis, seed);
   }
 
   /** The outcome of an {@link #operation}, with a {@link Result.Replied} if it is done. */

@@ -22,6 +22,7 @@ import dev.memdi.edge.http.admin.SettingRoutes;
 import dev.memdi.edge.http.data.BackupRoutes;
 import dev.memdi.edge.http.data.BatchRoutes;
 import dev.memdi.edge.http.data.CollectionRoutes;
+import dev.memdi.edge.http.data.CommandRoute;
 import dev.memdi.edge.http.data.KeyRoutes;
 import dev.memdi.edge.http.data.PlainTextRoutes;
 import dev.memdi.edge.http.data.ScanRoutes;
@@ -221,6 +222,7 @@ public final class HttpEdge {
     routes.addAll(CollectionRoutes.routes());
     routes.addAll(ScanRoutes.routes());
     routes.addAll(BatchRoutes.routes());
+    routes.add(CommandRoute.route());
     routes.addAll(new WatchRoute(heartbeat, meters).routes());
     routes.addAll(ClusterRoutes.routes());
     routes.addAll(SettingRoutes.routes());

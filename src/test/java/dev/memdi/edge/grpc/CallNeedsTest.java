@@ -96,7 +96,7 @@ class CallNeedsTest extends GrpcEdgeFixture {
         "other",
         "other-secret",
         Stream.of(Verb.values())
-            .filter(verb -> verb != needed)
+            .filter(verb -> verb != needed && !(needs == Need.READ_OR_WRITE && verb == Verb.WRITE))
             .map(Verb::word)
             .toArray(String[]::new));
     new RawCall(channelAs("other", "other-secret"), name, EMPTY)

@@ -87,7 +87,7 @@ public final class InMemoryRouter implements Router {
   }
 
   /** The next request is answered so, whatever it is. */
-  synchronized void next(Outcome outcome) {
+  public synchronized void next(Outcome outcome) {
     scripted.add(outcome);
   }
 

@@ -18,6 +18,12 @@ public record Rpc<Q, R>(MethodDescriptor<Q, R> method, Need needs, Handler<Q, R>
   public record Unary<Q, R>(BiFunction<GrpcCall, Q, CompletionStage<R>> answer)
       implements Handler<Q, R> {}
 
+  /** The result of a unary handler that may wait for long. */
+  public interface Waiting {
+    /** Makes it complete soon, since its call has ended or the node stops. */
+    void stopWaiting();
+  }
+
   /** Has a stream of responses for one request. */
   public record Streaming<Q, R>(BiFunction<GrpcCall, Q, ResponseSource<R>> open)
       implements Handler<Q, R> {}

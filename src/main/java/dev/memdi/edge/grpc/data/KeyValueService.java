@@ -1,6 +1,7 @@
 package dev.memdi.edge.grpc.data;
 
 import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
@@ -20,13 +21,18 @@ import dev.memdi.grpc.v1.IncrementRequest;
 import dev.memdi.grpc.v1.IncrementResponse;
 import dev.memdi.grpc.v1.KeyValueGrpc;
 import dev.memdi.grpc.v1.Read;
+import dev.memdi.grpc.v1.RunCommandRequest;
+import dev.memdi.grpc.v1.RunCommandResponse;
 import dev.memdi.grpc.v1.ScanRequest;
 import dev.memdi.grpc.v1.ScanResponse;
 import dev.memdi.grpc.v1.SetRequest;
 import dev.memdi.grpc.v1.SetResponse;
+import dev.memdi.routing.CommandSubmission;
 import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** The service {@code KeyValue}: each call but a watch is one operation of a router. */
@@ -42,6 +48,7 @@ public final class KeyValueService {
         Rpc.unary(KeyValueGrpc.getDeleteMethod(), Need.WRITE, KeyValueService::delete),
         Rpc.unary(KeyValueGrpc.getIncrementMethod(), Need.WRITE, KeyValueService::increment),
         Rpc.unary(KeyValueGrpc.getBatchMethod(), Need.WRITE, KeyValueService::batch),
+        Rpc.unary(KeyValueGrpc.getRunCommandMethod(), Need.READ_OR_WRITE, KeyValueService::command),
         Rpc.stream(KeyValueGrpc.getWatchMethod(), Need.READ, WatchResponses::open));
   }
 
@@ -94,6 +101,31 @@ public final class KeyValueService {
     return write(call, request.getKeyspace(), request.getAck(), batch, ResultMessages::batch);
   }
 
+  private static CompletionStage<RunCommandResponse> command(
+      GrpcCall call, RunCommandRequest request) {
+    Router router = call.router(request.getKeyspace());
+    PendingResponse<RunCommandResponse> response = new PendingResponse<>(ResultMessages::command);
+    CommandSubmission.submit(
+            router,
+            request.getWordsList().stream().map(word -> Bytes.wrap(word.toByteArray())).toList(),
+            System.currentTimeMillis(),
+            ThreadLocalRandom.current().nextLong(),
+            operation -> request(call, router, operation, request.getAck(), request.getRead()),
+            call.limits().batchOperations(),
+            response)
+        .ifPresent(waiting -> {
+          var timer =
+              call.loop()
+                  .schedule(
+                      waiting::timeOut,
+                      waiting.request().timeout().toMillis(),
+                      TimeUnit.MILLISECONDS);
+          var _ = response.whenComplete((_, _) -> timer.cancel(false));
+          response.stopsBy(waiting::cancel);
+        });
+    return response;
+  }
+
   private static <R> CompletionStage<R> read(
       GrpcCall call,
       String keyspace,
@@ -120,15 +152,18 @@ public final class KeyValueService {
       Read read,
       Function<Outcome.Done, R> message) {
     Router router = call.router(keyspace);
-    RequestDefaults defaults = call.settings().requests(router.keyspace());
     PendingResponse<R> response = new PendingResponse<>(message);
-    router.submit(
-        new Request(
-            operation,
-            OperationMessages.ack(ack, defaults.ack()),
-            OperationMessages.consistency(read, defaults.read()),
-            call.timeout()),
-        response);
+    router.submit(request(call, router, operation, ack, read), response);
     return response;
+  }
+
+  private static Request request(
+      GrpcCall call, Router router, Operation operation, Ack ack, Read read) {
+    RequestDefaults defaults = call.settings().requests(router.keyspace());
+    return new Request(
+        operation,
+        OperationMessages.ack(ack, defaults.ack()),
+        OperationMessages.consistency(read, defaults.read()),
+        call.timeout());
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.edge.grpc.data;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.edge.grpc.call.CallFailure;
+import dev.memdi.edge.grpc.call.Rpc;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -12,11 +13,22 @@ import java.util.function.Function;
  * The response to an operation. One object is both the router's callback and the result of the
  * call, so the most frequent calls build no chain of stages.
  */
-final class PendingResponse<R> extends CompletableFuture<R> implements Consumer<Outcome> {
+final class PendingResponse<R> extends CompletableFuture<R>
+    implements Consumer<Outcome>, Rpc.Waiting {
   private final Function<Outcome.Done, R> message;
+  private Runnable stop = () -> {};
 
   PendingResponse(Function<Outcome.Done, R> message) {
     this.message = message;
+  }
+
+  void stopsBy(Runnable action) {
+    stop = action;
+  }
+
+  @Override
+  public void stopWaiting() {
+    stop.run();
   }
 
   @Override

@@ -7,16 +7,19 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.grpc.v1.Ack;
 import dev.memdi.grpc.v1.BatchResponse;
+import dev.memdi.grpc.v1.CommandReply;
 import dev.memdi.grpc.v1.DeleteResponse;
 import dev.memdi.grpc.v1.Entry;
 import dev.memdi.grpc.v1.Freshness;
 import dev.memdi.grpc.v1.GetManyResponse;
 import dev.memdi.grpc.v1.GetResponse;
 import dev.memdi.grpc.v1.IncrementResponse;
+import dev.memdi.grpc.v1.RunCommandResponse;
 import dev.memdi.grpc.v1.ScanResponse;
 import dev.memdi.grpc.v1.SetResponse;
 import java.time.Duration;
@@ -161,6 +164,33 @@ public final class ResultMessages {
           });
     }
     return response.build();
+  }
+
+  static RunCommandResponse command(Outcome.Done done) {
+    RunCommandResponse.Builder response =
+        RunCommandResponse.newBuilder().setReply(reply(((Result.Replied) done.result()).value()));
+    if (done.assurance() instanceof Assurance.Acknowledged) {
+      response.setAck(ack(done.assurance()));
+    } else {
+      freshness(done).ifPresent(response::setFreshness);
+    }
+    return response.build();
+  }
+
+  private static CommandReply reply(ReplyValue value) {
+    CommandReply.Builder reply = CommandReply.newBuilder();
+    return (switch (value) {
+          case ReplyValue.Simple(String line) -> reply.setStatus(line);
+          case ReplyValue.Int(long number) -> reply.setInteger(number);
+          case ReplyValue.Real(Bytes text) -> reply.setReal(text.utf8());
+          case ReplyValue.Bulk(Bytes bytes) -> reply.setValue(bytes(bytes));
+          case ReplyValue.Null _, ReplyValue.Blocked _ -> reply;
+          case ReplyValue.Aggregate all ->
+              reply.setArray(
+                  CommandReply.Array.newBuilder()
+                      .addAllItems(all.elements().stream().map(ResultMessages::reply).toList()));
+        })
+        .build();
   }
 
   private static Ack ack(Assurance assurance) {

@@ -10,6 +10,7 @@ import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.grpc.call.GrpcCall;
 import dev.memdi.edge.grpc.call.ResponseSource;
 import dev.memdi.edge.grpc.call.Rpc;
+import dev.memdi.grpc.v1.RunCommandResponse;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -50,6 +51,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   private final Queue<byte[]> requests = new ArrayDeque<>(1);
   private GrpcBackend.@Nullable Guarded node;
   private @Nullable ResponseSource<R> source;
+  private Rpc.Waiting waiting = () -> {};
   private long unsent;
   private boolean received; // the client has sent everything
   private boolean executing; // a unary handler has begun, and not answered
@@ -162,6 +164,9 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     if (connection.size() > 2L * backend.settings().get().node().grpc().maxCalls()) {
       throw CallFailure.of(new Refusal.Busy("the room for cancelled calls that still run"));
     }
+    if (rpc.needs() == Need.READ_OR_WRITE) {
+      requireRoom(); // the response of a write is never refused, and may be large
+    }
     return method.parse(requests.remove());
   }
 
@@ -180,6 +185,12 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   private void execute(Rpc.Unary<Q, R> unary, GrpcCall context, Q request) {
     CompletionStage<R> answer = unary.answer().apply(context, request);
     executing = true;
+    if (answer instanceof Rpc.Waiting mayWait) {
+      waiting = mayWait;
+    }
+    if (connection.isDraining()) {
+      waiting.stopWaiting();
+    }
     var _ = answer.whenComplete(this::answered);
   }
 
@@ -194,12 +205,14 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     end(Status.OK, new Metadata());
   }
 
-  /** Sends a response, unless too many wait. That of a write is small, and never refused. */
+  /** Sends a response, unless too many wait. That of a write is never refused. */
   private void respond(R response) {
-    boolean mayBeDone = rpc.needs() == Need.WRITE || rpc.needs() == Need.OPERATE;
-    if (!mayBeDone && connection.unsent() > backend.largestMessage()) {
-      throw CallFailure.of(
-          new Refusal.Busy("the memory for the unread responses of this connection"));
+    boolean mayBeDone =
+        rpc.needs() == Need.WRITE
+            || rpc.needs() == Need.OPERATE
+            || (response instanceof RunCommandResponse command && command.getAckValue() != 0);
+    if (!mayBeDone) {
+      requireRoom();
     }
     int size = ((MessageLite) response).getSerializedSize();
     unsent += size;
@@ -209,6 +222,13 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
       call.sendHeaders(new Metadata());
     }
     call.sendMessage(response);
+  }
+
+  private void requireRoom() {
+    if (connection.unsent() > backend.largestMessage()) {
+      throw CallFailure.of(
+          new Refusal.Busy("the memory for the unread responses of this connection"));
+    }
   }
 
   @Override
@@ -248,6 +268,9 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
 
   /** Ends a stream that may not go on, and a call whose request does not arrive. */
   void check() {
+    if (connection.isDraining()) {
+      waiting.stopWaiting();
+    }
     attempt(() -> {
       if (source != null || (node != null && rpc.handler() instanceof Rpc.Dialogue)) {
         requireStreamMayGoOn();
@@ -315,6 +338,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
       return;
     }
     ended = true;
+    waiting.stopWaiting();
     requests.clear();
     bytes.callEnded();
     releaseIfOver();

@@ -18,7 +18,6 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.edge.http.route.Utf8;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,15 +65,7 @@ public final class BatchRoutes {
 
   /** A key is a string, or an object with {@code key} or {@code keyBase64}. */
   private static Key key(JsonNode node, String where) {
-    if (node.isTextual()) {
-      return RequestContext.nonEmptyKey(
-          Utf8.bytes(node.textValue())
-              .orElseThrow(() -> Rejection.invalid(where + " has an unpaired surrogate")));
-    }
-    JsonFields fields = JsonFields.of(node, where);
-    Key key = key(fields);
-    fields.end();
-    return key;
+    return RequestContext.nonEmptyKey(JsonFields.bytesOf(node, where, "key"));
   }
 
   private static Key key(JsonFields fields) {

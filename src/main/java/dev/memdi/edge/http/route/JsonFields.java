@@ -89,6 +89,18 @@ public final class JsonFields {
     }
   }
 
+  /** Reads a string, or an object whose only field is {@code name} or its form in base64. */
+  public static Bytes bytesOf(JsonNode node, String where, String name) {
+    if (node.isTextual()) {
+      return Utf8.bytes(node.textValue())
+          .orElseThrow(() -> Rejection.invalid(where + " has an unpaired surrogate"));
+    }
+    JsonFields fields = of(node, where);
+    Bytes bytes = fields.bytes(name);
+    fields.end();
+    return bytes;
+  }
+
   public long integer(String name) {
     if (!has(name)) {
       throw missing(name);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
@@ -106,6 +107,11 @@ public record Problem(
 
   /** Adds the route that reads the key to a message that names the Redis command for it. */
   private static String withRoute(String wrongType) {
+    if (Stream.of(CollectionType.values())
+        .anyMatch(
+            type -> type.needsCommands() && wrongType.endsWith(type.reader() + " reads it"))) {
+      return wrongType + ": send it to POST /command";
+    }
     String route =
         wrongType.endsWith(" %s reads it".formatted(CollectionType.HASH.reader()))
             ? "/fields"

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -79,6 +80,11 @@ public final class RequestContext {
   /** Reads the body, which must be a JSON object. */
   public CompletionStage<JsonFields> json() {
     return body.read("the body", limits().sessionPendingBytes()).thenApply(Json::read);
+  }
+
+  /** Is triggered when the client has closed its side of the connection. */
+  public ShutdownSignal clientGone() {
+    return request.getAttribute(ShutdownSignal.CLIENT).orElseGet(ShutdownSignal::new);
   }
 
   public PathVariables path() {
@@ -295,17 +301,24 @@ public final class RequestContext {
     /** Submits {@code operation}; completes with a {@link Rejection} unless it was done. */
     public CompletionStage<Outcome.Done> submit(Operation operation) {
       CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
-      router.submit(
-          new Request(operation, ack, read, timeout),
-          outcome -> {
-            switch (outcome) {
-              case Outcome.Done d -> done.complete(d);
-              case Outcome.Refused r ->
-                  done.completeExceptionally(new Rejection(node.problem(r.refusal())));
-              case Outcome.Unknown u -> done.completeExceptionally(new Rejection(Problem.of(u)));
-            }
-          });
+      router.submit(request(operation), completing(done));
       return done;
+    }
+
+    public Request request(Operation operation) {
+      return new Request(operation, ack, read, timeout);
+    }
+
+    /** Passes an outcome to {@code done}, as a {@link Rejection} unless it was done. */
+    public Consumer<Outcome> completing(CompletableFuture<Outcome.Done> done) {
+      return outcome -> {
+        switch (outcome) {
+          case Outcome.Done d -> done.complete(d);
+          case Outcome.Refused r ->
+              done.completeExceptionally(new Rejection(node.problem(r.refusal())));
+          case Outcome.Unknown u -> done.completeExceptionally(new Rejection(Problem.of(u)));
+        }
+      };
     }
 
     /**

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.Done;
-import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpProtocols;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -37,13 +36,6 @@ import org.jspecify.annotations.Nullable;
  * its requests were executed.
  */
 public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, HttpResponse>> {
-  /**
-   * Attribute of an endless response: the signal to trigger when the client has closed its side of
-   * the connection. Such a client reads no further, and nothing else would show it.
-   */
-  public static final AttributeKey<ShutdownSignal> CLIENT =
-      AttributeKey.create("client", ShutdownSignal.class);
-
   private static final Connection CLOSE = Connection.create("close");
 
   private final Inlet<HttpRequest> in = Inlet.create("RequestPipeline.in");
@@ -110,6 +102,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
     private final AsyncCallback<Done> giveUp = createAsyncCallback(done -> giveUp());
     private final AsyncCallback<Done> answered = createAsyncCallback(done -> proceed());
     private final Deque<CompletableFuture<HttpResponse>> open = new ArrayDeque<>();
+    private final ShutdownSignal gone = new ShutdownSignal(); // for requests that wait
     private boolean ending;
     private boolean settled; // no more requests can arrive
     private boolean last; // the last response was sent
@@ -134,6 +127,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
 
             @Override
             public void onUpstreamFinish() {
+              gone.trigger();
               proceed();
             }
           });
@@ -154,6 +148,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
 
     @Override
     public void postStop() {
+      gone.trigger();
       client.ifPresent(ShutdownSignal::trigger);
     }
 
@@ -163,7 +158,8 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
           chunks
               ? !hasConnectionToken(request, "close")
               : hasConnectionToken(request, "keep-alive");
-      CompletableFuture<HttpResponse> answer = answers.apply(request).toCompletableFuture();
+      CompletableFuture<HttpResponse> answer =
+          answers.apply(request.addAttribute(ShutdownSignal.CLIENT, gone)).toCompletableFuture();
       open.add(answer);
       if (!answer.isDone()) {
         var _ = answer.whenComplete((response, failure) -> answered.invoke(Done.getInstance()));
@@ -190,7 +186,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
         HttpResponse response = answer.join();
         last = open.isEmpty() && isClosing();
         kept &= chunks || !response.entity().isChunked();
-        client = response.getAttribute(CLIENT);
+        client = response.getAttribute(ShutdownSignal.CLIENT);
         push(out, last ? response.addHeader(CLOSE) : response);
       } catch (CompletionException e) {
         failStage(e);

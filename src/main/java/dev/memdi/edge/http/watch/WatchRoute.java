@@ -6,7 +6,6 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.ShutdownSignal;
-import dev.memdi.edge.http.server.RequestPipeline;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.watch.WatchPermit;
@@ -72,6 +71,6 @@ public final class WatchRoute {
             endings);
     return CompletableFuture.completedFuture(
         Responses.stream(ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), Source.fromGraph(watch))
-            .addAttribute(RequestPipeline.CLIENT, client));
+            .addAttribute(ShutdownSignal.CLIENT, client));
   }
 }

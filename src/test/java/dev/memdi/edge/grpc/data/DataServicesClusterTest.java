@@ -21,6 +21,7 @@ import dev.memdi.grpc.v1.GetResponse;
 import dev.memdi.grpc.v1.IncrementRequest;
 import dev.memdi.grpc.v1.KeyValueGrpc;
 import dev.memdi.grpc.v1.Read;
+import dev.memdi.grpc.v1.RunCommandRequest;
 import dev.memdi.grpc.v1.SetRequest;
 import dev.memdi.grpc.v1.StorageGetRequest;
 import dev.memdi.grpc.v1.StorageGrpc;
@@ -94,6 +95,19 @@ class DataServicesClusterTest {
 
   private StorageGrpc.StorageBlockingStub storage(int node) {
     return StorageGrpc.newBlockingStub(channels.get(node));
+  }
+
+  @Test
+  void leaderlessKeyspaceRefusesCommands() {
+    RunCommandRequest request =
+        RunCommandRequest.newBuilder()
+            .setKeyspace("spread")
+            .addWords(copyFromUtf8("LPOP"))
+            .addWords(copyFromUtf8("a"))
+            .build();
+    assertThat(GrpcEdgeFixture.failure(() -> store(0).runCommand(request)).getMessage())
+        .startsWith("FAILED_PRECONDITION")
+        .contains("can't merge");
   }
 
   /** What Get and Scan of a node's replica return for the key {@code stored}. */

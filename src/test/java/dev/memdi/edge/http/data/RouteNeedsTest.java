@@ -6,7 +6,12 @@ import dev.memdi.access.Access;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Need;
 import dev.memdi.access.Verb;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.edge.http.HttpSignInTest;
@@ -59,6 +64,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry(
               "POST /batch",
               new Example("/batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"a\"}]}")),
+          Map.entry("POST /command", new Example("/command", "{\"words\":[\"LLEN\",\"l\"]}")),
           Map.entry("POST /collections", new Example("/collections", "")),
           Map.entry("POST /revisions", new Example("/revisions?above=7", "")),
           Map.entry("POST /mget", new Example("/mget", "{\"keys\":[\"a\"]}")),
@@ -169,12 +175,18 @@ class RouteNeedsTest extends HttpEdgeFixture {
       Verb needed = route.needs().verb().orElseThrow();
       String[] others =
           Stream.of(Verb.values())
-              .filter(verb -> verb != needed)
+              .filter(verb ->
+                  verb != needed && !(route.needs() == Need.READ_OR_WRITE && verb == Verb.WRITE))
               .map(Verb::word)
               .toArray(String[]::new);
       access.with("other", "other-secret", others);
       assertThat(status(route, example, basic("other", "other-secret"))).isEqualTo(403);
       assertThat(router.requests).as("without the right").isEmpty();
+      if (route.needs() == Need.READ_OR_WRITE) { // this router runs no commands
+        router.next(
+            new Outcome.Done(
+                new Result.Replied(ReplyValue.OK), new Assurance.Acknowledged(Ack.QUORUM)));
+      }
       access.with("user", "secret", needed.word(), example.reads ? "read" : needed.word());
       assertThat(status(route, example, basic("user", "secret"))).isBetween(200, 299);
     }

@@ -49,7 +49,7 @@ record RequestCheck(Limits limits) {
 
   private static Step.Call step(CommandCall call, long epochMillis) {
     long seed = ThreadLocalRandom.current().nextLong();
-    return DataCommands.of(call.words()).step(call.words(), call.database(), epochMillis, seed);
+    return DataCommands.step(call.words(), call.database(), epochMillis, seed);
   }
 
   Optional<Refusal> refuse(Operation operation) {

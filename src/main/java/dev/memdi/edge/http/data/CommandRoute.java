@@ -1,0 +1,125 @@
+package dev.memdi.edge.http.data;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.edge.http.route.HttpBackend;
+import dev.memdi.edge.http.route.Json;
+import dev.memdi.edge.http.route.JsonFields;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import dev.memdi.edge.http.route.Utf8;
+import dev.memdi.routing.CommandSubmission;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** {@code POST /command}: runs a Redis command on keys, and returns its reply as JSON. */
+public final class CommandRoute {
+  private CommandRoute() {}
+
+  public static Route route() {
+    return new Route(
+        HttpMethods.POST,
+        "/command",
+        Need.READ_OR_WRITE,
+        Set.of("keyspace", "ack", "read", "timeout"),
+        CommandRoute::answer);
+  }
+
+  private static CompletionStage<HttpResponse> answer(RequestContext context) {
+    context.refuseHeaders("If-Match", "If-None-Match");
+    RequestContext.Sending sending = context.sending();
+    return context
+        .json()
+        .thenCompose(fields -> run(context, sending, words(fields)))
+        .thenApplyAsync(
+            done ->
+                Responses.object(
+                    done.assurance(),
+                    json -> {
+                      json.writeFieldName("reply");
+                      write(json, Responses.result(done, Result.Replied.class).value());
+                    }),
+            context.backend().executor());
+  }
+
+  private static List<Bytes> words(JsonFields fields) {
+    List<Bytes> words = new ArrayList<>();
+    for (JsonNode node : fields.list("words", Integer.MAX_VALUE)) {
+      words.add(JsonFields.bytesOf(node, "words[" + words.size() + "]", "value"));
+    }
+    fields.end();
+    return words;
+  }
+
+  private static CompletionStage<Outcome.Done> run(
+      RequestContext context, RequestContext.Sending sending, List<Bytes> words) {
+    CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
+    CommandSubmission.submit(
+            sending.router(),
+            words,
+            System.currentTimeMillis(),
+            ThreadLocalRandom.current().nextLong(),
+            sending::request,
+            context.limits().batchOperations(),
+            sending.completing(done))
+        .ifPresent(call -> {
+          HttpBackend backend = context.backend();
+          Cancellable timer =
+              backend
+                  .system()
+                  .scheduler()
+                  .scheduleOnce(
+                      call.request().timeout(), call::timeOut, backend.system().executionContext());
+          Runnable ofServer = backend.ending().whenTriggered(call::cancel);
+          Runnable ofClient = context.clientGone().whenTriggered(call::cancel);
+          var _ =
+              done.whenComplete((_, _) -> {
+                timer.cancel();
+                ofServer.run();
+                ofClient.run();
+              });
+        });
+    return done;
+  }
+
+  private static void write(JsonGenerator json, ReplyValue reply) throws IOException {
+    switch (reply) {
+      case ReplyValue.Simple(String line) -> json.writeString(line);
+      case ReplyValue.Int(long number) -> json.writeNumber(number);
+      case ReplyValue.Real(Bytes text) -> json.writeString(text.utf8());
+      case ReplyValue.Null _, ReplyValue.Blocked _ -> json.writeNull();
+      case ReplyValue.Bulk(Bytes bytes) -> {
+        Optional<String> text = Utf8.text(bytes);
+        if (text.isPresent()) {
+          json.writeString(text.get());
+        } else {
+          json.writeStartObject();
+          Json.writeBytes(json, "value", bytes);
+          json.writeEndObject();
+        }
+      }
+      case ReplyValue.Aggregate all -> {
+        json.writeStartArray();
+        for (ReplyValue item : all.elements()) {
+          write(json, item);
+        }
+        json.writeEndArray();
+      }
+    }
+  }
+}
