@@ -110,7 +110,7 @@ EXISTS a c h -> 2
         new Step.Alter(
             Key.utf8("z"),
             CollectionType.SORTED_SET,
-            new ElementEdit.Put(List.of(unreadable), true));
+            new ElementEdit.Restore(0, true, List.of(unreadable)));
     shard.apply(new Operation.Steps(List.of(), List.of(spoil)));
     assertThat(run("RPUSH l a b")).isEqualTo("2");
     assertThat(run("SET s 1")).isEqualTo("OK");

@@ -12,7 +12,7 @@ import dev.memdi.command.Keys;
 import dev.memdi.command.Words;
 import dev.memdi.command.stream.ConsumerGroup.Consumer;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -163,7 +163,7 @@ final class StreamRead {
     if (groupAt == 0) {
       throw new CommandException("ERR Missing GROUP option for XREADGROUP");
     }
-    Map<Key, ConsumerGroup> groups = new HashMap<>(); // a key may be named twice
+    Map<Key, ConsumerGroup> groups = new LinkedHashMap<>(); // a key may be named twice
     for (int at = keysAt; at < keysAt + streams; at++) {
       int keyAt = at;
       ConsumerGroup group = groups.computeIfAbsent(in.key(at), _ -> group(keyAt));

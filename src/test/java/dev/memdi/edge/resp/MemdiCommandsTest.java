@@ -121,7 +121,8 @@ class MemdiCommandsTest {
             done ->
                 assertThat(done.result())
                     .isEqualTo(new Result.Many(List.of(new Result.Counted(1)))));
-    Step raw = new Step.Alter(KEY, CollectionType.LIST, new ElementEdit.Remove(List.of()));
+    Step raw =
+        new Step.Alter(KEY, CollectionType.LIST, new ElementEdit.Restore(0, true, List.of()));
     for (Outcome outcome : List.of(edit(raw), edit(), edit(add, add), edit(new Step.Look(set)))) {
       assertThat(outcome)
           .isInstanceOfSatisfying(

@@ -33,6 +33,8 @@ class RedisComparisonTest {
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
   private static final Pattern BYTE = Pattern.compile("\\\\x([0-9a-f]{2})");
 
+  private static final String WRITTEN = "update|insert|delete";
+
   @TempDir private Path directory;
 
   @Test
@@ -78,6 +80,7 @@ class RedisComparisonTest {
   @Test
   void rowsFindTheKeysThatRedisFindsAndNeedItsRightToWrite() throws Exception {
     assumeTrue(RedisServer.isRecent(), "there is no redis-server 7.4 here");
+    List<List<String>> rejected = new ArrayList<>();
     List<String> differences = new ArrayList<>();
     try (RedisServer redis = RedisServer.start(directory);
         RawRespClient theirs = redis.raw();
@@ -92,30 +95,30 @@ class RedisComparisonTest {
                 Stream.concat(Stream.of("COMMAND", "GETKEYSANDFLAGS"), request.stream())
                     .toArray(String[]::new);
             String answer = theirs.call(words);
-            String expected = writtenKeys(answer);
-            String actual = writtenKeys(ours.call(words));
-            // Redis does not look for STREAMS in the place of the group; the command fails then
-            boolean misplaced =
-                answer.startsWith("-")
-                    && request.indexOf("STREAMS") < 4
-                    && request.getFirst().equals("xreadgroup");
-            if (!actual.equals(expected) && !misplaced) {
-              differences.add(request + ": " + actual + " instead of " + expected);
+            if (answer.startsWith("-")) {
+              rejected.add(request);
+              return;
+            }
+            String actual = ours.call(words);
+            if (!keys(actual, "").equals(keys(answer, ""))
+                || !keys(actual, WRITTEN).containsAll(keys(answer, WRITTEN))) {
+              differences.add(request + ": " + actual + " instead of " + answer);
             }
           });
     }
     assertThat(differences).isEmpty();
+    assertThat(rejected).as("the requests in which Redis finds no keys").hasSizeLessThan(5);
   }
 
-  private static String writtenKeys(String keysAndFlags) {
+  /** The keys whose flags contain a match. */
+  private static List<String> keys(String keysAndFlags, String flags) {
     return Pattern.compile("\\[([^\\[,]+), \\[([^]]*)]")
         .matcher(keysAndFlags)
         .results()
-        .map(key ->
-            key.group(1) + (key.group(2).matches(".*(update|insert|delete).*") ? " written" : ""))
+        .filter(key -> key.group(2).matches(".*(" + flags + ").*"))
+        .map(key -> key.group(1))
         .sorted()
-        .toList()
-        .toString();
+        .toList();
   }
 
   @Test

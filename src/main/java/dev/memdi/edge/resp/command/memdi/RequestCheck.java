@@ -73,7 +73,7 @@ record RequestCheck(Limits limits) {
   private static boolean isEdit(Operation.Steps steps) {
     List<Step> all = steps.steps();
     return steps.checks().isEmpty()
-        && all.stream().noneMatch(RequestCheck::breaksLayout)
+        && all.stream().noneMatch(step -> step instanceof Step.Alter(_, _, ElementEdit.Restore _))
         && switch (all.size()) {
           case 1 ->
               all.getFirst() instanceof Step.Alter
@@ -85,13 +85,6 @@ record RequestCheck(Limits limits) {
                   && all.getFirst().keys().equals(List.of(key));
           default -> false;
         };
-  }
-
-  /** Only commands and restores may write what has a layout, such as a list. */
-  private static boolean breaksLayout(Step step) {
-    return step instanceof Step.Alter(_, CollectionType type, ElementEdit edit)
-        && (edit instanceof ElementEdit.Restore
-            || (type.needsCommands() && !(edit instanceof ElementEdit.Retime)));
   }
 
   /** Limits the page size and the timeout of a request. */
