@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
@@ -14,8 +15,13 @@ import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
 import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.RejectedBurst;
@@ -29,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
@@ -120,6 +127,33 @@ class ShardSessionTest {
     Outcome whatever = new Outcome.Unknown("whatever");
     asked.replyTo().tell(new Answers(0, List.of(new Answers.Answer(sequence, whatever))));
     answer.join();
+  }
+
+  @Test
+  void aWaitingCallIsRefusedWhenItsKeyspaceIsDropped() {
+    List<Bytes> words = Stream.of("XREAD BLOCK 0 STREAMS k 0".split(" ")).map(Bytes::utf8).toList();
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    CompletableFuture<Boolean> waits = new CompletableFuture<>();
+    BlockingCall call =
+        new BlockingCall(
+            DataCommands.of(words).step(words, 0, 1, 1),
+            Ack.QUORUM,
+            Consistency.LOCAL,
+            Duration.ofMinutes(1),
+            outcome::complete);
+    call.whenWaiting(() -> waits.complete(true));
+    session.tell(new ShardSession.LeaderChanged(new LeaderChange(0, 1, Optional.empty())));
+    session.tell(new ShardSession.Block(call));
+    Replicator.ReadLocal asked = HERE.asked.expectMessageClass(Replicator.ReadLocal.class);
+    Outcome nothing =
+        new Outcome.Done(
+            new Result.Replied(new ReplyValue.Blocked(ReplyValue.NULL, 0, words, new Revision(1))),
+            new Assurance.Acknowledged(Ack.QUORUM));
+    long sequence = asked.reads().getFirst().sequence();
+    asked.replyTo().tell(new Answers(0, List.of(new Answers.Answer(sequence, nothing))));
+    waits.join();
+    session.tell(new ShardSession.Dropped("jobs"));
+    assertThat(outcome.join()).isEqualTo(new Outcome.Refused(Refusal.Invalid.noKeyspace("jobs")));
   }
 
   @Test
