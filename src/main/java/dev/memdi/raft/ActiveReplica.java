@@ -122,8 +122,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
       }
       case ShardReplica.ReadChanges read ->
           store.tell(new Store.ReadChanges(read.prefix(), read.from(), read.replyTo()));
-      case ShardReplica.AwaitKeys await ->
-          store.tell(new Store.AwaitKeys(await.keys(), await.replyTo()));
+      case ShardReplica.AwaitKeys(var keys, var to) -> store.tell(new Store.AwaitKeys(keys, to));
       case ShardReplica.ViewChanged changed -> {
         replica.cluster = changed;
         replicator.tell(changed);
