@@ -66,6 +66,7 @@ public final class WatchedKeys {
     return Stream.<Step>concat(
             Stream.of(new Step.Peek(key)),
             Arrays.stream(CollectionType.values())
+                .filter(type -> !type.needsCommands())
                 .map(type -> new Operation.Elements(key, type, new ElementQuery.All(true)))
                 .map(Step.Inspect::new))
         .toList();
