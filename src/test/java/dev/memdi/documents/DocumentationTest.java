@@ -39,6 +39,7 @@ class DocumentationTest {
           "LoggingCacheErrorHandler",
           "RedisCache",
           "RocksDB",
+          "RunCommand",
           "ThreadLocalRandom",
           "TouchedExpiryPolicy");
 

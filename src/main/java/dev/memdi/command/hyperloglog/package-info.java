@@ -1,4 +1,4 @@
-/** HyperLogLogs, which estimate the number of distinct elements. */
+/** Commands on a HyperLogLog, which estimates the number of distinct elements. */
 @NullMarked
 package dev.memdi.command.hyperloglog;
 
