@@ -26,6 +26,7 @@ final class ElementChanges {
   private int created;
 
   /** One of {@code key} and {@code range} tells what was changed. */
+  @SuppressWarnings("ArrayRecordComponent") // changes are never compared
   private record Change(
       int after,
       long growth,

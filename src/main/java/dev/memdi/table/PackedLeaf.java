@@ -492,12 +492,17 @@ final class PackedLeaf extends TreeNode {
 
   /**
    * Splits where keys are being pushed, so that full leaves stay behind. That is at an end of the
-   * leaf, or beside the key that was added last. Else it halves the bytes.
+   * leaf, or beside the key that was added last. New collections arrive near the end of the tree,
+   * with their elements in any order. Else it halves the bytes.
    */
   @Override
   int splitPoint(byte[] key) {
     int at = (int) rank(key);
     boolean pushed = at == 0 || at == size || at == lastAdded || at == lastAdded + 1;
+    if (!pushed && Math.min(at, lastAdded) >= size * 3 / 4) {
+      pushed = true;
+      at = size * 7 / 8;
+    }
     if (!pushed || used > FULL_BYTES * 5 / 4 || size > FULL_SIZE * 5 / 4) {
       int middle = 0;
       while (offset(middle) < used / 2) {
