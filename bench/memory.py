@@ -6,8 +6,14 @@
 What a process holds before the keys is taken off. memdi in memory, memdi with its log on disk, and Redis. A JVM holds what
 is live and what it has not collected yet, so both are shown: what is resident when the last key was set and after
 --idle seconds without a request, and then what is live, with the classes that it consists of. Needs redis-server.
+
+    bench/memory.py --collections [--small 20000] [--large 200000] [--random]
+
+Bytes for each key with ten elements, and for each element of one large key, by type: the live heap of memdi and its
+MEMORY USAGE, beside used_memory of Redis. memdi keeps no history and almost no log here, since neither grows with the data.
+Names such as field7 share prefixes, which memdi stores once. With --random, they are random letters of the same length.
 """
-import argparse, json, os, re, socket, subprocess, tempfile, time
+import argparse, json, os, random, re, socket, string, subprocess, tempfile, time
 
 from cluster import ROOT
 from systems import OneMemdi, Redis, end
@@ -64,12 +70,79 @@ def measure(system, args, java_home):
     return found
 
 
+# The command that adds elements to a key, and the words of the element with a number.
+TYPES = {
+    "hash": ("HSET", lambda n: ["field%d" % n, "value%d" % n]),
+    "set": ("SADD", lambda n: ["member%d" % n]),
+    "list": ("RPUSH", lambda n: ["element%d" % n]),
+    "zset": ("ZADD", lambda n: [str(n * 7 % 1000003), "member%d" % n]),
+    "stream": ("XADD", lambda n: ["*", "sensor", "s%d" % (n % 100), "reading", "r%d" % n]),
+}
+
+
+def run(port, commands):
+    """Sends commands in pipelines, and returns the last answer: an integer or a string."""
+    commands, answer = list(commands), None
+    with socket.create_connection(("127.0.0.1", port), 60) as s, s.makefile("rb") as answers:
+        for first in range(0, len(commands), 200):
+            batch = commands[first:first + 200]
+            s.sendall("".join("*%d\r\n" % len(words) + "".join("$%d\r\n%s\r\n" % (len(w), w) for w in words)
+                              for words in batch).encode())
+            for words in batch:
+                line = answers.readline()
+                if line[:1] not in (b":", b"$"):
+                    raise SystemExit("port %d answered %s with %r" % (port, words[0], line))
+                answer = int(line[1:]) if line[:1] == b":" else answers.read(int(line[1:]) + 2).decode()
+    return answer
+
+
+def fill(port, kind, keys, size, at_random=False):
+    """Only a list gets its elements in order."""
+    command, element = TYPES[kind]
+    numbers = [n if kind == "list" else n * 7919 % size for n in range(size)]
+    step = 1 if kind == "stream" else 10
+    letters = random.Random(1)
+
+    def text(word):
+        is_name = word.startswith(("field", "member"))
+        return "".join(letters.choices(string.ascii_lowercase, k=len(word))) if at_random and is_name else word
+
+    words = [[text(word) for n in numbers[at:at + step] for word in element(n)] for at in range(0, size, step)]
+    run(port, ([command, key, *some] for key in keys for some in words))
+
+
+def measure_collections(system, args, java_home):
+    def used():
+        if java_home:
+            return histogram(system.processes()[0], java_home)[1]
+        return int(re.search(r"used_memory:(\d+)", run(system.resp, [["INFO", "memory"]])).group(1))
+
+    system.await_ready()
+    for kind in TYPES:  # what is allocated at the first use must not count
+        fill(system.resp, kind, ["warm:%s:%d" % (kind, n) for n in range(500)], 10)
+    found, before = {}, used()
+    for kind in TYPES:
+        for name, count, size in (("small", args.small, 10), ("large", 1, args.large)):
+            keys = ["%s:%s:%d" % (kind[:2], name[0], n) for n in range(count)]
+            fill(system.resp, kind, keys, size, args.random)
+            usage = run(system.resp, [["MEMORY", "USAGE", keys[-1], "SAMPLES", "0"]])
+            after, each = used(), 1 if name == "small" else size
+            found["%s %s" % (name, kind)] = {"bytes": round((after - before) / count / each, 1),
+                                             "memory_usage": round(usage / each, 1)}
+            before = after
+    return found
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--keys", type=int, default=2000000)
     parser.add_argument("--idle", type=int, default=90)
     parser.add_argument("--heap", default="", help="-Xmx of memdi; the launcher's default unless given")
     parser.add_argument("--java-opts", default="")
+    parser.add_argument("--collections", action="store_true")
+    parser.add_argument("--random", action="store_true")
+    parser.add_argument("--small", type=int, default=20000, help="the number of small keys of each type")
+    parser.add_argument("--large", type=int, default=200000, help="the number of elements of a large key")
     parser.add_argument("--out")
     args = parser.parse_args()
     java_home = subprocess.run([os.path.join(ROOT, ".mvn", "find-jdk"), "25"], check=True, stdout=subprocess.PIPE,
@@ -77,15 +150,20 @@ def main():
     options = " ".join(filter(None, [os.environ.get("MEMDI_JAVA_OPTS", ""), args.java_opts,
                                      args.heap and "-Xmx" + args.heap]))
     os.environ["MEMDI_JAVA_OPTS"] = options
-    result = {"date": time.strftime("%Y-%m-%d"), "keys": args.keys, "idle_seconds": args.idle, "memdi_java_opts": options}
+    result = {"date": time.strftime("%Y-%m-%d"), "memdi_java_opts": options}
+    result.update({"small": args.small, "large": args.large, "random": args.random} if args.collections
+                  else {"keys": args.keys, "idle_seconds": args.idle})
+    only_data = ["--set", "memdi.store.history-bytes=0", "--set", "memdi.raft.snapshot.log-entries=10"]
     with tempfile.TemporaryDirectory(prefix="memory-") as folder:
         for name, start, home in (
-                ("memdi", lambda: OneMemdi(folder), java_home),
+                ("memdi", lambda: OneMemdi(folder, only_data if args.collections else ()), java_home),
                 ("memdi_on_disk", lambda: OneMemdi(folder, ["--data", os.path.join(folder, "data")]), java_home),
                 ("redis", lambda: Redis(folder, append_only=False), None)):
+            if args.collections and name == "memdi_on_disk":
+                continue
             system = start()
             try:
-                result[name] = measure(system, args, home)
+                result[name] = (measure_collections if args.collections else measure)(system, args, home)
                 print(name, result[name], flush=True)
             finally:
                 end(system)
