@@ -10,6 +10,7 @@ import dev.memdi.api.CatalogState;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
+import dev.memdi.api.Database;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
@@ -180,7 +181,8 @@ public final class GuardedAdministration implements CommandExecutor {
     return keyspaces
         .get()
         .of(loss.shard())
-        .filter(keyspace -> grants.keys(Verb.READ, keyspace.name()).contains(loss.key().bytes()))
+        .filter(
+            keyspace -> grants.keys(Verb.READ, keyspace.name()).contains(Database.name(loss.key())))
         .isPresent();
   }
 

@@ -29,7 +29,8 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
 
   /**
    * Returns this piece for clients that know no collections. A key that gets a collection in place
-   * of a value is reported as deleted, and other changes of collections are left out.
+   * of a value is reported as deleted, and other changes of collections are left out. So are those
+   * of other databases than 0.
    */
   public Changes ofValues() {
     return events.stream().noneMatch(Event::isUnknownToValues)
@@ -52,6 +53,7 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
 
     private boolean isUnknownToValues() {
       return holdsCollection()
+          || Database.of(key) != 0
           || causes.stream().anyMatch(cause -> cause.code() > Cause.COPY_TO.code());
     }
 
@@ -60,6 +62,9 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
     }
 
     private Stream<Event> ofValue() {
+      if (Database.of(key) != 0) {
+        return Stream.empty();
+      }
       if (!holdsCollection()) {
         List<Cause> known = causes.stream().flatMap(Event::ofValue).toList();
         return Stream.of(new Event(key, revision, value, known));

@@ -30,7 +30,7 @@ public final class HashSlot {
   }
 
   /** Takes four bytes at a time, since their table lookups do not depend on each other. */
-  private static int crc(byte[] bytes, int from, int to) {
+  static int crc(byte[] bytes, int from, int to) {
     int crc = 0;
     int at = from;
     for (; at <= to - 4; at += 4) {

@@ -11,8 +11,9 @@ public record Key(Bytes bytes) implements Comparable<Key> {
     return bytes.compareTo(other.bytes);
   }
 
+  /** The name within its {@link Database}. */
   @Override
   public String toString() {
-    return bytes.toString();
+    return Database.name(this).toString();
   }
 }

@@ -1,5 +1,7 @@
 package dev.memdi.command;
 
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import java.util.List;
@@ -17,6 +19,20 @@ public interface CommandContext {
 
   /** The seed of random choices. */
   long seed();
+
+  /** The stored key for a name. Throws if it would be one of another database. */
+  default Key keyOf(int database, Bytes name) {
+    Key key = Database.key(database, name);
+    if (database == 0 && Database.of(key) != 0) {
+      throw new CommandException(Database.RESERVED);
+    }
+    return key;
+  }
+
+  /** Whether clients are redirected as in Redis Cluster, which has only database 0. */
+  default boolean redirects() {
+    return false;
+  }
 
   default int shardOf(Key key) {
     return 0;

@@ -40,6 +40,10 @@ public final class CommandException extends RuntimeException {
     return new CommandException("ERR no such key");
   }
 
+  public static CommandException inClusterMode(String what) {
+    return new CommandException("ERR " + what + " is not allowed in cluster mode");
+  }
+
   public static CommandException arity(String command) {
     return new CommandException("ERR wrong number of arguments for '" + command + "' command");
   }

@@ -1,6 +1,7 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Step;
@@ -69,7 +70,7 @@ public final class Words {
     if (keyPositions != null && Collections.binarySearch(keyPositions, at) < 0) {
       throw CommandException.syntax();
     }
-    return Database.key(context.database(), word(at));
+    return context.keyOf(context.database(), word(at));
   }
 
   /** The words from {@code from} on, as keys. */
@@ -95,6 +96,30 @@ public final class Words {
     return Numbers.integer(word(at))
         .filter(number -> number >= least && number <= most)
         .orElseThrow(() -> new CommandException(error));
+  }
+
+  /**
+   * The number of a database that this client can use.
+   *
+   * @param what the subject of the error if clients are redirected
+   */
+  public int database(int at, String what) {
+    long number = integer(at);
+    if (number != (int) number) {
+      throw new CommandException(
+          "ERR value is out of range, value must between %d and %d"
+              .formatted(Integer.MIN_VALUE, Integer.MAX_VALUE));
+    }
+    if (number != 0 && context.redirects()) {
+      throw CommandException.inClusterMode(what);
+    }
+    if (number < 0 || number >= Database.COUNT) {
+      throw new CommandException("ERR DB index is out of range");
+    }
+    if (number != 0 && !context.leadersHave(ClusterView.Node.COMMANDS)) {
+      throw context.unsupported();
+    }
+    return (int) number;
   }
 
   /** An integer that is not negative. */

@@ -1,8 +1,10 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
+import dev.memdi.api.Database;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -131,6 +133,9 @@ final class StepExecutor {
   }
 
   private Outcome stepOfCall(Step step, long answered) {
+    if (step instanceof Step.Copy copy && Database.of(copy.from()) != Database.of(copy.to())) {
+      writes.removeIfDue(copy.to()); // the call does not name it
+    }
     int before = transaction.size();
     long writtenBefore = transaction.written();
     Outcome outcome = transaction.bounded(step(step, answered));
@@ -227,8 +232,13 @@ final class StepExecutor {
     }
     if (!copy.from().equals(copy.to())) {
       if (copy.move()) {
-        transaction.remove(copy.from(), Causes.RENAME_FROM);
-        transaction.put(copy.to(), from, from.deadline(), Causes.RENAME_TO);
+        boolean renames = Database.of(copy.from()) == Database.of(copy.to());
+        transaction.remove(copy.from(), renames ? Causes.RENAME_FROM : Causes.of(Cause.MOVE_FROM));
+        transaction.put(
+            copy.to(),
+            from,
+            from.deadline(),
+            renames ? Causes.RENAME_TO : Causes.of(Cause.MOVE_TO));
       } else if (!from.isCollection()) {
         transaction.put(copy.to(), from, from.deadline(), Causes.COPY_TO);
       } else {

@@ -3,6 +3,7 @@ package dev.memdi.store;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Context;
+import dev.memdi.api.Database;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -97,9 +98,20 @@ final class TableReader {
                   fieldTime(shardTime))
               .read(call, answerBytes);
       case Operation.UnchangedSince unchanged -> history.apply(unchanged);
-      case Operation.Count(Bytes prefix) ->
-          new Result.Counted(table.count(prefix) - table.countDue(prefix, shardTime));
+      case Operation.Count(Bytes prefix) -> new Result.Counted(count(prefix, shardTime));
     };
+  }
+
+  /** Counts within the database of the prefix. */
+  private long count(Bytes prefix, long shardTime) {
+    long count = table.count(prefix);
+    if (count > 0) {
+      count -= table.countDue(prefix, shardTime);
+      for (Bytes other : Database.hiddenUnder(prefix)) {
+        count -= count(other, shardTime);
+      }
+    }
+    return count;
   }
 
   /** Whether the result of {@code read} depends on an expiry that is not in the log yet. */

@@ -192,7 +192,7 @@ final class WriteExecutor {
     }
   }
 
-  private void removeIfDue(Key key) {
+  void removeIfDue(Key key) {
     StoredValue stored = table.get(key);
     if (stored == null) {
       return;

@@ -1,9 +1,11 @@
 package dev.memdi.table;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,13 +194,34 @@ public abstract class Table {
 
   /**
    * Visits the keys that start with {@code prefix}, in order, until the visitor stops. Starts after
-   * {@code after} if that is given.
+   * {@code after} if that is given. Skips the keys of other databases than that of the prefix.
    */
   public void scan(Bytes prefix, @Nullable Key after, BPlusTree.Visitor visitor) {
     boolean inside = after != null && after.bytes().compareTo(prefix) >= 0;
     byte[] from =
         after != null && inside ? OrderedCells.after(after.bytes().array()) : prefix.array();
-    keys().scan(from, OrderedCells.behind(prefix.array()), visitor);
+    List<Bytes> hidden = Database.hiddenUnder(prefix);
+    byte[] to = OrderedCells.behind(prefix.array());
+    List<byte[]> starts = new ArrayList<>(List.of(from));
+    while (!starts.isEmpty()) {
+      keys()
+          .scan(
+              starts.removeLast(),
+              to,
+              stored -> {
+                int database = hidden.isEmpty() ? 0 : databaseOf(stored);
+                if (database != 0) {
+                  starts.add(
+                      Objects.requireNonNull(
+                          OrderedCells.behind(Database.prefix(database).array())));
+                }
+                return database == 0 && visitor.visit(stored);
+              });
+    }
+  }
+
+  private static int databaseOf(StoredValue stored) {
+    return stored.startsWith(Database.MARK) ? Database.of(new Key(stored.key())) : 0;
   }
 
   private void unschedule(byte[] key, long deadline) {

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  * versions of the protocol, and so must the keyspace notifications of each key.
  */
 public abstract class RandomComparison {
-  private static final int COMMANDS_PER_SEED = 400;
+  protected static final int COMMANDS_PER_SEED = 400;
+  private static final int END_MARKS = 32; // enough for one in each shard
   private static final String ONE_SHARD = "memdi.cluster.shards = 1\n";
 
   @TempDir private Path directory;
@@ -70,7 +71,7 @@ public abstract class RandomComparison {
         8);
   }
 
-  private void compare(String settings, int seeds) throws IOException {
+  protected void compare(String settings, int seeds) throws IOException {
     Set<String> succeeded = new HashSet<>();
     try (RespNode node = RespNode.start(1, settings);
         RedisServer redis = RedisServer.start(directory)) {
@@ -127,17 +128,23 @@ public abstract class RandomComparison {
     }
 
     Map<String, List<String>> events() {
-      client.call("SET", "end of events", "");
+      List<String> marks = new ArrayList<>(List.of("MSET"));
+      for (int i = 0; i < END_MARKS; i++) {
+        marks.addAll(List.of(i + " end of events", ""));
+      }
+      var _ = client.exactly(marks);
       Map<String, List<String>> events = new TreeMap<>();
-      while (true) {
+      for (int ends = 0; ends < END_MARKS; ) {
         List<WireReply> message = subscriber.readExactly().items();
         if (message.get(2).text().endsWith("end of events")) {
-          return events;
+          ends++;
+        } else {
+          events
+              .computeIfAbsent(message.get(2).text(), _ -> new ArrayList<>())
+              .add(message.get(3).text());
         }
-        events
-            .computeIfAbsent(message.get(2).text(), _ -> new ArrayList<>())
-            .add(message.get(3).text());
       }
+      return events;
     }
 
     @Override

@@ -120,6 +120,7 @@ public final class RestoreCommand implements Callable<Integer> {
         return ExitCode.OK;
       }
       NodeClient node = at.nodes("--to", to).client();
+      node.useAllDatabases();
       return restore(node, read(), err);
     } catch (IOException e) {
       err.println("memdi: " + e.getMessage());

@@ -36,6 +36,7 @@ public final class NodeClient {
   private final List<URI> nodes;
   private final NodeSignIn user;
   private final ClusterCa ca;
+  private boolean allDatabases;
   private int current; // the node that was reached last
 
   /**
@@ -50,6 +51,11 @@ public final class NodeClient {
   /** The node that was reached last, or else the first one. */
   public URI reached() {
     return nodes.get(current);
+  }
+
+  /** Makes all further requests count all databases, and name keys as they are stored. */
+  public void useAllDatabases() {
+    allDatabases = true;
   }
 
   /** A node answered with an error. */
@@ -214,6 +220,9 @@ public final class NodeClient {
       connection.setFixedLengthStreamingMode(length.getAsInt());
     }
     headers.forEach(connection::setRequestProperty);
+    if (allDatabases) { // a header, since earlier releases reject an unknown parameter
+      connection.setRequestProperty("Memdi-Databases", "all");
+    }
     user.addTo(connection);
     ca.addTo(connection);
     connection.connect();

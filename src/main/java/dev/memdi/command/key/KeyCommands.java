@@ -58,7 +58,8 @@ public final class KeyCommands {
                 "Renames a key within its shard if the new name does not exist")
             .keys(MOVED)
             .fast(),
-        write("copy", -3, KeyCommands::copy, "Copies a key within its shard")
+        update("move", 3, KeyCommands::moveToDatabase, "Moves a key to another database").fast(),
+        write("copy", -3, KeyCommands::copy, "Copies a key within its shard; DB, REPLACE")
             .keys(FROM_TO)
             .denyOom());
   }
@@ -143,7 +144,16 @@ public final class KeyCommands {
     return new Step.Copy(from, to, true, replace);
   }
 
+  private static StepPlan moveToDatabase(Words in) {
+    if (in.context().redirects()) {
+      throw CommandException.inClusterMode("MOVE");
+    }
+    Key to = in.context().keyOf(in.database(2, "MOVE"), in.word(1));
+    return transfer(in, new Step.Copy(in.key(1), to, true, false));
+  }
+
   private static StepPlan copy(Words in) {
+    int database = in.context().database();
     boolean replace = false;
     int at = 3;
     while (at < in.size()) {
@@ -151,24 +161,22 @@ public final class KeyCommands {
         case "REPLACE" -> replace = true;
         case "DB" -> {
           at++;
-          if (at == in.size()) {
-            throw CommandException.syntax();
-          }
-          if (in.integer(at) != 0) {
-            throw new CommandException("ERR DB index is out of range");
-          }
+          database = in.database(at, "Copying to another database");
         }
         default -> throw CommandException.syntax();
       }
       at++;
     }
-    Key from = in.key(1);
-    Key to = in.key(2);
-    if (from.equals(to)) {
+    Key to = in.context().keyOf(database, in.word(2));
+    return transfer(in, new Step.Copy(in.key(1), to, false, replace));
+  }
+
+  private static StepPlan transfer(Words in, Step.Copy copy) {
+    if (copy.from().equals(copy.to())) {
       throw new CommandException("ERR source and destination objects are the same");
     }
-    in.context().inOneShard(List.of(from, to));
-    return StepPlan.one(new Step.Copy(from, to, false, replace), StepAnswers::oneIfHeld);
+    in.context().inOneShard(copy.keys());
+    return StepPlan.one(copy, StepAnswers::oneIfHeld);
   }
 
   private static StepPlan cas(Words in) {

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
 import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -69,7 +70,8 @@ final class WriteOrder {
   private static BitSet shardsOf(Call call) {
     BitSet found = new BitSet();
     for (KeySpec.Use use : call.command().keys().find(call.words())) {
-      found.set(call.shardOf(call.key(use.position())));
+      // a name has the same shard in each database
+      found.set(call.shardOf(new Key(call.word(use.position()))));
     }
     return found;
   }

@@ -2,6 +2,7 @@ package dev.memdi.node.embedded;
 
 import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -33,7 +34,10 @@ public record EmbeddedBackend(
 
   @Override
   public void submit(Request request, Consumer<Outcome> whenDone) {
-    cluster.submit(router, request, whenDone);
+    Database.refuseSpelled(request.operation())
+        .ifPresentOrElse(
+            refusal -> whenDone.accept(new Outcome.Refused(refusal)),
+            () -> cluster.submit(router, request, whenDone));
   }
 
   @Override
@@ -46,6 +50,7 @@ public record EmbeddedBackend(
     router
         .keyspace()
         .refuseLeadersWork("a quorum read")
+        .or(() -> Database.refuseSpelled(new Operation.Get(key)))
         .ifPresentOrElse(
             whenRefused,
             () -> new QuorumRead(key, all, timeout).start(administration, router, whenDone));

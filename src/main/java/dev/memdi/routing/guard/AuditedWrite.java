@@ -4,6 +4,7 @@ import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.Verb;
 import dev.memdi.api.CommandCall;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -41,7 +42,8 @@ record AuditedWrite(
 
   private void record(List<Key> keys, AuditLog.Outcome ending) {
     keys.forEach(key ->
-        audit.record(caller, Verb.WRITE.word(), keyspace + "/" + key.bytes().utf8(), ending));
+        audit.record(
+            caller, Verb.WRITE.word(), keyspace + "/" + Database.name(key).utf8(), ending));
   }
 
   private static List<Key> keys(Operation.Batch batch) {

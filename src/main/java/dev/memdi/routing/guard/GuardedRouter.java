@@ -10,6 +10,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
@@ -48,10 +49,17 @@ public final class GuardedRouter implements Router {
   private final Caller caller;
   private final AuditLog audit;
   private final Supplier<Limits> limits;
+  private final boolean allDatabases;
   private volatile KeyRights last;
 
   /** {@code limits} returns the limits in force; they can change while the node runs. */
   public GuardedRouter(Router router, Caller caller, AuditLog audit, Supplier<Limits> limits) {
+    this(router, caller, audit, limits, false);
+  }
+
+  private GuardedRouter(
+      Router router, Caller caller, AuditLog audit, Supplier<Limits> limits, boolean allDatabases) {
+    this.allDatabases = allDatabases;
     this.router = router;
     this.caller = caller;
     this.audit = audit;
@@ -61,7 +69,20 @@ public final class GuardedRouter implements Router {
 
   /** Returns a guard of the same keyspace for another caller. */
   public GuardedRouter of(Caller other) {
-    return new GuardedRouter(router, other, audit, limits);
+    return new GuardedRouter(router, other, audit, limits, allDatabases);
+  }
+
+  /** Returns a guard that also accepts the stored keys of other databases than 0. */
+  public GuardedRouter allDatabases() {
+    return new GuardedRouter(router, caller, audit, limits, true);
+  }
+
+  /** The refusal for a key or a value that nobody may use here. */
+  private @Nullable Refusal unfit(Operation operation, Limits inForce) {
+    Refusal tooLarge = SizeCheck.operation(operation, inForce);
+    return tooLarge != null || allDatabases
+        ? tooLarge
+        : Database.refuseSpelled(operation).orElse(null);
   }
 
   /** The caller's present rights. The list of users may change at any time. */
@@ -98,13 +119,13 @@ public final class GuardedRouter implements Router {
   /** Why the caller may not read a key; empty if it may. */
   public Optional<Refusal> refuseRead(Key key) {
     KeyRights rights = rights();
-    return SizeCheck.refuse(key, limits.get())
+    return Optional.ofNullable(unfit(new Operation.Get(key), limits.get()))
         .or(() -> refusal(rights, rights.refuse(new Operation.Get(key))));
   }
 
   /** Whether the caller may read a key. Unlike {@link #refuse}, it records nothing. */
   public boolean reads(Key key) {
-    return rights().readable().matches(key.bytes());
+    return rights().readable().matches(Database.name(key));
   }
 
   /** The keys that the caller may both read and write. */
@@ -172,9 +193,9 @@ public final class GuardedRouter implements Router {
       BiConsumer<Request, Consumer<Outcome>> execution,
       Request request,
       Consumer<Outcome> whenDone) {
-    Refusal tooLarge = SizeCheck.operation(request.operation(), limits.get());
-    if (tooLarge != null) {
-      whenDone.accept(new Outcome.Refused(tooLarge));
+    Refusal unfit = unfit(request.operation(), limits.get());
+    if (unfit != null) {
+      whenDone.accept(new Outcome.Refused(unfit));
       return;
     }
     Consumer<Outcome> answer =
@@ -221,15 +242,15 @@ public final class GuardedRouter implements Router {
     Glance allowed = rights.areUnlimited() ? glance : withRights(glance, rights);
     Limits inForce = limits.get();
     return read -> {
-      Refusal tooLarge = SizeCheck.operation(read, inForce);
-      return tooLarge == null ? allowed.read(read) : new Outcome.Refused(tooLarge);
+      Refusal unfit = unfit(read, inForce);
+      return unfit == null ? allowed.read(read) : new Outcome.Refused(unfit);
     };
   }
 
   private Glance withRights(Glance glance, KeyRights rights) {
     PrefixMatcher readable = rights.readable();
     return read -> {
-      if (read instanceof Operation.Get get && readable.matches(get.key().bytes())) {
+      if (read instanceof Operation.Get get && readable.matches(Database.name(get.key()))) {
         return glance.read(read); // most reads by far
       }
       if (!rights.narrow(read).isEmpty()) {
@@ -294,7 +315,9 @@ public final class GuardedRouter implements Router {
         changes.from(),
         changes.next(),
         changes.gap(),
-        changes.events().stream().filter(event -> readable.contains(event.key().bytes())).toList());
+        changes.events().stream()
+            .filter(event -> readable.contains(Database.name(event.key())))
+            .toList());
   }
 
   /** Returns no replicas for a key that the caller may not read; ask {@link #refuseRead} first. */

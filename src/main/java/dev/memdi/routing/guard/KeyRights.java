@@ -8,6 +8,7 @@ import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Condition;
+import dev.memdi.api.Database;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -19,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The keys of one keyspace that a user may read and write. */
+/** The keys of one keyspace that a user may read and write, in each database alike. */
 record KeyRights(
     User user,
     String keyspace,
@@ -44,7 +45,7 @@ record KeyRights(
 
     /** For the audit log. */
     String wholeTarget() {
-      return keyspace + "/" + key.bytes().utf8();
+      return keyspace + "/" + Database.name(key).utf8();
     }
   }
 
@@ -96,7 +97,10 @@ record KeyRights(
   }
 
   private List<Operation> each(Bytes prefix, Function<Bytes, Operation> read) {
-    return read().within(prefix).inOrder().stream().map(read).toList();
+    Key start = new Key(prefix);
+    return read().within(Database.name(start)).inOrder().stream()
+        .map(name -> read.apply(Database.key(Database.of(start), name).bytes()))
+        .toList();
   }
 
   Optional<Denial> refuse(List<Step> steps) {
@@ -179,21 +183,24 @@ record KeyRights(
 
   /** A check of a writable key reveals no more than the condition of a write would. */
   private Optional<Denial> checking(Operation.Check check) {
-    return check.condition() instanceof Condition.Holds || !writable.matches(check.key().bytes())
+    return check.condition() instanceof Condition.Holds
+            || !writable.matches(Database.name(check.key()))
         ? reading(check.key())
         : Optional.empty();
   }
 
   private Optional<Denial> listing(Key prefix) {
-    return read.within(prefix.bytes()).isEmpty() ? denied(Verb.READ, prefix) : Optional.empty();
+    return read.within(Database.name(prefix)).isEmpty()
+        ? denied(Verb.READ, prefix)
+        : Optional.empty();
   }
 
   private Optional<Denial> reading(Key key) {
-    return readable.matches(key.bytes()) ? Optional.empty() : denied(Verb.READ, key);
+    return readable.matches(Database.name(key)) ? Optional.empty() : denied(Verb.READ, key);
   }
 
   private Optional<Denial> writing(Key key) {
-    return writable.matches(key.bytes()) ? Optional.empty() : denied(Verb.WRITE, key);
+    return writable.matches(Database.name(key)) ? Optional.empty() : denied(Verb.WRITE, key);
   }
 
   private Optional<Denial> denied(Verb verb, Key key) {

@@ -3,6 +3,7 @@ package dev.memdi.routing.guard;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
+import dev.memdi.api.Database;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
@@ -121,7 +122,9 @@ public final class SizeCheck {
   }
 
   private static @Nullable Refusal key(Key key, Limits limits) {
-    return over("the key", key.bytes(), limits.key());
+    return key.bytes().length() <= limits.key()
+        ? null
+        : over("the key", Database.name(key), limits.key());
   }
 
   private static @Nullable Refusal value(Bytes value, Limits limits) {

@@ -2,6 +2,7 @@ package dev.memdi.edge.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -50,9 +51,26 @@ public final class ScanRoutes {
 
   private static CompletionStage<HttpResponse> scanOrCount(RequestContext context) {
     Bytes prefix = context.bytes("prefix").orElse(Bytes.EMPTY);
-    return isCount(context)
-        ? context.sending().submit(new Operation.Count(prefix)).thenApply(ScanRoutes::counted)
-        : scan(context, prefix);
+    return isCount(context) ? count(context, prefix) : scan(context, prefix);
+  }
+
+  private static CompletionStage<HttpResponse> count(RequestContext context, Bytes prefix) {
+    RequestContext.Sending sending = context.sending();
+    CompletionStage<Outcome.Done> count = sending.submit(new Operation.Count(prefix));
+    if (context.seesAllDatabases() && !sending.router().keyspace().isLeaderless()) {
+      for (Bytes other : Database.hiddenUnder(prefix)) {
+        count = count.thenCombine(sending.submit(new Operation.Count(other)), ScanRoutes::sum);
+      }
+    }
+    return count.thenApply(ScanRoutes::counted);
+  }
+
+  private static Outcome.Done sum(Outcome.Done one, Outcome.Done other) {
+    return new Outcome.Done(new Result.Counted(keys(one) + keys(other)), one.assurance());
+  }
+
+  private static long keys(Outcome.Done count) {
+    return Responses.result(count, Result.Counted.class).keys();
   }
 
   /** Whether the request is for a number and not for a page. */
@@ -65,7 +83,7 @@ public final class ScanRoutes {
   }
 
   static HttpResponse counted(Outcome.Done done) {
-    long count = Responses.result(done, Result.Counted.class).keys();
+    long count = keys(done);
     return Responses.object(done.assurance(), json -> json.writeNumberField("count", count));
   }
 

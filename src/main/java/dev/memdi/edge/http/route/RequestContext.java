@@ -15,6 +15,7 @@ import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
@@ -189,6 +191,24 @@ public final class RequestContext {
 
   /** The router of the keyspace in {@code ?keyspace=cache}, or of the default keyspace. */
   public Router router() {
+    Router router = keyspaceRouter();
+    // A leaderless keyspace has only database 0, but may have such a key from an earlier release.
+    boolean fits = !router.keyspace().isLeaderless() || request.method().equals(HttpMethods.GET);
+    return seesAllDatabases() && fits && router instanceof GuardedRouter guard
+        ? guard.allDatabases()
+        : router;
+  }
+
+  /** Whether the keys of the request are stored keys, with the prefixes of their databases. */
+  public boolean seesAllDatabases() {
+    Optional<String> header = header("Memdi-Databases");
+    if (header.isPresent() && !header.get().equals("all")) {
+      throw Rejection.invalid("Memdi-Databases can only be 'all'");
+    }
+    return header.isPresent();
+  }
+
+  private Router keyspaceRouter() {
     Optional<String> keyspace = text("keyspace");
     if (keyspace.isEmpty()) {
       return node.routers().byDefault();

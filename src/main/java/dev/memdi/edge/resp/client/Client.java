@@ -33,6 +33,7 @@ public final class Client {
   private final ClientChannels channels = new ClientChannels();
   private volatile String name = "";
   private volatile int version = 2;
+  private volatile int database;
   private volatile GuardedNode node;
   private volatile GuardedRouter router;
   private @Nullable Ack ack; // if it has chosen one
@@ -65,7 +66,7 @@ public final class Client {
     this.anonymous = anonymous;
     this.home = home;
     this.node = anonymous;
-    this.router = node.router(home).orElseThrow();
+    this.router = node.router(home).orElseThrow().allDatabases();
     this.pushes = pushes;
     this.answers = answers;
     this.close = close;
@@ -75,6 +76,7 @@ public final class Client {
   public void reset() {
     name = "";
     version = 2;
+    database = 0;
     node = anonymous;
     selectKeyspace(node.router(home).orElseThrow());
     readAtLeaders();
@@ -167,9 +169,17 @@ public final class Client {
 
   /** Selects another keyspace, with its default ack and consistency. */
   public void selectKeyspace(GuardedRouter other) {
-    router = other;
+    router = other.allDatabases();
     ack = null;
     read = null;
+  }
+
+  public int database() {
+    return database;
+  }
+
+  public void selectDatabase(int chosen) {
+    database = chosen;
   }
 
   /** Whether the keyspace has leaders, and all nodes have at least this feature level. */

@@ -11,9 +11,14 @@ import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Status;
 import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.plan.Errors;
@@ -22,12 +27,16 @@ import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -160,6 +169,36 @@ public final class GuardedNode {
     return Stream.concat(routers.get().stream(), leaderless.get().stream())
         .filter(router -> router.keyspace().name().equals(keyspace))
         .findFirst();
+  }
+
+  /**
+   * The number of keys in each database, in this node's replicas of a keyspace with leaders. The
+   * caller has checked {@link Need#STATUS}, which needs no right to the keys.
+   */
+  public CompletableFuture<long[]> databaseSizes(
+      Keyspace keyspace, List<Status.Replica> replicas, Duration timeout) {
+    Operation.Read counts =
+        new Operation.ReadEach(
+            IntStream.range(0, Database.COUNT)
+                .<Operation.Read>mapToObj(n -> new Operation.Count(Database.prefix(n)))
+                .toList());
+    CompletableFuture<long[]> sizes = CompletableFuture.completedFuture(new long[Database.COUNT]);
+    Router router = node.routers().named(keyspace.name()).orElse(null);
+    for (Status.Replica replica : replicas) {
+      if (router != null && keyspace.holds(replica.shard()) && replica.keys() > 0) {
+        CompletableFuture<Outcome> read = new CompletableFuture<>();
+        router.readOwnReplica(replica.shard() - keyspace.first(), counts, timeout, read::complete);
+        sizes = sizes.thenCombine(read, GuardedNode::addCounts);
+      }
+    }
+    return sizes;
+  }
+
+  private static long[] addCounts(long[] sizes, Outcome ofReplica) {
+    if (ofReplica instanceof Outcome.Done(Result.Many(List<Result> counts), _)) {
+      Arrays.setAll(sizes, n -> sizes[n] + ((Result.Counted) counts.get(n)).keys());
+    }
+    return sizes;
   }
 
   public Administration administration() {

@@ -19,16 +19,22 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** One command from a client, with its arguments. */
-public record Call(Command command, List<Bytes> words, Client client, RespBackend backend)
+public record Call(
+    Command command, List<Bytes> words, Client client, RespBackend backend, int database)
     implements CommandContext {
+  /** A command in the database that the client has selected. */
+  public Call(Command command, List<Bytes> words, Client client, RespBackend backend) {
+    this(command, words, client, backend, client.database());
+  }
+
   /** The arguments as a {@link Planner} takes them. */
   public Words in() {
     return new Words(command.name(), words, this);
   }
 
   @Override
-  public int database() {
-    return 0;
+  public boolean redirects() {
+    return backend.redirection().isOn();
   }
 
   @Override
@@ -109,7 +115,7 @@ public record Call(Command command, List<Bytes> words, Client client, RespBacken
   }
 
   public Key key(int at) {
-    return Database.key(database(), words.get(at));
+    return keyOf(database, words.get(at));
   }
 
   /** The arguments from {@code from} on, as keys. */
@@ -128,13 +134,6 @@ public record Call(Command command, List<Bytes> words, Client client, RespBacken
 
   public long integer(int at) {
     return Numbers.integer(words.get(at)).orElseThrow(CommandException::notAnInteger);
-  }
-
-  /** Fails unless the argument is 0, the number of the only database. */
-  public void checkDatabase(int at) {
-    if (integer(at) != 0) {
-      throw new CommandException("ERR DB index is out of range");
-    }
   }
 
   /** Fails if a subcommand has more than one argument. */

@@ -46,9 +46,11 @@ public final class TransactionRun {
   /** Plans {@code EXEC}, which executes the commands if no watched key has changed. */
   public static Plan exec(Transaction transaction, Client client, RespBackend backend) {
     List<Call> calls = new ArrayList<>();
+    int database = client.database();
     for (Transaction.Queued queued : transaction.commands()) {
       Command command = backend.commands().named(queued.name()).orElseThrow();
-      calls.add(new Call(command, queued.words(), client, backend));
+      calls.add(new Call(command, queued.words(), client, backend, database));
+      database = databaseAfter(calls.getLast());
     }
     for (Call call : calls) {
       Optional<Refusal.Busy> lack = call.lackOfRoom();
@@ -62,6 +64,17 @@ public final class TransactionRun {
     List<Bytes> keys = calls.stream().flatMap(call -> call.keys().stream()).toList();
     backend.redirection().check(keys, client, false);
     return new TransactionRun(calls, client).readFirst(0);
+  }
+
+  /** {@code SELECT} runs only after the write, but the keys behind it are in its database. */
+  private static int databaseAfter(Call call) {
+    try {
+      return call.command().name().equals("select")
+          ? call.in().database(1, "SELECT")
+          : call.database();
+    } catch (CommandException refused) {
+      return call.database();
+    }
   }
 
   private static Plan plan(Call call) {

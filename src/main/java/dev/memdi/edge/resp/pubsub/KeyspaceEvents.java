@@ -3,10 +3,13 @@ package dev.memdi.edge.resp.pubsub;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
+import dev.memdi.api.Database;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.routing.Router;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Publishes keyspace notifications to this node's clients. While notifications are on, it watches
@@ -15,8 +18,8 @@ import java.util.function.Predicate;
  * user may read. Changes that the history no longer holds are left out.
  */
 public final class KeyspaceEvents {
-  private static final Bytes KEYSPACE = Bytes.utf8("__keyspace@0__:");
-  private static final Bytes KEYEVENT = Bytes.utf8("__keyevent@0__:");
+  private static final List<Bytes> KEYSPACE = channels("__keyspace@");
+  private static final List<Bytes> KEYEVENT = channels("__keyevent@");
 
   private final Router router;
   private final Subscriptions subscriptions;
@@ -26,6 +29,11 @@ public final class KeyspaceEvents {
   public KeyspaceEvents(Router router, Subscriptions subscriptions) {
     this.router = router;
     this.subscriptions = subscriptions;
+  }
+
+  /** The start of the channels' names, by database. */
+  private static List<Bytes> channels(String kind) {
+    return IntStream.range(0, Database.COUNT).mapToObj(n -> Bytes.utf8(kind + n + "__:")).toList();
   }
 
   public EventClasses classes() {
@@ -85,14 +93,15 @@ public final class KeyspaceEvents {
     EventClasses now = classes;
     for (Cause cause : event.causes()) {
       if (now.includes(cause)) {
-        Bytes key = event.key().bytes();
+        Bytes key = Database.name(event.key());
+        int database = Database.of(event.key());
         Predicate<Client> reads = client -> client.node().mayRead(router.keyspace(), event.key());
         Bytes name = Bytes.utf8(cause.event());
         if (now.byKey()) {
-          subscriptions.audience(false, KEYSPACE.concat(key), reads).tell(name);
+          subscriptions.audience(false, KEYSPACE.get(database).concat(key), reads).tell(name);
         }
         if (now.byEvent()) {
-          subscriptions.audience(false, KEYEVENT.concat(name), reads).tell(key);
+          subscriptions.audience(false, KEYEVENT.get(database).concat(name), reads).tell(key);
         }
       }
     }

@@ -120,6 +120,7 @@ class CommandNeedsTest {
       SSUBSCRIBE news
       SUBSCRIBE news
       SUNSUBSCRIBE news
+      SWAPDB 0 1
       TIME
       UNSUBSCRIBE news
       UNWATCH

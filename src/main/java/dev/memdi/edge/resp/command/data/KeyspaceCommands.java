@@ -6,6 +6,7 @@ import static dev.memdi.edge.resp.command.CommandRow.write;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Commands on all keys of a keyspace, such as {@code SCAN} and {@code FLUSHDB}. */
 public final class KeyspaceCommands {
@@ -49,7 +51,24 @@ public final class KeyspaceCommands {
         readAll("randomkey", 1, KeyspaceCommands::randomKey),
         readAll("dbsize", 1, KeyspaceCommands::dbsize).fast().group("server", Category.KEYSPACE),
         flushRow("flushdb"),
-        flushRow("flushall"));
+        flushRow("flushall"),
+        write("swapdb", 3, KeyspaceCommands::swap)
+            .keys(KeySpec.NONE)
+            .fast()
+            .group("server", Category.KEYSPACE)
+            .also(Category.DANGEROUS));
+  }
+
+  private static Plan swap(Call call) {
+    throw call.redirects()
+        ? CommandException.inClusterMode("SWAPDB")
+        : new CommandException(
+            "ERR SWAPDB is not supported, since it would rewrite all keys of both databases: use SELECT or MOVE");
+  }
+
+  /** The stored form of a name's prefix in the client's database. */
+  private static Bytes stored(Call call, Bytes prefix) {
+    return call.keyOf(call.database(), prefix).bytes();
   }
 
   private static CommandRow readAll(String name, int arity, Command.Action action) {
@@ -69,7 +88,7 @@ public final class KeyspaceCommands {
     Optional<Key> after = cursors.resolve(call.word(1)).map(Key::new);
     ScanOptions options = ScanOptions.parse(call, 2);
     int limit = (int) Math.min(options.count(), call.backend().settings().limits().scan());
-    Operation read = names(call, options.match().prefix(), after, limit);
+    Operation read = names(call, stored(call, options.match().prefix()), after, limit);
     return later(
         call,
         read,
@@ -79,7 +98,7 @@ public final class KeyspaceCommands {
           List<Reply> keys =
               page.entries().stream()
                   .filter(entry -> options.accepts(type(read, entry)))
-                  .map(entry -> entry.key().bytes())
+                  .map(entry -> Database.name(entry.key()))
                   .filter(options.match()::matches)
                   .map(Reply::bulk)
                   .toList();
@@ -107,28 +126,34 @@ public final class KeyspaceCommands {
 
   private static Plan keys(Call call) {
     Glob glob = Glob.of(call.word(1));
+    Bytes prefix = stored(call, glob.prefix());
     return new Plan.Later(
-        whenDone -> page(call, glob, Optional.empty(), new KeyList(call), whenDone));
+        whenDone -> page(call, glob, prefix, Optional.empty(), new KeyList(call), whenDone));
   }
 
   private static void page(
-      Call call, Glob glob, Optional<Key> after, KeyList found, Consumer<Reply> whenDone) {
+      Call call,
+      Glob glob,
+      Bytes prefix,
+      Optional<Key> after,
+      KeyList found,
+      Consumer<Reply> whenDone) {
     int limit = Math.min(PAGE, call.backend().settings().limits().scan());
     submitRead(
         call,
-        names(call, glob.prefix(), after, limit),
+        names(call, prefix, after, limit),
         whenDone,
         result -> {
           Result.Page page = (Result.Page) result;
           for (Result.Entry entry : page.entries()) {
-            Bytes key = entry.key().bytes();
+            Bytes key = Database.name(entry.key());
             if (glob.matches(key) && !found.add(key)) {
               whenDone.accept(found.tooLarge("use SCAN"));
               return;
             }
           }
           if (lastKey(page).isPresent()) {
-            page(call, glob, lastKey(page), found, whenDone);
+            page(call, glob, prefix, lastKey(page), found, whenDone);
           } else {
             whenDone.accept(found.reply());
           }
@@ -136,14 +161,14 @@ public final class KeyspaceCommands {
   }
 
   private static Plan dbsize(Call call) {
-    Operation count = new Operation.Count(Bytes.EMPTY);
+    Operation count = new Operation.Count(Database.prefix(call.database()));
     return later(call, count, result -> Reply.integer(((Result.Counted) result).keys()));
   }
 
   private static Plan randomKey(Call call) {
     byte[] anywhere = new byte[2];
     ThreadLocalRandom.current().nextBytes(anywhere);
-    Optional<Key> after = Optional.of(new Key(Bytes.wrap(anywhere)));
+    Optional<Key> after = Optional.of(Database.key(call.database(), Bytes.wrap(anywhere)));
     return new Plan.Later(whenDone -> randomKey(call, after, whenDone));
   }
 
@@ -151,13 +176,13 @@ public final class KeyspaceCommands {
   private static void randomKey(Call call, Optional<Key> after, Consumer<Reply> whenDone) {
     submitRead(
         call,
-        names(call, Bytes.EMPTY, after, SAMPLE),
+        names(call, Database.prefix(call.database()), after, SAMPLE),
         whenDone,
         result -> {
           List<Result.Entry> entries = ((Result.Page) result).entries();
           if (!entries.isEmpty()) {
             int at = ThreadLocalRandom.current().nextInt(entries.size());
-            whenDone.accept(Reply.bulk(entries.get(at).key().bytes()));
+            whenDone.accept(Reply.bulk(Database.name(entries.get(at).key())));
           } else if (after.isPresent()) {
             randomKey(call, Optional.empty(), whenDone);
           } else {
@@ -209,10 +234,18 @@ public final class KeyspaceCommands {
     if (!plain) {
       throw CommandException.syntax();
     }
-    List<Bytes> prefixes = call.client().router().changeable().inOrder();
-    if (prefixes.isEmpty()) {
+    List<Bytes> names = call.client().router().changeable().inOrder();
+    if (names.isEmpty()) {
       throw Errors.of(call.client().node().user().denied(Verb.READ, ""));
     }
+    boolean all =
+        call.command().name().equals("flushall")
+            && !call.client().router().keyspace().isLeaderless();
+    List<Bytes> prefixes =
+        (all ? IntStream.range(0, Database.COUNT) : IntStream.of(call.database()))
+            .mapToObj(Database::prefix)
+            .flatMap(database -> names.stream().map(database::concat))
+            .toList();
     return new Plan.Later(whenDone -> flush(call, prefixes, Optional.empty(), whenDone));
   }
 

@@ -191,6 +191,9 @@ public final class ClientCommands {
             .router(call.text(2))
             .orElseThrow(
                 () -> new CommandException("ERR there is no keyspace '" + call.text(2) + "'"));
+    if (call.database() != 0 && router.keyspace().isLeaderless()) {
+      throw new CommandException("ERR a leaderless keyspace has only database 0: SELECT 0 first");
+    }
     return Plan.ok(() -> call.client().selectKeyspace(router));
   }
 

@@ -89,7 +89,7 @@ final class ClientList {
             Map.entry("age", stats.age(now) / 1000),
             Map.entry("idle", stats.millisSinceCommand(now) / 1000),
             Map.entry("flags", flags(client)),
-            Map.entry("db", 0),
+            Map.entry("db", client.database()),
             Map.entry("sub", client.channels().names(ChannelKind.CHANNEL).size()),
             Map.entry("psub", client.channels().names(ChannelKind.PATTERN).size()),
             Map.entry("ssub", client.channels().names(ChannelKind.SHARD).size()),

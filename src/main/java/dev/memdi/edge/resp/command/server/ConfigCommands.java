@@ -6,6 +6,7 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -50,7 +51,7 @@ public final class ConfigCommands {
     all.put("appendonly", onDisk ? "yes" : "no");
     all.put("appendfsync", onDisk ? "always" : "no");
     all.put("cluster-enabled", backend.redirection().isOn() ? "yes" : "no");
-    all.put("databases", "1");
+    all.put("databases", Integer.toString(Database.COUNT));
     all.put(MAX_CLIENTS, Long.toString(backend.clients().limit()));
     all.put("maxmemory", Long.toString(backend.settings().limits().memory()));
     all.put("maxmemory-policy", "noeviction");

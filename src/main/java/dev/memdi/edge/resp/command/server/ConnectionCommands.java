@@ -23,7 +23,7 @@ public final class ConnectionCommands {
         plain("ping", -1, ConnectionCommands::ping).fast(),
         server("echo", 2, call -> Plan.now(Reply.bulk(call.word(1)))).fast(),
         server("quit", -1, ConnectionCommands::quit).fast().noAuth().neverQueued(),
-        server("select", 2, ConnectionCommands::select).fast(),
+        server("select", 2, ConnectionCommands::select).fast().alone(),
         server("reset", 1, ConnectionCommands::reset).fast().noAuth().neverQueued());
   }
 
@@ -43,8 +43,8 @@ public final class ConnectionCommands {
   }
 
   private static Plan select(Call call) {
-    call.checkDatabase(1);
-    return Plan.now(Reply.OK);
+    int database = call.in().database(1, "SELECT");
+    return Plan.ok(() -> call.client().selectDatabase(database));
   }
 
   private static Plan reset(Call call) {

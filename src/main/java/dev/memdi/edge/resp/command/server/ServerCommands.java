@@ -23,6 +23,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -70,16 +72,23 @@ public final class ServerCommands {
             .node()
             .administration()
             .node()
-            .whenComplete((node, failure) ->
-                whenDone.accept(
-                    text(failure == null ? everything(call, node) : ofAnyUser(call), wants))));
+            .thenCompose(node -> everything(call, node, wants))
+            .whenComplete((sections, failure) ->
+                whenDone.accept(text(failure == null ? sections : ofAnyUser(call), wants))));
   }
 
-  private static Map<String, Map<String, Object>> everything(Call call, Status.Node node) {
+  private static CompletionStage<Map<String, Map<String, Object>>> everything(
+      Call call, Status.Node node, Predicate<String> wants) {
     Map<String, Map<String, Object>> sections = sections(call);
     sections.put(MEMORY, memory(node.memory()));
-    sections.put(KEYSPACE, keyspace(node, call.client().router()));
-    return sections;
+    if (!wants.test(KEYSPACE)) {
+      return CompletableFuture.completedFuture(sections);
+    }
+    return keyspace(call, node)
+        .thenApply(lines -> {
+          sections.put(KEYSPACE, lines);
+          return sections;
+        });
   }
 
   /**
@@ -105,8 +114,15 @@ public final class ServerCommands {
   }
 
   /** The number of keys in this node's replicas; keys with a TTL are not counted separately. */
-  private static Map<String, Object> keyspace(Status.Node node, Router router) {
+  private static CompletionStage<Map<String, Object>> keyspace(Call call, Status.Node node) {
+    Router router = call.client().router();
     Keyspace keyspace = router.keyspace();
+    if (!keyspace.isLeaderless()) {
+      return call.client()
+          .node()
+          .databaseSizes(keyspace, node.replicas(), call.client().options().timeout())
+          .thenApply(ServerCommands::databases);
+    }
     long keys =
         router
             .size()
@@ -116,7 +132,17 @@ public final class ServerCommands {
                     .filter(replica -> keyspace.holds(replica.shard()))
                     .mapToLong(Status.Replica::keys)
                     .sum());
-    return keys == 0 ? Map.of() : Map.of("db0", "keys=" + keys + ",expires=0,avg_ttl=0");
+    return CompletableFuture.completedFuture(databases(keys));
+  }
+
+  private static Map<String, Object> databases(long... sizes) {
+    Map<String, Object> lines = new LinkedHashMap<>();
+    for (int n = 0; n < sizes.length; n++) {
+      if (sizes[n] > 0) {
+        lines.put("db" + n, "keys=" + sizes[n] + ",expires=0,avg_ttl=0");
+      }
+    }
+    return lines;
   }
 
   /** Memory of the data and its limit; tools compare these two values. */

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
@@ -26,7 +27,11 @@ import java.util.function.Supplier;
  * @param reply creates the reply at the end of the search
  */
 record SlotKeys(
-    int slot, Predicate<Bytes> wantsMore, Supplier<Reply> reply, Consumer<Reply> whenDone) {
+    int database,
+    int slot,
+    Predicate<Bytes> wantsMore,
+    Supplier<Reply> reply,
+    Consumer<Reply> whenDone) {
   static Plan count(Call call) {
     long slot = call.integer(2);
     if (!isSlot(slot)) {
@@ -56,7 +61,8 @@ record SlotKeys(
   private static Plan plan(
       Call call, long slot, Predicate<Bytes> wantsMore, Supplier<Reply> reply) {
     return new Plan.Later(whenDone ->
-        new SlotKeys((int) slot, wantsMore, reply, whenDone).begin(call.client().router()));
+        new SlotKeys(call.database(), (int) slot, wantsMore, reply, whenDone)
+            .begin(call.client().router()));
   }
 
   private static boolean isSlot(long number) {
@@ -95,7 +101,9 @@ record SlotKeys(
   /** Returns whether to go on. */
   private boolean search(List<Result.Entry> entries) {
     for (Result.Entry entry : entries) {
-      if (HashSlot.of(entry.key()) == slot && !wantsMore.test(entry.key().bytes())) {
+      if (HashSlot.of(entry.key()) == slot
+          && Database.of(entry.key()) == database
+          && !wantsMore.test(Database.name(entry.key()))) {
         return false;
       }
     }
