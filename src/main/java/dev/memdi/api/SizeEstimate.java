@@ -45,7 +45,8 @@ public final class SizeEstimate {
           case ReplyValue.Bulk(Bytes bytes) -> bytes.length();
           case ReplyValue.Real(Bytes text) -> text.length();
           case ReplyValue.Simple(String line) -> line.length();
-          case ReplyValue.Int _, ReplyValue.Null _ -> 0;
+          case ReplyValue.Int number -> 0;
+          case ReplyValue.Null none -> 0;
           case ReplyValue.Blocked blocked ->
               blocked.retry().stream().mapToLong(word -> TINY + word.length()).sum();
           case ReplyValue.Aggregate all -> {
