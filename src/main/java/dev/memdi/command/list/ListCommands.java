@@ -1,6 +1,7 @@
 package dev.memdi.command.list;
 
 import static dev.memdi.command.DataCommand.read;
+import static dev.memdi.command.DataCommand.update;
 import static dev.memdi.command.DataCommand.write;
 
 import dev.memdi.api.Bytes;
@@ -35,6 +36,42 @@ public final class ListCommands {
             write("lrem", 4, ListCommands::remove, "Removes elements with a value from a list"),
             write("ltrim", 4, ListCommands::trim, "Keeps only a range of a list")));
     return rows;
+  }
+
+  /**
+   * Commands that Redis does not have. An index may have another element since a client read it.
+   */
+  public static List<DataCommand> comparingRows() {
+    return List.of(
+        update(
+                "lcas",
+                5,
+                ListCommands::changeIfEqual,
+                "LCAS key index expected new: sets the element at an index if it is as expected")
+            .denyOom(),
+        update(
+            "ldelifeq",
+            4,
+            ListCommands::changeIfEqual,
+            "LDELIFEQ key index value: removes the element at an index if it has the value"));
+  }
+
+  private static ReplyValue changeIfEqual(Words in, Keys keys) {
+    long asked = in.integer(2);
+    ListView list = new ListView(keys, in.key(1));
+    long index = indexIn(list.size(), asked);
+    Element element = index < 0 ? null : list.at(index);
+    if (element == null || !element.value().equals(in.word(3))) {
+      return ReplyValue.flag(false);
+    }
+    if (in.size() > 4) {
+      list.set(element, in.word(4));
+      list.changed(Cause.LSET);
+    } else {
+      list.remove(element);
+      list.changed(Cause.LREM);
+    }
+    return ReplyValue.flag(true);
   }
 
   private static DataCommand pushing(String name, boolean left, boolean creates, String summary) {

@@ -66,6 +66,7 @@ public final class DataCommands {
     add("hash", "hash", FieldTtlCommands.rows());
     add("set", "set", SetTypeCommands.rows());
     add("list", "list", ListCommands.rows());
+    add("memdi", "list", ListCommands.comparingRows());
     add("string", "string", SubsequenceCommand.rows());
     add("hash", "hash", RandomFieldCommand.rows());
     add("set", "set", SetAlgebraCommands.rows());
