@@ -15,6 +15,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
@@ -27,6 +28,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The Java API of the key-value store. The configuration sets the consistency of reads and the
@@ -97,7 +100,59 @@ public final class KeyValues {
     return new Hashes(this);
   }
 
-  /** Reads a key. Refused if it holds a {@linkplain #hashes hash} or a {@linkplain #sets set}. */
+  /** Returns a view of this store for keys that hold a list. */
+  public Lists lists() {
+    return new Lists(this);
+  }
+
+  /** Returns a view of this store for keys that hold a sorted set. */
+  public SortedSets sortedSets() {
+    return new SortedSets(this);
+  }
+
+  /** Returns a view of this store for keys that hold a stream. */
+  public Streams streams() {
+    return new Streams(this);
+  }
+
+  /** Runs a Redis command whose words are text; see {@link #call(List)}. */
+  public CompletionStage<ReplyValue> call(String... words) {
+    return call(Stream.of(words).map(Bytes::utf8).toList());
+  }
+
+  /**
+   * Runs a Redis command on keys of one shard, in a keyspace with leaders. An error of the command
+   * is a refusal with a {@link Refusal.Invalid#commandError}, or the usual one for a wrong type. A
+   * blocking command waits until its own timeout.
+   */
+  public CompletionStage<ReplyValue> call(List<Bytes> words) {
+    return begin(words).result();
+  }
+
+  /** Starts a command like {@link #call(List)}. If its wait is cancelled, the reply is a null. */
+  public Wait<ReplyValue> begin(List<Bytes> words) {
+    return begin(List.copyOf(words), false, reply -> reply);
+  }
+
+  <T> Wait<T> begin(List<Bytes> words, boolean reads, Function<ReplyValue, T> reader) {
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    Runnable cancel = () -> {};
+    if (words.size() < 2) {
+      outcome.complete(
+          new Outcome.Refused(Refusal.Invalid.ofCommand("ERR a command needs a name and a key")));
+    } else {
+      cancel = backend.call(words, reads, this::request, outcome::complete);
+    }
+    return new Wait<>(outcome.thenCompose(KeyValues::reply), reader, cancel);
+  }
+
+  private static CompletionStage<ReplyValue> reply(Outcome outcome) {
+    return outcome.equals(new Outcome.Refused(Backend.CANCELLED))
+        ? CompletableFuture.completedStage(ReplyValue.NULL)
+        : result(outcome).thenApply(result -> ((Result.Replied) result).value());
+  }
+
+  /** Reads a key. Refused if it holds a collection, such as a {@linkplain #hashes hash}. */
   public CompletionStage<Optional<Result.Found>> get(Key key) {
     return done(new Operation.Get(key))
         .thenApply(
@@ -110,7 +165,7 @@ public final class KeyValues {
 
   /**
    * Reads several keys. The results are in the order of {@code keys}, and empty for keys that are
-   * absent or hold a hash or a set.
+   * absent or hold a collection.
    */
   public CompletionStage<List<Optional<Result.Found>>> getMany(List<Key> keys) {
     return done(new Operation.GetMany(keys), Result.Many.class)
@@ -232,7 +287,7 @@ public final class KeyValues {
     return done(new Operation.Append(key, suffix), Result.Updated.class);
   }
 
-  /** Reads keys in order. Leaves out those that hold a hash or a set. */
+  /** Reads keys in order. Leaves out those that hold a collection. */
   public CompletionStage<Result.Page> scan(Bytes prefix, Optional<Key> after, int limit) {
     return done(new Operation.Scan(prefix, after, limit), Result.Page.class);
   }
@@ -276,15 +331,17 @@ public final class KeyValues {
   /** Executes any operation and returns its outcome. The stage never fails. */
   public CompletionStage<Outcome> execute(Operation operation) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    Request usual = backend.withDefaults(operation);
-    backend.submit(
-        new Request(
-            operation,
-            ack.orElse(usual.ack()),
-            read.orElse(usual.consistency()),
-            timeout.orElse(usual.timeout())),
-        outcome::complete);
+    backend.submit(request(operation), outcome::complete);
     return outcome;
+  }
+
+  private Request request(Operation operation) {
+    Request usual = backend.withDefaults(operation);
+    return new Request(
+        operation,
+        ack.orElse(usual.ack()),
+        read.orElse(usual.consistency()),
+        timeout.orElse(usual.timeout()));
   }
 
   /** Like {@link #execute}, but the stage fails unless the operation was done. */
@@ -293,15 +350,17 @@ public final class KeyValues {
   }
 
   private CompletionStage<Result> done(Operation operation) {
-    return execute(operation)
-        .thenCompose(outcome ->
-            switch (outcome) {
-              case Outcome.Done done -> CompletableFuture.completedStage(done.result());
-              case Outcome.Refused refused ->
-                  CompletableFuture.failedStage(new RefusedException(refused.refusal()));
-              case Outcome.Unknown unknown ->
-                  CompletableFuture.failedStage(new UnknownOutcomeException(unknown.why()));
-            });
+    return execute(operation).thenCompose(KeyValues::result);
+  }
+
+  private static CompletionStage<Result> result(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Done done -> CompletableFuture.completedStage(done.result());
+      case Outcome.Refused refused ->
+          CompletableFuture.failedStage(new RefusedException(refused.refusal()));
+      case Outcome.Unknown unknown ->
+          CompletableFuture.failedStage(new UnknownOutcomeException(unknown.why()));
+    };
   }
 
   /** Reads and changes the keys of a store that hold collections of one type. */

@@ -84,7 +84,7 @@ public final class Texts {
 
   /**
    * Reads up to {@code limit} keys that start with {@code prefix}, and their values. Leaves out
-   * those that hold a hash or a set.
+   * those that hold a collection.
    *
    * @param after empty for the first page
    */

@@ -1,5 +1,6 @@
 package dev.memdi.client;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
@@ -9,15 +10,35 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.client.protocol.ChangesQuestion;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** A keyspace of a node in this JVM, or of a cluster elsewhere. Its methods never block. */
 public interface Backend {
+  /** The refusal of a {@link #call} that was cancelled while it waited, and has taken nothing. */
+  Refusal CANCELLED = new Refusal.Unavailable("the application has cancelled the wait");
+
   /** The operation with the present defaults of the keyspace. */
   Request withDefaults(Operation operation);
 
   /** Executes a request, and passes its outcome on exactly once. */
   void submit(Request request, Consumer<Outcome> whenDone);
+
+  /**
+   * Runs a Redis command, and passes its outcome on exactly once. Returns what cancels its wait.
+   *
+   * @param words at least two
+   * @param reads whether the command is known not to write
+   * @param options makes the request for an attempt
+   */
+  default Runnable call(
+      List<Bytes> words,
+      boolean reads,
+      Function<Operation, Request> options,
+      Consumer<Outcome> whenDone) {
+    return new RemoteCall(this, words, reads, options).start(whenDone);
+  }
 
   /**
    * Reads a key from each replica separately. Calls one of the two callbacks, at the latest soon

@@ -52,7 +52,7 @@ final class PendingChanges extends PendingRead<Changes> {
 
   @Override
   public int level() {
-    return ClusterMap.WATCHES;
+    return question.isOfKey() ? ClusterMap.COMMANDS : ClusterMap.WATCHES;
   }
 
   @Override

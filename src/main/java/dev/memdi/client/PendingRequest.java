@@ -4,6 +4,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.client.protocol.ClientAnswer;
 import dev.memdi.client.protocol.ClientMessage;
@@ -85,6 +86,11 @@ final class PendingRequest implements PendingCall {
 
   @Override
   public int level() {
+    if (request.operation() instanceof Operation.Call
+        || (request.operation() instanceof Operation.Steps steps
+            && steps.steps().stream().anyMatch(Step.Call.class::isInstance))) {
+      return ClusterMap.COMMANDS;
+    }
     if (request.operation() instanceof Operation.Steps
         || request.operation() instanceof Operation.Elements) {
       return ClusterMap.COLLECTIONS;

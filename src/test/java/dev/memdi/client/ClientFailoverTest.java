@@ -1,6 +1,7 @@
 package dev.memdi.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.KeyValues;
 import dev.memdi.MemdiClient;
@@ -12,6 +13,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -117,6 +119,19 @@ class ClientFailoverTest {
     };
   }
 
+  /** Waits for an element, and then adds it. None may be lost, or taken twice. */
+  private static Callers.Work handOver(KeyValues store, Key list) {
+    long[] last = {0};
+    return () -> {
+      Bytes value = Bytes.utf8(Long.toString(++last[0]));
+      var taken = store.lists().takeFirst(list, Duration.ofMinutes(1)).result();
+      await(store.lists().addAll(list, List.of(value, NUMBER)));
+      assertThat(await(taken)).contains(value);
+      assertThat(await(store.lists().pollFirst(list))).contains(NUMBER);
+      return 1;
+    };
+  }
+
   @Test
   void killOfALeaderCostsTimeAndNoErrors() throws Exception {
     try (ClientCluster cluster = ClientCluster.start(3);
@@ -134,8 +149,17 @@ class ClientFailoverTest {
       KeyValues embedded = cluster.nodes().keyValues((leader + 1) % 3);
       callers.add(fill(store, SET, HASH));
       callers.add(fill(embedded, Key.utf8("{one}embedded set"), Key.utf8("{one}embedded hash")));
+      for (int i = 0; i < CALLERS; i++) {
+        callers.add(handOver(store, Key.utf8("{one}list" + i)));
+      }
+      Key late = Key.utf8("{one}late");
+      var waiting = store.lists().takeFirst(late, Duration.ofMinutes(1)).result();
+      var inLeader = cluster.nodes().keyValues(leader).call("BLPOP", "{one}never", "0");
 
       cluster.kill(leader);
+      assertThatThrownBy(() -> await(inLeader)).hasCauseInstanceOf(UnknownOutcomeException.class);
+      await(store.lists().addLast(late, NUMBER));
+      assertThat(await(waiting)).contains(NUMBER);
       await(store.set(KEY, Bytes.utf8("still there")));
       await(store.increment(Key.utf8("other"), 1));
 

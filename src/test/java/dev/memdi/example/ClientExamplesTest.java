@@ -2,14 +2,17 @@ package dev.memdi.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.SortedSets;
 import dev.memdi.Texts;
 import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
 import dev.memdi.jcache.MemdiCachingProvider;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import dev.memdi.testkit.MemdiTestKit;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +68,27 @@ class ClientExamplesTest {
       assertThat(here.content("ada")).isEqualTo(Map.of("milk", "1", "tea", "3"));
       assertThat(here.wishes("ada")).containsExactly("cake");
     }
+  }
+
+  @Test
+  void mailIsSentOnce() {
+    new Mails(cluster.keyValues(0)).add("hello");
+    Mails there = new Mails(cluster.keyValues(1));
+    List<String> sent = new ArrayList<>();
+
+    assertThat(there.sendNext(sent::add, Duration.ofSeconds(30))).isTrue();
+    assertThat(there.sendNext(sent::add, Duration.ofMillis(1))).isFalse();
+    assertThat(sent).containsExactly("hello");
+  }
+
+  @Test
+  void salesAreCounted() {
+    List.of("tea", "milk", "tea").forEach(new Sales(cluster.keyValues(0))::sell);
+    new Sales(cluster.keyValues(1)).countSome("worker-1");
+
+    assertThat(cluster.keyValues(2).sortedSets().reverseRange(Sales.RANKING, 0, 0))
+        .succeedsWithin(Duration.ofSeconds(30))
+        .isEqualTo(List.of(new SortedSets.Member(Bytes.utf8("tea"), 2)));
   }
 
   @Test

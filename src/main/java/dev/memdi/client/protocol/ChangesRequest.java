@@ -11,6 +11,9 @@ public record ChangesRequest(long sequence, String keyspace, ChangesQuestion que
     implements ClientMessage {
   static final int KIND = 2;
 
+  /** For nodes of {@link ClusterMap#COMMANDS} or later. */
+  static final int KIND_OF_KEY = 5;
+
   @Override
   public int shard() {
     return question.shard();
@@ -18,7 +21,7 @@ public record ChangesRequest(long sequence, String keyspace, ChangesQuestion que
 
   @Override
   public void write(ByteWriter out) {
-    out.putByte(KIND);
+    out.putByte(question.isOfKey() ? KIND_OF_KEY : KIND);
     out.putVarint(sequence);
     out.putText(keyspace);
     out.putVarint(question.shard());
@@ -27,7 +30,7 @@ public record ChangesRequest(long sequence, String keyspace, ChangesQuestion que
     out.putVarint(question.from());
   }
 
-  static ChangesRequest read(ByteReader in) {
+  static ChangesRequest read(ByteReader in, boolean isOfKey) {
     return new ChangesRequest(
         in.takeVarint(),
         in.takeText(),
@@ -35,6 +38,7 @@ public record ChangesRequest(long sequence, String keyspace, ChangesQuestion que
             (int) in.takeUpTo(Integer.MAX_VALUE, "a shard"),
             (int) in.takeUpTo(Integer.MAX_VALUE, "a shard") - 1,
             in.takeBytes(),
-            in.takeUpTo(Long.MAX_VALUE, "a revision")));
+            in.takeUpTo(Long.MAX_VALUE, "a revision"),
+            isOfKey));
   }
 }

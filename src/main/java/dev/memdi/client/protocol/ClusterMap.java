@@ -54,6 +54,9 @@ public record ClusterMap(
   /** The lowest level of a node that changes hashes and sets for clients. */
   public static final int COLLECTIONS = 5;
 
+  /** The lowest level of a node that runs Redis commands for clients. */
+  public static final int COMMANDS = 6;
+
   /** The address of a node for clients. */
   public record Node(String name, String host, int port) {}
 

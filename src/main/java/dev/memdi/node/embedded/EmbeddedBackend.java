@@ -1,5 +1,6 @@
 package dev.memdi.node.embedded;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Database;
@@ -13,10 +14,15 @@ import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.CommandSubmission;
 import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.Router;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** A keyspace of a node in this JVM. */
 public record EmbeddedBackend(
@@ -38,6 +44,33 @@ public record EmbeddedBackend(
         .ifPresentOrElse(
             refusal -> whenDone.accept(new Outcome.Refused(refusal)),
             () -> cluster.submit(router, request, whenDone));
+  }
+
+  /** The node's own queues serve the calls that wait, in the order of their arrival. */
+  @Override
+  public Runnable call(
+      List<Bytes> words,
+      boolean reads,
+      Function<Operation, Request> options,
+      Consumer<Outcome> whenDone) {
+    CompletableFuture<Refusal> cancelled = new CompletableFuture<>();
+    Consumer<Outcome> answer = questions.untilStopped(whenDone);
+    long seed = ThreadLocalRandom.current().nextLong();
+    cluster.whenSeen(
+        options.apply(new Operation.Count(Bytes.EMPTY)).timeout(),
+        () ->
+            CommandSubmission.submit(
+                    router,
+                    words,
+                    System.currentTimeMillis(),
+                    seed,
+                    options,
+                    Integer.MAX_VALUE,
+                    answer)
+                .ifPresent(call -> {
+                  var _ = cancelled.thenAccept(call::end);
+                }));
+    return () -> cancelled.complete(CANCELLED);
   }
 
   @Override

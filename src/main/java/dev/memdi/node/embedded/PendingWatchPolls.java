@@ -2,21 +2,24 @@ package dev.memdi.node.embedded;
 
 import dev.memdi.api.Changes;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The pending long polls of the watches in this JVM. They are refused when the node stops, since it
- * will not answer them. Thread-safe.
+ * The pending long polls of the watches in this JVM, and its commands, which may wait without a
+ * timeout. They end when the node stops, since it will not answer them. Thread-safe.
  */
 public final class PendingWatchPolls {
   private final Routers routers;
   private final Set<Question> open = ConcurrentHashMap.newKeySet();
+  private final Set<CompletableFuture<Outcome>> calls = ConcurrentHashMap.newKeySet();
   private volatile boolean over;
 
   public PendingWatchPolls(Routers routers) {
@@ -68,6 +71,21 @@ public final class PendingWatchPolls {
     }
   }
 
+  /** Returns the receiver of a command's outcome, which gets an unknown one if the node stops. */
+  Consumer<Outcome> untilStopped(Consumer<Outcome> whenDone) {
+    CompletableFuture<Outcome> call = new CompletableFuture<>();
+    calls.add(call);
+    var _ =
+        call.thenAccept(outcome -> {
+          calls.remove(call);
+          whenDone.accept(outcome);
+        });
+    if (over) {
+      refuseAll();
+    }
+    return call::complete;
+  }
+
   /** The node has stopped. */
   public void end() {
     over = true;
@@ -76,5 +94,6 @@ public final class PendingWatchPolls {
 
   private void refuseAll() {
     open.forEach(question -> question.refuse(new Refusal.Unavailable("the node has stopped")));
+    calls.forEach(call -> call.complete(new Outcome.Unknown("the node has stopped")));
   }
 }

@@ -80,7 +80,7 @@ public final class MemdiCommands {
         map.self().name(),
         map.nodes().stream().map(MemdiCommands::node).toList(),
         map.ranges().stream().map(range -> range.known() ? range.leader().name() : "").toList(),
-        ClusterMap.COLLECTIONS,
+        ClusterMap.COMMANDS,
         call.client().node().offerSession(call.backend().sessions()),
         keyspace.isLeaderless());
   }

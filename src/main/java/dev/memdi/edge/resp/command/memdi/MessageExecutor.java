@@ -80,8 +80,13 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes) {
       refuse(message, refusal.get());
       return;
     }
-    Request request = check.fitted(message.request().of(operation));
+    Request asked = message.request();
     boolean reads = operation instanceof Operation.Read;
+    Request request =
+        check.fitted(
+            reads // then without the number of a write
+                ? new Request(operation, asked.ack(), asked.consistency(), asked.timeout())
+                : asked.of(operation));
     answers()
         .requests()
         .add(() -> {
@@ -143,7 +148,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes) {
               poll.prefix(),
               poll.from(),
               changes -> {
-                Changes sent = answers().hasRoom() ? changes.ofValues() : noneYet(poll);
+                Changes sent = answers().hasRoom() ? poll.answer(changes) : noneYet(poll);
                 NodeAnswer answer =
                     new ChangesAnswer(
                         message.sequence(), isMoved(message, router), sent.ofShard(number));

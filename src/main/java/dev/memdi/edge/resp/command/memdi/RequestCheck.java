@@ -41,8 +41,13 @@ record RequestCheck(Limits limits) {
           new Operation.ReadEach(
               reads.stream().map(read -> (Operation.Read) rebuilt(read, epochMillis)).toList());
       case Operation.Steps(var checks, List<Step> steps)
-          when steps.size() == 1 && steps.getFirst() instanceof Step.Call(CommandCall call, _) ->
-          new Operation.Steps(checks, List.of(step(call, epochMillis)));
+          when steps.size() == 1 && steps.getFirst() instanceof Step.Call(CommandCall call, _) -> {
+        Step.Call step = step(call, epochMillis);
+        // a client has no table of commands, so it may send a read as a write
+        yield step.writes() || !checks.isEmpty()
+            ? new Operation.Steps(checks, List.of(step))
+            : new Operation.Call(step.call());
+      }
       default -> operation;
     };
   }

@@ -1,0 +1,73 @@
+package dev.memdi;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Runs the commands of the typed views, and reads their replies. */
+record CommandAccess(KeyValues store) {
+  /** Longer timeouts are cut to this, since commands refuse an end that overflows. */
+  private static final Duration LONGEST = Duration.ofDays(365_000);
+
+  <T> CompletionStage<T> read(Function<ReplyValue, T> reader, Object... words) {
+    return begin(true, reader, words).result();
+  }
+
+  <T> CompletionStage<T> write(Function<ReplyValue, T> reader, Object... words) {
+    return begin(false, reader, words).result();
+  }
+
+  CompletionStage<Void> run(Object... words) {
+    return write(reply -> reply, words).thenAccept(reply -> {});
+  }
+
+  /** Each word is bytes, a key, text or a number, or several of these. */
+  <T> Wait<T> begin(boolean reads, Function<ReplyValue, T> reader, Object... words) {
+    List<Bytes> all = new ArrayList<>();
+    add(List.of(words), all);
+    return store.begin(all, reads, reader);
+  }
+
+  private static void add(Object word, List<Bytes> all) {
+    switch (word) {
+      case Bytes bytes -> all.add(bytes);
+      case Key key -> all.add(key.bytes());
+      case Iterable<?> several -> several.forEach(each -> add(each, all));
+      default -> all.add(Bytes.utf8(word.toString()));
+    }
+  }
+
+  /** A timeout for a command, which would take 0 for no timeout at all. */
+  static long millis(Duration timeout) {
+    return timeout.isNegative()
+        ? 1
+        : Math.max(1, (timeout.compareTo(LONGEST) > 0 ? LONGEST : timeout).toMillis());
+  }
+
+  static String seconds(Duration timeout) {
+    return millis(timeout) + "e-3";
+  }
+
+  static long integer(ReplyValue reply) {
+    return ((ReplyValue.Int) reply).value();
+  }
+
+  static Bytes bytes(ReplyValue reply) {
+    return reply instanceof ReplyValue.Real real ? real.text() : ((ReplyValue.Bulk) reply).bytes();
+  }
+
+  static Optional<ReplyValue> present(ReplyValue reply) {
+    return reply instanceof ReplyValue.Null ? Optional.empty() : Optional.of(reply);
+  }
+
+  /** The items of an aggregate; none for a null. */
+  static List<ReplyValue> items(ReplyValue reply) {
+    return reply instanceof ReplyValue.Null ? List.of() : ((ReplyValue.Aggregate) reply).items();
+  }
+}
