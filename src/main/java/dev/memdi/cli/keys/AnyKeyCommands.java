@@ -18,8 +18,9 @@ import picocli.CommandLine.Parameters;
 final class AnyKeyCommands {
   private AnyKeyCommands() {}
 
-  private static String facts(KeyCommand command, NodeClient node, String key) throws IOException {
-    return node.send("GET", command.target(KeyCommand.path(key) + "/type", Map.of()));
+  static String facts(KeyCommand command, NodeClient node, String key, String read)
+      throws IOException {
+    return node.send("GET", command.target(KeyCommand.path(key) + "/type", Map.of("read", read)));
   }
 
   @Command(name = "exists", description = "Prints how many of the keys exist.")
@@ -31,18 +32,18 @@ final class AnyKeyCommands {
     protected void run(NodeClient node) throws IOException {
       int found = 0;
       for (String key : keys) {
-        found += keyExists(() -> facts(this, node, key)) ? 1 : 0;
+        found += keyExists(() -> facts(this, node, key, "")) ? 1 : 0;
       }
       print("{\"count\":" + found + "}", found);
     }
   }
 
-  @Command(name = "type", description = "Prints the type of a key: string, hash or set.")
+  @Command(name = "type", description = "Prints the type of a key, such as string, hash or list.")
   static final class Type extends KeyCommand.ReadingOneKey {
 
     @Override
     protected void run(NodeClient node) throws IOException {
-      String answer = facts(this, node, key);
+      String answer = facts(this, node, key, "");
       print(answer, parse(answer).path("type").asText());
     }
   }
@@ -59,7 +60,7 @@ final class AnyKeyCommands {
         if (!e.is("wrong-type") && !e.is("siblings")) {
           throw e;
         }
-        found = parse(facts(this, node, key));
+        found = parse(facts(this, node, key, ""));
       }
       String left = KeyText.ttl(found);
       print(found.toString(), left.isEmpty() ? "it does not expire" : left);

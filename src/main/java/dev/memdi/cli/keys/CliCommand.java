@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -95,6 +96,8 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
     (named.isEmpty() ? all : named).forEach(cli::addSubcommand);
     cli.addSubcommand(new HelpCommand()).setSubcommandsCaseInsensitive(true);
     cli.getCommandSpec().parser().stopAtPositional(true); // nothing runs after an unknown command
+    Optional.ofNullable(cli.getSubcommands().get("call")) // its words may begin with a dash
+        .ifPresent(call -> call.setStopAtPositional(true));
     cli.setAllowSubcommandsAsOptionParameters(true); // a keyspace may be named keys
     // otherwise @name is replaced by a file, and the value -hello asks for help
     return cli.setExpandAtFiles(false).setPosixClusteredShortOptionsAllowed(false);
@@ -120,6 +123,7 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
         new CollectionCommands.ListMembers(),
         new CollectionCommands.AddMembers(),
         new CollectionCommands.RemoveMembers(),
+        new CallCommand(),
         new ScanCommands.Scan(),
         new ScanCommands.Match(),
         new ScanCommands.Count(),

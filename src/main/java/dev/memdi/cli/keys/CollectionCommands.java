@@ -23,29 +23,18 @@ final class CollectionCommands {
 
   /** Prints the elements of a key, each page as it arrives. */
   abstract static class Listing extends KeyCommand.ReadingOneKey {
-    private final String elements;
+    private final String type;
 
     @Option(names = "--limit", paramLabel = "N", description = "How many to list (default: all).")
     private long limit = Long.MAX_VALUE;
 
-    Listing(String elements) {
-      this.elements = elements;
+    Listing(String type) {
+      this.type = type;
     }
-
-    abstract void printPage(JsonNode page);
 
     @Override
     protected final void run(NodeClient node) throws IOException {
-      Pages pages = new Pages(node, target(path(key) + elements, Map.of()), "", limit);
-      while (pages.hasNext() && isOutputOpen()) {
-        JsonNode page = pages.next();
-        if (!printedAsJson(page.toString())) {
-          printPage(page);
-        }
-      }
-      if (pages.isCut()) {
-        err().println("There are more: raise --limit.");
-      }
+      printElements(node, type, "", limit);
     }
   }
 
@@ -89,19 +78,7 @@ final class CollectionCommands {
   @Command(name = "hgetall", description = "Lists the fields of a hash with their values.")
   static final class ListFields extends Listing {
     ListFields() {
-      super(FIELDS);
-    }
-
-    @Override
-    void printPage(JsonNode page) {
-      page.path("fields").forEachEntry((name, value) -> printField(name, value.asText()));
-      page.path("fields" + KeyText.BASE64)
-          .forEachEntry((name, value) ->
-              printField(KeyText.fromBase64(name), KeyText.fromBase64(value.asText())));
-    }
-
-    private void printField(String name, String value) {
-      out().println(TerminalText.word(name) + " " + TerminalText.line(value));
+      super("hash");
     }
   }
 
@@ -142,14 +119,7 @@ final class CollectionCommands {
   @Command(name = "smembers", description = "Lists the members of a set.")
   static final class ListMembers extends Listing {
     ListMembers() {
-      super(MEMBERS);
-    }
-
-    @Override
-    void printPage(JsonNode page) {
-      page.path("members").forEach(member -> out().println(TerminalText.line(member.asText())));
-      page.path("members" + KeyText.BASE64)
-          .forEach(member -> out().println(TerminalText.line(KeyText.fromBase64(member.asText()))));
+      super("set");
     }
   }
 

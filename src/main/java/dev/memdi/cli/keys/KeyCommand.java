@@ -1,6 +1,7 @@
 package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.api.Bytes;
@@ -18,6 +19,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,6 +48,9 @@ abstract class KeyCommand extends ClusterCommand {
 
   private static final Pattern WRONG_TYPE =
       Pattern.compile("; the Redis command ([A-Z]+) reads it(, and so does GET \\S+)?$");
+
+  private static final Pattern NEEDS_COMMAND =
+      Pattern.compile("; the Redis command [LZX]RANGE reads it(: send it to POST /command)?$");
 
   /** The environment variable with the keyspace. */
   static final String KEYSPACE = "MEMDI_KEYSPACE";
@@ -83,7 +88,7 @@ abstract class KeyCommand extends ClusterCommand {
   @Override
   protected final String rephrase(String message) {
     return WRONG_TYPE
-        .matcher(message)
+        .matcher(NEEDS_COMMAND.matcher(message).replaceFirst("; get reads it"))
         .replaceFirst(found -> "; " + found.group(1).toLowerCase(Locale.ROOT) + " reads it")
         .replace(
             "read them all, and write with their context",
@@ -115,7 +120,7 @@ abstract class KeyCommand extends ClusterCommand {
         parse(node.send("POST", target("/mget", Map.of("read", read)), keys.toString()))
             .path("results")
             .path(0);
-    if (found.has("problem")) { // it holds a hash or a set
+    if (found.has("problem")) { // it holds a collection
       throw new NodeClient.RefusedException(
           422, false, found.path("problem").asText(), "urn:memdi:wrong-type");
     }
@@ -126,6 +131,15 @@ abstract class KeyCommand extends ClusterCommand {
           "the key '%s' does not exist".formatted(Bytes.wrap(TerminalText.encode(key))));
     }
     return found;
+  }
+
+  /** Runs a Redis command, and returns the node's answer. */
+  final String call(NodeClient node, Map<String, String> parameters, List<String> words)
+      throws IOException {
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
+    ArrayNode all = body.putArray("words");
+    words.forEach(word -> KeyText.put(all.addObject(), "value", word));
+    return node.send("POST", target("/command", parameters), body.toString());
   }
 
   /** Prints the value that a key got. */
@@ -216,5 +230,20 @@ abstract class KeyCommand extends ClusterCommand {
   abstract static class ReadingOneKey extends KeyCommand {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     String key = "";
+
+    /** Prints the elements of the key, each page as it arrives. */
+    final void printElements(NodeClient node, String type, String read, long limit)
+        throws IOException {
+      CollectionListing.Printer printer =
+          (json, lines) -> {
+            if (!printedAsJson(json)) {
+              lines.forEach(out()::println);
+            }
+            return isOutputOpen();
+          };
+      if (new CollectionListing(this, node, key, read).list(type, limit, printer)) {
+        err().println("There are more: raise --limit.");
+      }
+    }
   }
 }

@@ -27,6 +27,11 @@ final class KeyText {
     return text(entry, "value");
   }
 
+  /** A string or a number in the reply of a Redis command. */
+  static String ofReply(JsonNode reply) {
+    return reply.isObject() ? value(reply) : reply.asText();
+  }
+
   private static String text(JsonNode entry, String field) {
     return entry.has(field)
         ? entry.path(field).asText()

@@ -22,6 +22,11 @@ abstract class KeyWriteCommand extends KeyCommand {
     return true;
   }
 
+  /** Empty for that of the keyspace. */
+  final String ack() {
+    return ack;
+  }
+
   /**
    * The route for a change of a key.
    *

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 final class ValueCommands {
   private ValueCommands() {}
 
-  @Command(name = "get", description = "Prints the value of a key.")
+  @Command(name = "get", description = "Prints the value of a key, or its elements, a line each.")
   static final class GetValue extends KeyCommand.ReadingOneKey {
 
     @Option(
@@ -41,13 +41,29 @@ final class ValueCommands {
             "Print all siblings, a line each, and then the context for a write that replaces them.")
     private boolean all;
 
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        description = "How many elements of a collection to list (default: all).")
+    private long limit = Long.MAX_VALUE;
+
     @Override
     protected void run(NodeClient node) throws IOException {
       if (all) {
         printSiblings(node);
         return;
       }
-      JsonNode found = find(node, key, read);
+      JsonNode found;
+      try {
+        found = find(node, key, read);
+      } catch (NodeClient.RefusedException e) {
+        if (!e.is("wrong-type")) {
+          throw e;
+        }
+        String type = parse(AnyKeyCommands.facts(this, node, key, read)).path("type").asText();
+        printElements(node, type, read, limit);
+        return;
+      }
       if (!printedAsJson(found.toString())) {
         printValue(KeyText.value(found), raw);
       }

@@ -11,6 +11,7 @@ import dev.memdi.api.Key;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.HttpOf;
 import dev.memdi.cli.terminal.StandardStreams;
+import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.testkit.MemdiTestKit;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -174,7 +175,9 @@ class KeyCommandsTest {
     assertThat(cli.apply("hdel t:hash city none")).isEqualTo("1");
     assertThat(cli.apply("srem t:set red")).isEqualTo("1");
     assertThat(cli.apply("smembers t:set")).isEqualTo("green");
-    assertThat(refused("get", "t:hash", "--keyspace", keyspace))
+    assertThat(cli.apply("get t:hash")).isEqualTo("name Ada");
+    assertThat(cli.apply("get t:set")).isEqualTo("green");
+    assertThat(refused("smembers", "t:hash", "--keyspace", keyspace))
         .endsWith("holds a hash; hgetall reads it");
 
     for (String key : List.of("t:hash", "t:set", "t:plain")) {
@@ -191,6 +194,44 @@ class KeyCommandsTest {
     var _ = cli.apply("set t x");
     assertThat(cli.apply("del --prefix t:")).isEqualTo("2");
     assertThat(cli.apply("exists t t:hash t:set t:plain")).isEqualTo("1");
+  }
+
+  @Test
+  void callPrintsRepliesSafely() {
+    assertThat(cli("call", "rpush", "c:list", "--json", "a b", "\u001b[2J", "(nil)"))
+        .isEqualTo("4");
+    assertThat(cli("call", "lrange", "c:list", "0", "-1"))
+        .isEqualTo("1) --json\n2) 'a b'\n3) $'\\x1b[2J'\n4) '(nil)'");
+    assertThat(onTerminal("call", "lindex", "c:list", "2")).isEqualTo("$'\\x1b[2J'\n");
+    assertThat(cli("call", "--json", "llen", "c:list")).isEqualTo("{\"reply\":4}");
+    assertThat(cli("call", "--timeout", "50ms", "blpop", "c:none", "0")).isEqualTo("(nil)");
+    assertThat(cli("call", "lrange", "c:none", "0", "-1")).isEqualTo("(empty list)");
+
+    cli("call", "zadd", "c:zset", "1.5", TerminalText.decode(new byte[] {-1}), "2", "b");
+    assertThat(cli("call", "zrange", "c:zset", "0", "-1", "withscores"))
+        .isEqualTo("1) 1) $'\\xff'\n   2) 1.5\n2) 1) b\n   2) 2");
+    assertThat(cli("get", "c:zset")).isEqualTo("$'\\xff' 1.5\nb 2");
+    assertThat(cli("scan", "c:")).contains("(list)", "(zset)");
+
+    assertThat(refused("call", "nothing", "c:list")).contains("unknown command");
+    assertThat(refused("hgetall", "c:list")).endsWith("holds a list; get reads it");
+    assertThat(refused("call", "--keyspace", "lists", "rpush", "c", "a")).contains("can't merge");
+  }
+
+  @Test
+  void getReadsListsAndStreamsInPages() {
+    List<String> values = IntStream.range(1, 201).mapToObj(Integer::toString).toList();
+    cli(Stream.concat(Stream.of("call", "rpush", "long"), values.stream()).toArray(String[]::new));
+    assertThat(cli("get", "long").lines()).containsExactlyElementsOf(values);
+    assertThat(cli("get", "long", "--limit", "200").lines()).hasSize(200);
+    Ended cut = at(url, "get", "long", "--limit", "2");
+    assertThat(cut.out()).isEqualTo("1\n2\n");
+    assertThat(cut.err()).contains("raise --limit");
+
+    for (String id : values.subList(0, 101)) {
+      cluster.keyValues(0).call("XADD", "diary", id, "n", "a b").toCompletableFuture().join();
+    }
+    assertThat(cli("get", "diary").lines()).hasSize(101).endsWith("100-0 n 'a b'", "101-0 n 'a b'");
   }
 
   @Test
